@@ -65,7 +65,7 @@ func (l *MatrixLimits) add(item string) error {
 	case err != nil || named && len(validation.IsDNS1123Label(task)) > 0:
 		return fmt.Errorf(`%.80q is not a limit; use NUMBER or TASK=NUMBER with a number from 1 to 2147483647, separated by commas, such as "4, build=2"`, item)
 	case !named && l.Default != 0:
-		return errors.New("two limits apply to every matrix; remove one, or name its task as in TASK=NUMBER")
+		return errors.New("two limits have no task name, but only one default is allowed; remove one, or write it as TASK=NUMBER")
 	case !named:
 		l.Default = n
 	case l.ByTask[task] != 0:

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestPipelineRunDoneAndFailedStateFollowsSucceededCondition(t *testing.T) {
+func TestSucceededConditionDeterminesWhetherAPipelineRunIsDoneOrFailed(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]struct{ done, successful, failed bool }{
 		"":                      {},
 		corev1.ConditionUnknown: {},

@@ -48,11 +48,11 @@ func awaitLateValues(file, step string, predicted []string, signals <-chan os.Si
 	}
 	args, env, err := parseLateValues(raw, step, predicted)
 	if err != nil {
-		return nil, fmt.Errorf("read prestart values from %s: %w", file, err)
+		return nil, fmt.Errorf("read the step's arguments and environment from %s: %w", file, err)
 	}
 	for name, value := range env {
 		if err := os.Setenv(name, value); err != nil {
-			return nil, fmt.Errorf("set prestart environment variable %q: %w", name, err)
+			return nil, fmt.Errorf("set the step's environment variable %q: %w", name, err)
 		}
 	}
 	return args, nil

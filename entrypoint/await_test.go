@@ -26,7 +26,7 @@ func (p *pod) release(values string) {
 	p.must(os.Rename(p.path("late.new"), p.path("late")))
 }
 
-func TestPrestartedStepWaitsForArgsInValuesFileAndDoesNotExpandThem(t *testing.T) {
+func TestPrestartedStepWaitsForItsArgsAndUsesThemVerbatim(t *testing.T) {
 	const hostile = "$(HOME) $$ $HOME `id` \"a\" 'b' \\ \n\t\u2028é-entrypoint\n"
 	p := newPod(t)
 	first := p.step([]string{"-timeout", "1m"}, "/bin/sh", "-c", `printf '%s|' "$LATE" "$KEPT" "${EMPTY-unset}" "$@" > seen`, "sh", "pending").prestarted()
@@ -85,7 +85,7 @@ func TestPrestartedStepFailsIfItsValuesFileIsInvalid(t *testing.T) {
 		`[{"args":[99]}]`:            "args[0] must be a string or an index into the container's",
 		`[{"args":[0,-1]}]`:          "args[1] must be a string or an index into the container's",
 		`[{"args":[null]}]`:          "args[0] must be a string or an index into the container's",
-		`[{"env":{"A":"a\u0000b"}}]`: `set prestart environment variable "A"`,
+		`[{"env":{"A":"a\u0000b"}}]`: `set the step's environment variable "A"`,
 	} {
 		p := newPod(t)
 		c := p.sh("echo > ran").prestarted()

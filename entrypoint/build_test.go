@@ -36,7 +36,7 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 	}
 }
 
-func TestImportsOnlyStandardLibraryWithoutNet(t *testing.T) {
+func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 	list := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}foreign {{end}}{{.ImportPath}}", ".")
 	out, err := list.Output()
 	must(t, err)

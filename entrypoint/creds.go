@@ -151,7 +151,7 @@ func (c credentialConfig) readBasicAuth(secret string) (user, password string, e
 		return "", "", err
 	}
 	if user = strings.TrimRight(user, "\r\n"); strings.ContainsFunc(user, unicode.IsControl) {
-		return "", "", errors.New("key username contains a control character; make it a single line")
+		return "", "", errors.New("the username in the secret contains a control character; make it a single line")
 	}
 	password, err = c.readSecretKey(secret, "password")
 	if line := strings.TrimRight(password, "\r\n"); !strings.Contains(line, "\n") {

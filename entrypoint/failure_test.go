@@ -53,7 +53,7 @@ func TestOnErrorContinueAndFailRunsLaterStepsAndKeepsTheExitCode(t *testing.T) {
 	equal(t, "output of the last step", report.stdout.String(), "7")
 }
 
-func TestStepWithContinueAndFailIsSkippedAfterAnEarlierStepFails(t *testing.T) {
+func TestStepIsSkippedAfterAnEarlierFailureEvenIfItsOnErrorIsContinueAndFail(t *testing.T) {
 	p := newPod(t)
 	p.sh("exit 2").wantExit(2)
 	p.sh("true", "-on_error", "continueAndFail").wantExit(exitFailed).wantMessage("3/Reason", "Skipped")
@@ -113,7 +113,7 @@ func TestTimeoutExcludesTimeWaitingForPreviousStep(t *testing.T) {
 }
 
 // A step with invalid flags must still write its error file. Otherwise later steps would wait until the run times out.
-func TestInvalidFlagsSkipLaterSteps(t *testing.T) {
+func TestLaterStepsAreSkippedIfAStepHasInvalidFlags(t *testing.T) {
 	for name, flags := range map[string][]string{
 		"-colour":                        {"-colour", "blue"},
 		"continueAndFail or stopAndFail": {"-on_error", "panic"},

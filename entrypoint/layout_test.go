@@ -80,7 +80,8 @@ func TestResultSymlinkFromAnotherContainerIsRejected(t *testing.T) {
 	p.must(os.WriteFile(p.path("workspace", "private"), []byte("secret"), 0o644))
 	p.must(os.Symlink(p.path("workspace", "private"), p.path("results", "r")))
 	p.isolated([]string{"-results", "r"}, "true")[0].wantExit(exitFailed).
-		wantMessage("3/ResultError", `result "r" is a symlink from another container, and this step did not change its target; copy the file instead`)
+		wantMessage("3/ResultError",
+			`result "r" is a symlink that another container created, and this step did not change the linked file; copy the file instead of linking it`)
 }
 
 func TestScriptIsNotInTheCommandLine(t *testing.T) {

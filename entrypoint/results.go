@@ -135,7 +135,8 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 		return "", false, nil
 	}
 	if before, ok := s.symlinkedResultValues[file.name]; ok && file.kind.isTaskLevel() && value == before && isSymlink(file.path) {
-		return "", false, fmt.Errorf("result %q is a symlink from another container, and this step did not change its target; copy the file instead", file.name)
+		return "", false, fmt.Errorf("result %q is a symlink that another container created, "+
+			"and this step did not change the linked file; copy the file instead of linking it", file.name)
 	}
 	if !utf8.Valid(content) {
 		logf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", file.name)

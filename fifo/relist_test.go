@@ -68,7 +68,7 @@ func TestRelistKeepsUnparsableObject(t *testing.T) {
 }
 
 // Guarantee 11: a relist does not delete a cached object whose list item cannot be parsed.
-func TestUnparsableListItemDoesNotDeleteObjectPoppedButNotYetStored(t *testing.T) {
+func TestRelistKeepsAnObjectBeingProcessedIfItsListItemIsUnparsable(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {
@@ -91,7 +91,7 @@ func TestWatchEventsDuringStreamingListAreMergedIntoTheList(t *testing.T) {
 }
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
-func TestSyncedClosesAfterInitialListIsProcessed(t *testing.T) {
+func TestQueueIsSyncedOnlyAfterInitialListIsProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	step := func(do string, want bool) {
 		t.Helper()
@@ -118,7 +118,7 @@ func popOne(r *fixture) {
 }
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
-func TestQueueIsSyncedOnlyAfterBookmarkOfEmptyInitialListIsPopped(t *testing.T) {
+func TestEmptyInitialListCountsAsSyncedOnlyAfterItsBookmarkIsProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("begin commit@4")
 	if r.synced() {

@@ -62,7 +62,7 @@ func TestApplyCopiesInitialAndMergedFieldsFromDeltaToNotification(t *testing.T) 
 	}
 }
 
-func TestObjectAccessorReturnsNewObjectAndFallsBackToOld(t *testing.T) {
+func TestChangeNotificationReturnsOldObjectOnlyIfNewObjectIsNil(t *testing.T) {
 	old, now := obj(t, "a", "u1", "1"), obj(t, "a", "u1", "2")
 	if (indexer.Change{Old: old, New: now}).Object() != now || (indexer.Change{Old: old}).Object() != old {
 		t.Error("Object must return New if it is set, and Old otherwise")

@@ -75,7 +75,7 @@ func after(d time.Duration) {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-func TestIdleObjectIsCompressedAndRepeatedReadsStoreItUncompressed(t *testing.T) {
+func TestIdleObjectIsKeptCompressedUntilItIsReadRepeatedly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := makePods(t, 100)
 		x := indexerWith(t, pods...)

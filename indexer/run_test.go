@@ -217,7 +217,7 @@ func TestResyncReplaysCacheToHandlers(t *testing.T) {
 }
 
 // Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
-func TestRunLogsFirstFailureOfEachIndex(t *testing.T) {
+func TestOnlyTheFirstPanicOfAnIndexFunctionIsLogged(t *testing.T) {
 	x := indexer.New("things")
 	indexer.AddIndex(x, "picky", func(*wire.Object, func(string)) { panic("boom") })
 	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}

@@ -253,7 +253,7 @@ func (p *Pool) waitForOwnWrites(stopCtx context.Context, log klog.Logger, key ty
 		return false
 	}
 	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.newCause("stale"))
-	log.Info("Reconcile postponed until the cache reflects the writes of this key's earlier reconciles", "err", err)
+	log.Info("Reconcile postponed until earlier writes appear in the cache", "err", err)
 	if f := p.cfg.Trace.OnStaleWait; f != nil {
 		f(key, time.Since(start), err)
 	}

@@ -167,7 +167,7 @@ func TestKeyIsReconciledAnywayAfterThreeTimeoutsWaitingForStaleCache(t *testing.
 		if got := runs.list(); len(waits.list()) != 3 || len(got) != 2 || got[1] != 37*time.Second {
 			t.Errorf("waits %v, runs after %v; want three waits and a run after 37s", waits.list(), got)
 		}
-		line := "Reconcile postponed until the cache reflects the writes of this key's earlier reconciles"
+		line := "Reconcile postponed until earlier writes appear in the cache"
 		r.wantLog(line, line, line)
 		r.stopCleanly()
 	})
@@ -279,7 +279,7 @@ func TestReconcileMustBypassCacheAfterEtcdRestore(t *testing.T) {
 
 // After an etcd restore, a new write can have a lower resourceVersion than an earlier one. The next reconcile must wait for the cache
 // to show the new write, and must treat the earlier write as possibly lost.
-func TestWaitBlocksUntilCacheHasWriteMadeAfterEtcdRestore(t *testing.T) {
+func TestReadYourWritesStillWorksAfterAnEtcdRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -314,7 +314,7 @@ func TestReconcileMustBypassCacheIfResourceVersionsAreIncomparable(t *testing.T)
 }
 
 // After three consecutive timeouts waiting for the cache, a reconcile bypasses the cache. A successful wait must restart that count.
-func TestNonConsecutiveCacheWaitTimeoutsDoNotCauseCacheBypass(t *testing.T) {
+func TestSuccessfulWaitForTheCacheResetsTheTimeoutCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {

@@ -108,7 +108,7 @@ func (r *fixture) enqueueRepeatedly(k key, each, during time.Duration) {
 
 // Guarantee 7: backoffs end early after an outage.
 // A Retry-After delay is never shortened, even if other keys succeed.
-func TestKeyWaitsForRetryAfterEvenIfOtherReconcilesSucceed(t *testing.T) {
+func TestRetryAfterHeaderIsRespectedEvenIfOtherReconcilesSucceed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Duration
 		begun := time.Now()

@@ -17,5 +17,5 @@ func (p *Pool) Stuck() error {
 	if p.cfg.Timeout <= 0 || longest <= limit {
 		return nil
 	}
-	return fmt.Errorf("a worker of %s has been busy with one key for %v (limit %v)", p.name, longest.Round(time.Second), limit)
+	return fmt.Errorf("a worker of %s has been stuck in one reconcile for %v (limit %v)", p.name, longest.Round(time.Second), limit)
 }

@@ -94,7 +94,7 @@ func (s *responseStream) readFormat() (wire.Format, error) {
 func (r *Reflector) chooseFormat() {
 	for _, facet := range r.cfg.Facets {
 		if !facet.Supports(r.cfg.Format) {
-			r.log.Info("Facet is not available in protobuf; requesting JSON. Declare it with wire.NewFacetOf to use protobuf",
+			r.log.Info("A field in Config.Facets cannot be read from protobuf; requesting JSON. Declare the field with wire.NewFacetOf to use protobuf",
 				"resource", r.resource, "facet", facet)
 			r.cfg.Format = wire.JSON
 		}

@@ -238,7 +238,7 @@ func TestRefetchResponseIsDiscardedAfterNewerWatchEvent(t *testing.T) {
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A newer event invalidates an in-flight refetch even if the sink rejects that event too. The reflector refetches
 // again at the watch's current resourceVersion.
-func TestStaleRefetchResponseIsDiscardedEvenIfSinkRejectedNewerEvent(t *testing.T) {
+func TestWatchEventThatCannotBeStoredStillInvalidatesAnOlderRefetch(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "", pod("bad", "10"))},
@@ -348,7 +348,7 @@ func TestRefetchResponseWithDifferentObjectIsDiscarded(t *testing.T) {
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A server that ignores resourceVersionMatch may respond at a different resourceVersion. Using such a response, or
 // an incomplete page, could delete a live object or overwrite a newer version.
-func TestRefetchResponseAtUnrequestedResourceVersionIsDiscarded(t *testing.T) {
+func TestRefetchIgnoresAResponseWithTheWrongResourceVersion(t *testing.T) {
 	for name, no := range map[string]act{
 		"empty list at an older version":  list("8", ""),
 		"empty list at a newer version":   list("15", ""),

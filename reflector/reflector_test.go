@@ -115,7 +115,7 @@ func TestPaginatedListReachesSinkAsOneList(t *testing.T) {
 }
 
 // Time spent waiting for a full sink must not count towards the idle timeout or the streaming list's deadline.
-func TestListWaitsForFullSinkWithoutTimingOut(t *testing.T) {
+func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	cfg := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
 	runScenario(t, cfg, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), event("ADDED", pod("c", "11")), open},

@@ -86,7 +86,7 @@ func TestWatchTimeoutsAreJittered(t *testing.T) {
 }
 
 // The reflector must read each response to the end so that HTTP/1.1 can reuse the connection.
-func TestPagesShareAConnection(t *testing.T) {
+func TestPaginatedListReusesOneConnection(t *testing.T) {
 	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))}, {list("10", "c2", pod("b", "3"))}, {list("10", "")},
 	}, func(s *scenario) {

@@ -159,7 +159,7 @@ func TestCheckForServerSideShardingIsRetriedAfterTransientError(t *testing.T) {
 
 // Guarantee 8: the reflector reconnects if a connection stops delivering data.
 // After the request that checks for sharding support times out, the retry sets "Connection: close" to discard a dead connection.
-func TestShardingSupportCheckIsRetriedWithConnectionCloseAfterTimeout(t *testing.T) {
+func TestRetryOfATimedOutShardingCheckSetsTheConnectionCloseHeader(t *testing.T) {
 	var closes []bool
 	note := func(_ http.ResponseWriter, r *http.Request) { closes = append(closes, r.Close) }
 	runScenario(t, Config{ShardSelector: half}, []response{{note, hang},

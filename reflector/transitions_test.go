@@ -200,7 +200,7 @@ func describePosition(p loopState) string {
 // Guarantee 3: a list never returns older state than was already observed.
 // A relist requires at least the last observed resourceVersion, unless the server's versions went backward or the
 // resource was removed.
-func TestRelistRequestsAtLeastLastObservedVersion(t *testing.T) {
+func TestRelistUsesLastSeenResourceVersionAsTheMinimum(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
 		if got := p.nextState(o).minListRV; got != want {

@@ -37,7 +37,7 @@ func (m *Member) tryStart(t *testing.T, steps int) (r Range, ok bool) {
 
 // Guarantee 1: a running shard's Lease always has an annotation with the shard's namespace range. Here the shard fails to remove
 // the annotation and then restarts on the same range. The next Lease renewal must keep the annotation.
-func TestLeaseKeepsRangeAnnotationWhenShardRestartsAfterFailingToRemoveIt(t *testing.T) {
+func TestRestartedShardKeepsItsNamespaceRangeInItsLease(t *testing.T) {
 	s, l, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)
 	if !ok || half != (Range{To: 1 << 63}) {

@@ -11,7 +11,8 @@ import (
 )
 
 // ErrPath means that Cut does not know the protobuf field numbers for a path.
-var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status of a kind that has one, or wire.JSON")
+var ErrPath = errors.New("wire: this path is not supported in protobuf; use wire.JSON, " +
+	"or strip only metadata fields or the whole status (if the kind has a status)")
 
 // Cut strips the fields at paths and returns an owned copy, or o itself if no field matches. All
 // other bytes are preserved, and a JSON object that loses its last member stays as {}. Scanned

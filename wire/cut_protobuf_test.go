@@ -83,7 +83,7 @@ func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 		}
 	}
 	const want = "strip field spec.containers.env from Pod ci/hello-pod: wire: this path is not supported in protobuf; " +
-		"use a path under metadata, the whole status of a kind that has one, or wire.JSON"
+		"use wire.JSON, or strip only metadata fields or the whole status (if the kind has a status)"
 	if _, err := scanProtobuf(t, p).Cut(path(t, "spec.containers.env")); err == nil || err.Error() != want {
 		t.Errorf("got error %v, want %s", err, want)
 	}

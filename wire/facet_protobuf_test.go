@@ -120,7 +120,7 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, co
 
 // Guarantee 12: field extraction must agree with the standard decoder. If a pod's status is encoded several times, the decoder
 // concatenates the conditions, so the path selector [type=Ready] must pick the first match in the combined list.
-func TestExtractedConditionEqualsDecodedOneWhenProtobufRepeatsPodStatus(t *testing.T) {
+func TestScannerAndDecoderAgreeOnAProtobufPodWithDuplicateStatusFields(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{
 		{{Type: "Ready", Status: "True"}, {Type: "Ready", Status: "False"}},

@@ -157,7 +157,7 @@ func TestPrintingObjectShowsOnlyKeyAndResourceVersion(t *testing.T) {
 	}
 }
 
-func TestSizeIncludesBytesAndLabels(t *testing.T) {
+func TestObjectSizeCountsRawJSONAndLabels(t *testing.T) {
 	small := object(t, `{"metadata":{"name":"a"}}`)
 	if n := small.Size(); n < len(small.raw)+100 || n > len(small.raw)+300 {
 		t.Errorf("%d bytes for %d bytes of JSON", n, len(small.raw))

@@ -91,7 +91,7 @@ func TestExpiredAddAfterIsReportedAsReconcileReasonEvenIfTimerIsLate(t *testing.
 // Guarantee 6: backoffs are bounded and never overflow.
 // Counters saturate instead of overflowing. Keys that are due together stay in order when the sequence number
 // wraps around.
-func TestCountsDoNotOverflow(t *testing.T) {
+func TestQueueWorksWhenItsCountersReachTheirMaximum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{Limiter: Exponential(time.Millisecond, time.Second)})
 		q.delaySeq = math.MaxUint32 - 1

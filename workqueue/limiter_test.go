@@ -14,7 +14,7 @@ const forever = time.Duration(math.MaxInt64)
 
 // Guarantee 6: backoffs are bounded and never overflow.
 // The bases and limits range from 0 and 1 ns up to the largest Duration.
-func TestExponentialStaysWithinLimit(t *testing.T) {
+func TestExponentialBackoffNeverExceedsItsLimit(t *testing.T) {
 	durations := []time.Duration{0, 1, 2, 3, 5 * time.Millisecond, time.Second, 1000 * time.Second, 1<<62 - 1, 1 << 62, 1<<63 - 1}
 	for _, base := range durations {
 		for _, limit := range durations {
@@ -37,7 +37,7 @@ func TestExponentialStaysWithinLimit(t *testing.T) {
 	}
 }
 
-func TestExponentialDoubles(t *testing.T) {
+func TestExponentialBackoffDoublesUpToTheLimit(t *testing.T) {
 	next := workqueue.Exponential(5*time.Millisecond, 1000*time.Second)
 	want := 5 * time.Millisecond
 	for failures := range 18 {

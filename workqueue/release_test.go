@@ -123,7 +123,7 @@ func TestBackoffIsNeverShortenedBelowRetryAfter(t *testing.T) {
 
 // Guarantee 16: after an outage, Queue.Release retries keys early, but only those that failed with a server error. If the early retry fails too,
 // the key waits out its full backoff, so a flapping server causes no hot loop.
-func TestKeyGetsFullBackoffIfItFailsAgainAfterShortenedBackoff(t *testing.T) {
+func TestFlappingServerDoesNotCauseARetryHotLoop(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var runs []time.Duration
 		start := time.Now()
@@ -198,7 +198,7 @@ func TestBackoffCanBeShortenedAgainAfterSuccessfulReconcileOrAddUrgent(t *testin
 }
 
 // Once a key's backoff ends for any reason, Queue.Release must no longer select the key for an early retry.
-func TestReschedulingRetriesAfterOutageSkipsKeysNoLongerInBackoff(t *testing.T) {
+func TestOnlyKeysStillInBackoffAreRetriedEarlyAfterAnOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {

@@ -225,7 +225,7 @@ func TestAddAfterWithZeroDelayBehavesLikeAdd(t *testing.T) {
 }
 
 // A delay starts when AddAfter is called, not at Done.
-func TestKeyIsReadyRightAfterDoneIfAddAfterExpiredDuringProcessing(t *testing.T) {
+func TestRequeueDelayElapsesWhileKeyIsBeingProcessed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -407,7 +407,7 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 
 // Guarantee 15: Get reports why a key is reconciled. Here every reconcile calls AddAfter with 59 minutes. If a watch event
 // enqueues the key sooner, Get must report only the event.
-func TestGetReportsAddAfterAsReconcileReasonOnlyIfItsDelayElapsed(t *testing.T) {
+func TestDelayedRequeueIsReportedAsAReconcileReasonOnlyOnceItIsDue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {
 			t.Helper()
@@ -432,7 +432,7 @@ func TestGetReportsAddAfterAsReconcileReasonOnlyIfItsDelayElapsed(t *testing.T) 
 
 // Guarantee 15: Add and AddAfter are both called during one reconcile, in either order. The key is ready again at once,
 // so Get must report only the Add as the reason for the next reconcile.
-func TestGetReportsOnlyAddAsReconcileReasonWhenAddCancelsAddAfter(t *testing.T) {
+func TestCancelledRequeueIsNotReportedAsAReconcileReason(t *testing.T) {
 	for _, first := range []string{"event", "delay"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			r.Add("ns/a", because("create"))
@@ -454,7 +454,7 @@ func TestGetReportsOnlyAddAsReconcileReasonWhenAddCancelsAddAfter(t *testing.T) 
 
 // Guarantee 15: during one reconcile, an AddAfter delay expires and then a watch event arrives. Get must report both as
 // reasons for the next reconcile.
-func TestGetReportsBothExpiredAddAfterAndLaterAddAsReconcileReasons(t *testing.T) {
+func TestRequeueAndLaterEventAreBothReportedAsReconcileReasons(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -491,7 +491,7 @@ func TestGetReportsRetryAsReconcileReasonOnlyIfBackoffElapsed(t *testing.T) {
 }
 
 // Guarantee 15: if several requeue delays are requested for a key, Get reports only the delay that made the key ready.
-func TestGetReportsOnlyEarliestOfSeveralAddAfterCallsAsReconcileReason(t *testing.T) {
+func TestOnlyTheShortestRequeueDelayIsReportedAsTheReconcileReason(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("timeout"))
 		r.AddAfter("ns/a", time.Minute, because("poll"))

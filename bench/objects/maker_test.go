@@ -173,7 +173,7 @@ func TestBenchmarkedRunsAreNotUsedToTrainTheCompressionDictionary(t *testing.T) 
 	}
 }
 
-func TestSplittingRecordedRunsInTwoKeepsRunsOfOneManifestTogether(t *testing.T) {
+func TestSplittingSampleDataKeepsRunsFromTheSameFileTogether(t *testing.T) {
 	m := maker(t, Measured)
 	even, odd := m.EveryOther(false), m.EveryOther(true)
 	files := map[int]bool{}

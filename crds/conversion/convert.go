@@ -31,7 +31,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 		return nil, err
 	}
 	if size := annotationsSize(converted); size > maxAnnotationsBytes {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, "+
+		return nil, fmt.Errorf("metadata.annotations: %d bytes after saving in an annotation the fields that %s does not support, "+
 			"over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
 	}
 	return converted, nil

@@ -46,7 +46,7 @@ func TestExpressionCostIsBounded(t *testing.T) {
 }
 
 // Check reports syntax and type errors without evaluating the expression.
-func TestCheckReportsCompileErrorsOnly(t *testing.T) {
+func TestCELCheckReportsCompileErrorsButNotRuntimeErrors(t *testing.T) {
 	for expression, want := range map[string]string{
 		"'$(params.x)' == 'x'": "",
 		"1 / 0 == 1":           "", // Division by zero is detected only during evaluation.

@@ -79,7 +79,8 @@ func (c *fieldChecker) rejectResourceOrdering(value any, fldPath *field.Path) {
 			c.Removed = map[string]bool{}
 		}
 		if c.Removed[from.String()] = true; !c.ExistingRemoved[from.String()] {
-			c.addError(&c.Rejected, field.Forbidden(from, "PipelineResources were removed, so from does not order tasks: use runAfter and a workspace"))
+			c.addError(&c.Rejected,
+				field.Forbidden(from, "PipelineResources were removed, so the 'from' field no longer sets the order of tasks: use runAfter and a workspace"))
 		}
 	}
 }

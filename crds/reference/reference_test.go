@@ -43,7 +43,7 @@ func TestReferenceScanTakesLinearTime(t *testing.T) {
 	}
 }
 
-func TestWholeMatchesOnlyAStringThatIsExactlyOneVariableReference(t *testing.T) {
+func TestStringThatIsExactlyOneVariableReferenceIsRecognized(t *testing.T) {
 	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "",
 		"$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
 		if got, ok := Whole(in); got != want || ok != (want != "") {

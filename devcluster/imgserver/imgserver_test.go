@@ -152,7 +152,7 @@ func TestUnknownNameResolvesToBuiltInImage(t *testing.T) {
 	f.wantPull("registry.k8s.io/pause:3.10", digestOf(t, f.pause))
 }
 
-func TestNoSuchNameAndUnknownDigestReturn404(t *testing.T) {
+func TestPullOfAMissingImageOrDigestReturns404(t *testing.T) {
 	f := newFixture(t)
 	f.wantNotFound("some/no-such-image:1")
 	f.wantNotFound("no-such/image:1")
@@ -208,7 +208,7 @@ func TestLayoutWithSeveralImagesLoadsAsIndex(t *testing.T) {
 	f.wantPull("localhost/flat:1", f.load(dir, "localhost/flat:1"))
 }
 
-func TestEmptyOrMissingLayoutIsRejected(t *testing.T) {
+func TestEmptyOrMissingOCIImageLayoutIsRejected(t *testing.T) {
 	f := newFixture(t)
 	dir := t.TempDir()
 	if _, err := load(f.store, dir, "localhost/x:1"); err == nil {

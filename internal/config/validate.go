@@ -123,7 +123,7 @@ func (c *Config) validateWorkers() error {
 	case c.Shards > 0 && !c.LeaderElect:
 		return fmt.Errorf("--shards=%d needs --leader-elect=true, because shards coordinate through Leases", c.Shards)
 	case c.Shards > 0 && c.WatchNamespace != "":
-		return fmt.Errorf("--shards=%d: cannot shard a single namespace; remove it or --watch-namespace=%s", c.Shards, c.WatchNamespace)
+		return fmt.Errorf("--shards=%d: cannot shard a single namespace; remove either --shards or --watch-namespace=%s", c.Shards, c.WatchNamespace)
 	}
 	return nil
 }

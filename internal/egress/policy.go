@@ -74,5 +74,5 @@ func isRestrictedAddress(addr netip.Addr) bool {
 }
 
 func deniedError(host string) error {
-	return Errorf("host %.253q is not allowed: add it to --resolver-allowed-hosts (loopback and link-local hosts by address)", host)
+	return Errorf("host %.253q is not allowed: add it to --resolver-allowed-hosts (for a loopback or link-local host, add its IP address)", host)
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestInspectorListsInformersThatWatchOneObjectAfterOtherInformers(t *testing.T) {
+func TestInspectorListsSingleObjectInformersLast(t *testing.T) {
 	i := New("v1", func() bool { return true })
 	for _, name := range []string{"configmaps/a", "taskruns", "configmaps/b", "pods"} {
 		i.Resource(name)

@@ -92,7 +92,7 @@ func (r *request) hubServers(key, fallback string) ([]string, error) {
 	}
 	for _, server := range servers {
 		if _, err := egress.ParseURL(server); err != nil {
-			return nil, fmt.Errorf("param url, or each entry of %s in %s, %w", key, r.settings.configMapName, err)
+			return nil, fmt.Errorf("invalid hub URL in param url or in key %s of ConfigMap %s: %w", key, r.settings.configMapName, err)
 		}
 	}
 	return servers, nil

@@ -125,7 +125,7 @@ func TestCacheModeControlsWhetherDownloadsAreShared(t *testing.T) {
 	}
 }
 
-func TestCacheMissesAfterExpiryOrWithOtherCredentials(t *testing.T) {
+func TestResolverDownloadsAgainIfTheCacheExpiresOrCredentialsChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, slowly)
 		for i, change := range []func(){

@@ -60,7 +60,7 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 }
 
 // A cache key shares memory with the cached object. The workqueue must get a copy of the key, so that the object can be garbage collected.
-func TestKeysEnqueuedAtFailoverDoNotRetainCachedObjectMemory(t *testing.T) {
+func TestFailoverEnqueuesCopiesOfCacheKeys(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})

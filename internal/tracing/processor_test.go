@@ -206,7 +206,7 @@ func TestRejectedSpansAreCounted(t *testing.T) {
 }
 
 // OTLP 1.9 appends /v1/traces to the base endpoint, but uses a traces-specific endpoint unchanged.
-func TestTracesPathIsAppendedOnlyToTheBaseEndpoint(t *testing.T) {
+func TestCollectorURLEndsInV1TracesUnlessATracesEndpointIsSet(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		"http://c:4318/v1/traces":       {Endpoint: "http://c:4318"},
 		"http://c:4319/v1/traces":       {Endpoint: "http://c:4319/"},

@@ -235,7 +235,7 @@ func TestSpanDoesNotLinkToARequeueTimerThatDidNotFire(t *testing.T) {
 }
 
 // Guarantee 2: a reconcile's span has no link to a requeue timer that did not fire, even after a large burst of watch events.
-func TestReconcileSpanLinksToABurstOfEventsButNotToAPendingRequeueTimer(t *testing.T) {
+func TestReconcileSpanHasNoLinkToATimerThatHasNotFired(t *testing.T) {
 	r := newFixture(t)
 	r.setReconcile(func(context.Context, key) (result, error) {
 		r.setReconcile(nil)

@@ -47,7 +47,8 @@ func (v Verifier) listPolicies(ctx context.Context, namespace string) ([]crds.Ve
 		err = v.getJSON(ctx, policyAPIPath, &served)
 		if apierrors.IsForbidden(err) ||
 			slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == crds.ResourceVerificationPolicies }) {
-			return nil, fmt.Errorf("the controller may not list verificationpolicies.tekton.dev in namespace %s: grant it this RBAC permission", namespace)
+			return nil,
+				fmt.Errorf("the controller is not allowed to list verificationpolicies.tekton.dev in namespace %s: grant it this RBAC permission", namespace)
 		}
 	}
 	if apierrors.IsNotFound(err) {

@@ -140,7 +140,7 @@ func matchingPolicies(policies []crds.VerificationPolicy, source string) ([]crds
 		for i, resource := range policy.Spec.Resources {
 			pattern, err := regexp.Compile(resource.Pattern)
 			if err != nil {
-				return nil, fmt.Errorf("correct spec.resources[%d].pattern of VerificationPolicy %s: %w", i, policy.Name, err)
+				return nil, fmt.Errorf("invalid spec.resources[%d].pattern of VerificationPolicy %s: %w", i, policy.Name, err)
 			}
 			pattern.Longest()
 			if slices.Equal(pattern.FindStringIndex(source), []int{0, len(source)}) {

@@ -50,7 +50,7 @@ func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	}
 }
 
-func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
+func TestPatchThatAppendsToAStatusListHasConstantSize(t *testing.T) {
 	refs := make([]crds.ChildStatusReference, 200)
 	for i := range refs {
 		refs[i].Name = fmt.Sprintf("run-%03d", i)

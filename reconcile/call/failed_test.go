@@ -47,7 +47,7 @@ func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T
 }
 
 // If the API server permanently rejects a status write, the reconciler computes a new status that fails the run. It tries this only once.
-func TestStatusRejectedAsTooLargeIsRecomputedOnceBeforeReturningAnError(t *testing.T) {
+func TestOversizedStatusIsRecomputedOnlyOnce(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
 	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {

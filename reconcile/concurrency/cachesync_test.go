@@ -49,7 +49,7 @@ func TestRunsInAConcurrencyGroupShareOneBackoffAfterAFailedListRequest(t *testin
 	})
 }
 
-func TestConcurrentAdmitsShareOneListRequest(t *testing.T) {
+func TestConcurrentCallsToAdmitShareOneListRequest(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.joinAll()
 		var requests atomic.Int32

@@ -178,7 +178,7 @@ func TestQueuedRunWaitsForADeletedRunsPodThatIsNotYetCached(t *testing.T) {
 }
 
 // The run that holds the slot is deleted before any other run joins the group. Its uncached pod must still block the next run.
-func TestNewRunWaitsForAnAlreadyDeletedRunsPodThatIsNotYetCached(t *testing.T) {
+func TestPodOfADeletedRunBlocksTheNextRunEvenIfThePodIsNotCached(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.admit("a", "a")

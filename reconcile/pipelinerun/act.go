@@ -141,7 +141,7 @@ func (r *Reconciler) adoptExistingChild(ctx context.Context, key types.Namespace
 	switch controller := metav1.GetControllerOf(live.object); {
 	case controller != nil && controller.UID == o.Run.UID && !live.MayBelongTo(c.PipelineTask):
 		o.recordRejectedCreate(c.Name,
-			fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
+			fmt.Errorf("the name is taken by a run created for pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
 	case controller != nil && controller.UID == o.Run.UID:
 		r.addFetchedChild(key, o, live)
 	case live.object.GetDeletionTimestamp() != nil,

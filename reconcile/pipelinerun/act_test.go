@@ -971,7 +971,7 @@ func TestRunWithErasedStatusAdoptsItsExistingTaskRunsAndSucceeds(t *testing.T) {
 
 // Guarantee 1: one child per task.
 // If the live read of a run returns a corrupt response, the reconciler retries it before creating a child.
-func TestCorruptLiveReadOfTheRunIsRetriedBeforeCreatingAChild(t *testing.T) {
+func TestNoChildIsCreatedWhileTheAPIServerReturnsACorruptPipelineRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, `+
 			`spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}}`)

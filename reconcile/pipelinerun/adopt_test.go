@@ -63,7 +63,7 @@ func TestPipelineRunDoesNotAdoptAUsersCopyOfItsTaskRun(t *testing.T) {
 }
 
 // A matrix of literal values has a known number of children, even if the task's other params use results.
-func TestMatrixTaskThatUsesResultsDoesNotAdoptAUsersCopyOfItsTaskRun(t *testing.T) {
+func TestManuallyCopiedTaskRunIsIgnoredByAMatrixTaskThatUsesResults(t *testing.T) {
 	w := newWorld(t, parse(t, `{metadata: {name: run}, spec: {pipelineSpec: {tasks: [
 		{name: z, taskSpec: {results: [{name: r}], steps: [{image: x}]}},
 		{name: a, params: [{name: q, value: $(tasks.z.results.r)}], matrix: {params: [{name: p, value: [v, w]}]}, `+

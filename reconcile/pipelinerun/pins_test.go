@@ -110,7 +110,7 @@ func TestChildrenUseTheTaskVersionResolvedByTheirParentDespiteACrash(t *testing.
 }
 
 // Earlier releases did not store (pin) resolved Tasks, so the children of their runs must fetch the Task themselves.
-func TestChildFetchesItsTaskIfTheParentStoredNoCopy(t *testing.T) {
+func TestTaskRunFetchesRemoteTaskIfThePipelineRunDidNotStoreTheTask(t *testing.T) {
 	c := newRemoteCluster(t, "run")
 	c.rec.parts.Pins = nil
 	c.settle(nil)

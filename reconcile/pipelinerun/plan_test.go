@@ -167,7 +167,7 @@ func TestChildrenHaveTektonLabels(t *testing.T) {
 }
 
 // The test counts allocations instead of time, so load on the machine does not affect it.
-func TestLargeGraphsTakeLinearWork(t *testing.T) {
+func TestPlanningAllocationsGrowLinearlyWithTaskCount(t *testing.T) {
 	work := map[int]float64{}
 	for _, n := range []int{500, 2000} {
 		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: shapes["chain"](n)}}}

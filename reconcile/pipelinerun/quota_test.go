@@ -77,7 +77,7 @@ func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 	}
 }
 
-func TestMatrixWithUnstartedCombinationsDoesNotSucceedAfterAGracefulStopIsUndone(t *testing.T) {
+func TestRunStoppedPartwayThroughAMatrixIsCancelledEvenIfSpecStatusIsCleared(t *testing.T) {
 	w := newWorld(t, parse(t, controlledRun("", `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}], finally: [{name: f, STEPS}]}`)))
 	w.exceedQuota("run-m-1", "run-m-2", "run-m-3")
 	w.reconcile()

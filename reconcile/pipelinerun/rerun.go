@@ -227,7 +227,7 @@ func (r rerunSourceLoader) verifyCopiedPipeline(ctx context.Context, o *observat
 	}
 	o.Lookup.Verdict, err = r.parts.Resolution.Verify(ctx, resolution.Document{Namespace: o.Run.Namespace, Kind: crds.KindPipeline, Raw: raw, Source: source})
 	if o.Lookup.Rejected != nil {
-		o.Lookup.Rejected = fmt.Errorf("the version of the Pipeline that the source run used is no longer available for verification%s: %w",
+		o.Lookup.Rejected = fmt.Errorf("cannot verify the original run's Pipeline because that version is no longer available%s: %w",
 			rerun.RerunAll, o.Lookup.Rejected)
 	}
 	return err

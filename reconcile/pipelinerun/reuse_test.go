@@ -67,7 +67,7 @@ func wantText(t *testing.T, got, want string) {
 	}
 }
 
-func TestRerunSkipsAFailedOnErrorContinueTaskIfItsDependentTaskSucceeded(t *testing.T) {
+func TestRerunDoesNotRepeatAnIgnoredFailureIfTheDependentTaskSucceeded(t *testing.T) {
 	c := rerunInput(t, "rerun-onerror-continue")
 	wantText(t, c.complete("oe", "lint", "notify"), "lint notify publish")
 	c.rerun("oe", "second")
@@ -78,7 +78,7 @@ func TestRerunSkipsAFailedOnErrorContinueTaskIfItsDependentTaskSucceeded(t *test
 		`Tasks Completed: 3 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; reused from PipelineRun "second": lint (ignored failure), publish`)
 }
 
-func TestFinallyTaskInARerunSeesStatusFailedForAFailedTaskThatWasNotRepeated(t *testing.T) {
+func TestFinallyTaskInARerunSeesAnIgnoredFailureFromTheOriginalRun(t *testing.T) {
 	c := newObjectCluster(t, "", `
 kind: PipelineRun
 metadata: {name: first}

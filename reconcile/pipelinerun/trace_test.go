@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-func TestTracedCopyOfAPlanHasTheSameActionsAndPrintsTheSameText(t *testing.T) {
+func TestConvertingAPlanForTracingPreservesItsActions(t *testing.T) {
 	p := planner.Plan{
 		Why: "test", Tasks: []string{"a"}, Results: []string{"b"}, Missing: []string{"c"}, Kinds: []string{"d"}, Confirm: true, Requeue: time.Second,
 		Pipelines: []types.NamespacedName{{Name: "e"}}, Remote: []planner.RemoteRef{{Task: "f"}},

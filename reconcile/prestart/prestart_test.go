@@ -49,7 +49,7 @@ func TestPodIsPrestartedOnceThePrecedingTasksPodIsScheduled(t *testing.T) {
 	})
 }
 
-func TestPrestartWaitsUntilThePrecedingTasksRetryPodIsScheduled(t *testing.T) {
+func TestPodIsNotPrestartedUntilTheRetryOfThePreviousTaskIsScheduled(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		a := taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
 		a.Status.PodName = "a-pod-retry1"
@@ -241,7 +241,7 @@ func TestUnschedulablePodEnqueuesRunsWhosePrestartedPodsUseTheLackingResource(t 
 }
 
 // Guarantee 7: a pod is not prestarted if a dry run shows that it could preempt other pods or has scheduling gates.
-func TestPreemptingOrGatedPodIsNotPrestarted(t *testing.T) {
+func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T) {
 	priority := func(value int32) option { return func(p *corev1.Pod) { p.Spec.Priority = &value } }
 	never := func(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }
 	gated := func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/queue"}} }

@@ -106,7 +106,7 @@ func TestRemoteDefinitionWithHarmlessMistakesLoadsWithAWarning(t *testing.T) {
 	}
 }
 
-func TestInvalidAnnotationOfARemoteTaskDoesNotFailAChild(t *testing.T) {
+func TestChildTaskRunIgnoresAnInvalidAnnotationOnItsRemoteTask(t *testing.T) {
 	s := scopeWith("{apiVersion: tekton.dev/v1, kind: Task, metadata: {annotations: {a: b, millrace.dev/max-parallel: '2'}}, spec: {steps: [{image: x}]}}")
 	if got, _ := loadRemote[crds.Task](t, s, crds.KindTask); !strings.Contains(got, "move it to the Pipeline") {
 		t.Errorf("a new run: got %s", got)
@@ -156,7 +156,7 @@ func TestRunWaitsForAMissingTaskOnlyInItsFirstThreeSeconds(t *testing.T) {
 	}
 }
 
-func TestLoadFailsIfThePipelineRunsStoredCopyOfARemoteTaskWasModified(t *testing.T) {
+func TestModifiedCopyOfARemoteTaskIsRejected(t *testing.T) {
 	s := scopeWith(betaTask) // the fake returns uncompressed data, which is invalid for a stored copy of a resolved Task
 	task, out, err := resolution.Load(t.Context(), s, crds.KindTask,
 		resolution.Reference[crds.Task]{Remote: crds.ResolverRef{Resolver: "git"}, PinnedBy: "parent"}, nil)

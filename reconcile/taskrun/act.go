@@ -262,7 +262,7 @@ func (r *Reconciler) createResolutionRequest(ctx context.Context, o *observation
 }
 
 func (r *Reconciler) fallBackToInitContainer(ctx context.Context, key types.NamespacedName, o *observation, a plan.FallBack) {
-	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
+	klog.FromContext(ctx).Info("A pod cannot get the entrypoint binary from an image volume; new pods will temporarily use an init container",
 		"because", a.Because, "for", initContainerFallbackPeriod)
 	namespace := key.Namespace
 	if status.UsesImageVolume(o.Pod) { // the pod passed admission but its image volume failed, so the node lacks support in every namespace

@@ -15,7 +15,7 @@ import (
 
 // This test runs the admission test cases through the reconciler's validation. A run that admission rejects,
 // or warns will fail, must fail. Every other run must be valid.
-func TestTaskRunFailsValidationOnlyIfAdmissionRejectsItOrWarnsOfFailure(t *testing.T) {
+func TestReconcilerAndWebhookAgreeOnWhichTaskRunsAreInvalid(t *testing.T) {
 	verdicts.Play(t, []string{"task", "variables", "taskrun"}, map[string]string{
 		"# In the dotted way a name ends at the dot.": "the reconciler supports it",
 		"# A word about that comes with it.":          "it does no harm",

@@ -20,7 +20,7 @@ func (c *cluster) scheduled() {
 
 // The run of a slow-starting pod is reconciled 20 times a second. The pod's Events must be listed only at growing
 // intervals, and the warning must be written to the status only once.
-func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
+func TestPodEventsAreNotListedOnEveryReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.warning = "FailedMount: no such thing"
@@ -83,7 +83,7 @@ func clusterWithReportedWarning(t *testing.T) *cluster {
 	return c
 }
 
-func TestFailedEventReadKeepsTheWarningAndIsNotRetriedEarly(t *testing.T) {
+func TestRunKeepsPodWarningAndBacksOffIfListingEventsFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := clusterWithReportedWarning(t)
 		time.Sleep(15 * time.Second)

@@ -165,7 +165,7 @@ func TestMirrorMustBeAURL(t *testing.T) {
 	}
 }
 
-func TestRegistryEvictsWhenCacheIsFull(t *testing.T) {
+func TestImageCacheStaysWithinItsSizeLimit(t *testing.T) {
 	r := must(NewRegistry(RegistryConfig{}))
 	for i := range 2 * maxCachedImages {
 		r.cacheImage(v1.Hash{Hex: fmt.Sprint(i)}, Image{})

@@ -101,7 +101,7 @@ func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *test
 
 // A live read finds no pod, but the stalled cache shows that the pod started before it was deleted.
 // The reconciler must record that start, or it would run the steps again.
-func TestPodStartIsRecordedIfOnlyTheCacheStillHasThePod(t *testing.T) {
+func TestReconcilerLearnsFromTheCacheThatADeletedPodHadStarted(t *testing.T) {
 	key, run, cached := runWithStartedPod("build")
 	r := New(Config{}, Parts{
 		Client: podless{},

@@ -61,7 +61,7 @@ func TestCompletedRunIsReconciledUntilItsPodCompletes(t *testing.T) {
 }
 
 // The controller completes a run and crashes before stopping its pod. The next controller stops the pod when it reaches the cache.
-func TestCompletedRunsPodIsStoppedWhenItAppearsInTheCache(t *testing.T) {
+func TestPodOfACompletedRunIsStoppedOnceThePodIsCached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -149,7 +149,7 @@ func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 }
 
 // With KeepPodOnCancel, only an unstarted pod is deleted. If it starts just before the delete, it is stopped and kept.
-func TestPodThatStartsDuringDeletionIsKept(t *testing.T) {
+func TestCancelledRunKeepsAPodThatStartsJustBeforeTheDeleteRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.rec.deps.Settings = func(to *Config) { to.KeepPodOnCancel = true }

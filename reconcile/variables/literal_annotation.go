@@ -52,7 +52,7 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 		return spec, fmt.Errorf("encode annotation %s: %w", LiteralsAnnotation, err)
 	}
 	if len(raw) > maxLiteralsAnnotationBytes {
-		return spec, fmt.Errorf("%w: the annotation that records them needs %d bytes and the limit is %d; pass large data in a workspace",
+		return spec, fmt.Errorf("%w: the annotation that tracks where results are used needs %d bytes and the limit is %d; pass large data in a workspace",
 			ErrTooManyLiterals, len(raw), maxLiteralsAnnotationBytes)
 	}
 	metav1.SetMetaDataAnnotation(meta, LiteralsAnnotation, string(raw))

@@ -66,7 +66,7 @@ func TestChildRunParamsAreNotExpandedIfTheLiteralsAnnotationIsMissingOrInvalid(t
 	}
 }
 
-func TestOversizedLiteralsAnnotationIsRejected(t *testing.T) {
+func TestAnnotationThatMarksTextAsLiteralHasASizeLimit(t *testing.T) {
 	if _, err := Seal(&metav1.ObjectMeta{}, specWithParam(Literal(strings.Repeat("$(", maxLiteralsAnnotationBytes)))); err == nil {
 		t.Error("an oversized annotation was accepted")
 	}

@@ -87,7 +87,7 @@ func TestLogsCommandPrintsLogsAndExitStatusOfSelectedRun(t *testing.T) {
 	s.compareWith("testdata/logs/failing.txt")
 }
 
-func TestLogsWithRetryFailFastAndParallelLimits(t *testing.T) {
+func TestLogsCommandFollowsRunsThatRetryOrFailFastOrLimitParallelism(t *testing.T) {
 	t.Parallel()
 	s := newLogsSession(t)
 	s.must("create", "-f", "local/logs-controls.yaml")

@@ -105,7 +105,7 @@ func TestWorkersPartitionDelaysRetryUntilNodeIsOutOfService(t *testing.T) {
 	s.wantRetried("cut-off", `"reason":"PodDeleted"`)
 }
 
-func TestWorkersDeletedNodeCausesRetry(t *testing.T) {
+func TestWorkersTaskRunIsRetriedIfItsNodeIsDeleted(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	names := strings.Fields("a b c d e f g h")
 	s.startOn(node, names...)
@@ -124,7 +124,7 @@ func TestWorkersRebootCausesRetry(t *testing.T) {
 	s.wantRetried("r", "exited with code 255: Unknown: its node or container runtime restarted")
 }
 
-func TestWorkersDrainCausesRetry(t *testing.T) {
+func TestWorkersTaskRunIsRetriedIfItsNodeIsDrained(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	s.startOn(node, "r")
 	s.fault("drain", node)
@@ -132,7 +132,7 @@ func TestWorkersDrainCausesRetry(t *testing.T) {
 }
 
 // For compatibility, retry-on: PodEvicted also matches a pod that is evicted for exceeding its own storage limit.
-func TestWorkersStorageLimitEvictionCausesRetry(t *testing.T) {
+func TestWorkersEvictAPodOverItsStorageLimitAndTheRunIsRetried(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

@@ -131,7 +131,7 @@ func TestNodesConsecutiveTasksOfAPipelineRunUseTheSameNode(t *testing.T) {
 	}
 }
 
-func TestNodesPodsSpreadWithoutCoscheduling(t *testing.T) {
+func TestNodesDifferForARunsPodsIfCoschedulingIsDisabled(t *testing.T) {
 	if together, _ := newNodeSpace(t, "disabled").placeRuns(10); together == 10 {
 		t.Error("pods are colocated even without coscheduling, so the coscheduling tests prove nothing")
 	}
@@ -180,7 +180,7 @@ func TestNodesCoschedulePipelineRunsPutsAllTasksOnOneNode(t *testing.T) {
 	s.must("wait", "--for=condition=Ready", "pods", "-l", "tekton.dev/pipelineRun=long", "--timeout="+patience.String())
 }
 
-func TestNodesIsolateModeAllowsOneRunPerNode(t *testing.T) {
+func TestNodesHostOnePipelineRunEachInIsolateMode(t *testing.T) {
 	s := newNodeSpace(t, "isolate-pipelinerun")
 	s.create(diskRun("r0", "a") + diskRun("r1", "a") + diskRun("r2", "a"))
 	a, b, c := s.nodeOf("r0-a"), s.nodeOf("r1-a"), s.nodeOf("r2-a")

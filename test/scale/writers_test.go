@@ -51,7 +51,7 @@ func TestAuditLogCheckFailsIfNoReplicaWroteInAnExpectedNamespace(t *testing.T) {
 	}
 }
 
-func TestFailoverCheckRequiresAnOwnerChangeButAtMostOnePerNamespace(t *testing.T) {
+func TestFailoverCheckFailsIfNoNamespaceChangesOwnerOrOneChangesTwice(t *testing.T) {
 	for why, c := range map[string]struct {
 		want  string
 		lines []string

@@ -93,7 +93,7 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	now := k.now()
 	s := k.currentRotationState(parseSecret(secret), holders, now)
 	p := planRotation(s, now, k.cfg)
-	klog.FromContext(ctx).V(4).Info("Planned the next webhook certificate rotation step", "plan", p.String(), "until", p.requeueAt)
+	klog.FromContext(ctx).V(4).Info("Planned the next step in rotating the webhook certificate", "plan", p.String(), "until", p.requeueAt)
 	if p.useCertFromSecret {
 		k.certsInUse = s.certState
 		k.certsInUse.signingCA = nil // do not keep the CA key in memory

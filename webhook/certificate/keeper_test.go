@@ -292,7 +292,7 @@ func TestNewReplicaKeepsExistingCAsInCABundlesIfTheSecretIsMissing(t *testing.T)
 	}
 }
 
-func TestOverwrittenBundleIsRestored(t *testing.T) {
+func TestOverwrittenCABundleIsRestored(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()

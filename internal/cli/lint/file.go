@@ -95,7 +95,7 @@ func (f *file) readDocuments(stdin io.Reader) (documents []*document, err error)
 		return nil, err
 	}
 	if yamlread.Indicators(text) > maxYAMLIndicatorsPerFile {
-		err = fmt.Errorf("the file has more than %d YAML indicators (, : ? [ { # -): split it", maxYAMLIndicatorsPerFile)
+		err = fmt.Errorf("the file has more than %d YAML syntax characters (, : ? [ { # -): split it", maxYAMLIndicatorsPerFile)
 	} else {
 		documents, err = f.splitDocuments(text)
 	}

@@ -32,7 +32,7 @@ func TestOversizedYAMLInputIsRejected(t *testing.T) {
 		"YAML documents":   {strings.Repeat("---\n", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it [syntax]"}},
 		"JSON documents":   {strings.Repeat("{}", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it [syntax]"}},
 		"dense documents": {strings.Repeat("--- ["+strings.Repeat("a,", 90_000)+"]\n", 6), 0, []string{
-			"<stdin>:1:1: the file has more than 500000 YAML indicators (, : ? [ { # -): split it [syntax]",
+			"<stdin>:1:1: the file has more than 500000 YAML syntax characters (, : ? [ { # -): split it [syntax]",
 		}},
 	} {
 		report := check(t, c.input, "-")

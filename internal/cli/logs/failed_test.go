@@ -54,7 +54,7 @@ func TestFailedFlagOmitsLogsOfCancelledTasksIfAnotherTaskFailed(t *testing.T) {
 	}
 }
 
-func TestFailedFlagPrintsLogOfAFailedStepWhoseOnErrorIsContinueAndFail(t *testing.T) {
+func TestFilteringLogsByFailureIncludesAFailedStepThatDidNotStopTheTask(t *testing.T) {
 	s := newFakeCluster()
 	r := s.addFailedTask("build-a", crds.TaskRunReasonStepFailed)
 	r.Status.Steps[1].Terminated.Reason = "Error"
@@ -62,7 +62,7 @@ func TestFailedFlagPrintsLogOfAFailedStepWhoseOnErrorIsContinueAndFail(t *testin
 	wantLines(t, printed(t, s, Config{Failed: true}), "[a : continued] output", "-- TaskRun ci/build-a has failed: StepFailed: m")
 }
 
-func TestFailedFlagSearchesNestedPipelines(t *testing.T) {
+func TestLogsOfFailedStepsAreFoundInNestedPipelines(t *testing.T) {
 	s := newFakeCluster()
 	s.addFailedTask("build-sibling", crds.TaskRunReasonCancelled)
 	s.addFailedTask("deep", crds.TaskRunReasonStepFailed)
@@ -79,7 +79,7 @@ func TestFailedFlagSearchesNestedPipelines(t *testing.T) {
 	wantLines(t, printed(t, s, Config{Failed: true}), "-- PipelineRun ci/build-nested has failed: Failed: m")
 }
 
-func TestFailedFlagWithFollowWaitsForTheRunToFinish(t *testing.T) {
+func TestFollowingLogsOfFailedStepsWaitsForTheRunToFinish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "good")

@@ -125,7 +125,7 @@ func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 	}
 }
 
-func TestRunWithoutLogsPrintsItsConditionAndSetsExitStatus(t *testing.T) {
+func TestLogsCommandReportsRunStatusIfThereAreNoLogs(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]string{
 		corev1.ConditionTrue:  "-- PipelineRun ci/build has no log: Why: because\n<nil>",
 		corev1.ConditionFalse: "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",

@@ -92,7 +92,7 @@ func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipe
 		spec = source.Spec.PipelineSpec
 	}
 	if spec == nil {
-		p.warnf("the tasks are not known until the new run starts; all of them run")
+		p.warnf("cannot list the tasks before the new run starts; every task will run")
 		return
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {

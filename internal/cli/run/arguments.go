@@ -190,7 +190,8 @@ func (d declarations) unknown(what string, known []string) error {
 	known = slices.Compact(slices.Sorted(slices.Values(known)))
 	switch {
 	case d.external:
-		return fmt.Errorf("%s does not set this %s, and its definition is not in the files; add the %s to spec.%ss, or add the definition with -f",
+		return fmt.Errorf("%s does not set this %s, and the files do not define the Pipeline or Task that it runs; "+
+			"add the %s to spec.%ss, or add the definition with -f",
 			d.owner, what, what, what)
 	case len(known) == 0:
 		return fmt.Errorf("%s has no %ss; remove the flag", d.owner, what)

@@ -132,7 +132,8 @@ func requestDebugToken(ctx context.Context, core typedcorev1.ServiceAccountsGett
 			install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
 	}
 	if err != nil {
-		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s",
+		return "", fmt.Errorf("request a token for /debug (needs permission to create serviceaccounts/token of %s/%s): "+
+			"%w; to connect without a token, use port forwarding: %s",
 			install.Namespace, install.ServiceAccount, err, install.portForwardHint(pod))
 	}
 	return issued.Status.Token, nil
@@ -150,7 +151,7 @@ func (install Install) explainError(pod string, body []byte, err error) error {
 	case err == nil:
 		return nil
 	case strings.Contains(message, "error trying to reach service"):
-		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, "+
+		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start the controller with --debug-bind-address=:%s, "+
 			"or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
 	case apierrors.IsForbidden(err):
 		return fmt.Errorf("query controller pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)",

@@ -265,7 +265,7 @@ func TestErrorsIncludeTheFix(t *testing.T) {
 		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug " +
 			"(single-namespace installs omit it); use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
 		"no token": {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): " +
-			"is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+			"is forbidden; to connect without a token, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
 		"forbidden": {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
 	} {
 		t.Run(name, func(t *testing.T) {

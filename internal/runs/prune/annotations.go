@@ -100,7 +100,7 @@ func checkPrunerKeys(labels, annotations map[string]string, supportedNames []str
 	for _, key := range prunerKeys(labels) {
 		// Allow the two labels that Tekton's pruner puts on its own objects.
 		if key != annotationPrefix+"config-type" && key != annotationPrefix+"release" {
-			return fmt.Errorf("label %s has no effect: remove it; limits are annotations of a run", key)
+			return fmt.Errorf("label %s has no effect: remove it; to set a cleanup limit, annotate the run", key)
 		}
 	}
 	return nil

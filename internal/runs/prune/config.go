@@ -157,7 +157,7 @@ func validateGroups(path string, groups []runGroup, global *limits) error {
 				sums[s] += int64(*n)
 			}
 			if sums[s] > int64(global.maxForNamespaces(s)) {
-				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them",
+				return fmt.Errorf("%s.%s: the limits of all selectors add up to %d, over the cluster's limit of %d: lower them",
 					at, g.effectiveName(s), sums[s], global.maxForNamespaces(s))
 			}
 		}

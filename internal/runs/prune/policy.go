@@ -67,7 +67,7 @@ func (p *policy) addNamespaceConfigMap(c *corev1.ConfigMap) {
 func (p *policy) checkConfigMap(c *corev1.ConfigMap, key string, err error) bool {
 	for _, other := range slices.Concat(slices.Sorted(maps.Keys(c.Data)), slices.Sorted(maps.Keys(c.BinaryData))) {
 		if other != key && !strings.HasPrefix(other, "_") {
-			err = fmt.Errorf("the key %s is unknown: put the whole policy under %s, and start the key of a comment with _", other, key)
+			err = fmt.Errorf("the key %s is unknown: put the whole policy under %s; only keys that start with _ are ignored", other, key)
 			break
 		}
 	}
@@ -157,8 +157,9 @@ func (n *namespaceSpec) matchGroup(r *candidateRun, path string) ([]limitSource,
 		groups, list = n.TaskRuns, "taskRuns"
 	}
 	if r.annotations.nameLabel != "" && r.annotations.nameLabelValue == "" && slices.ContainsFunc(groups, func(g runGroup) bool { return g.Name != "" }) {
-		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation",
-			annotationPrefix, nameLabelAnnotation, r.annotations.nameLabel)
+		return nil,
+			fmt.Errorf("annotation %s%s: the run has no label %.100q, which is needed to choose its cleanup limits: add the label, or remove the annotation",
+				annotationPrefix, nameLabelAnnotation, r.annotations.nameLabel)
 	}
 	for i := range groups {
 		if g := &groups[i]; g.Name != "" && g.Name == r.definitionName() {

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 )
 
-func TestUserActionsReturnsTheAPIWritesOfSimulatedUsers(t *testing.T) {
+func TestAPIWritesOfSimulatedUsersAreRecorded(t *testing.T) {
 	for workload, want := range map[string]string{
 		"one step": "0s create stepactions blue/greet; 0s create persistentvolumeclaims blue/shared; " +
 			"0s create pipelines blue/release; 0s create tasks blue/build; 5s create taskruns blue/a Succeeded",

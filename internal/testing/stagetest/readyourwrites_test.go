@@ -130,7 +130,7 @@ func TestReconcileWaitsForWatchEventOfItsOwnWrite(t *testing.T) {
 
 // A write to an object outside the watch's selector produces no event. Only a bookmark shows that the cache has
 // passed the write's resourceVersion.
-func TestBookmarkEndsWaitForCacheWhenWriteProducesNoWatchEvent(t *testing.T) {
+func TestWatchBookmarkUnblocksAReconcileThatIsWaitingForTheCache(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()
@@ -153,7 +153,7 @@ func TestRelistEndsWaitForCacheWhenWrittenObjectWasDeleted(t *testing.T) {
 
 // If the watch never delivers the event for a reconciler's write, the worker waits for the cache three times, ten seconds each.
 // The worker then calls the reconciler anyway, with a flag that says that the cache may be stale.
-func TestReconcileProceedsWithStaleCacheAfterThreeCacheWaitsTimeOut(t *testing.T) {
+func TestWorkerStopsWaitingForAStaleCacheAfterThreeTimeouts(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()

@@ -179,8 +179,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	b.addBreakpoints(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
 	if name := findDuplicateVolumeName(pod.Spec.Volumes); name != "" {
-		return nil, failure.Invalid("there is more than one volume with the name %q; the names of volumes in the task, "+
-			"in the pod template and of this controller (%s*) must differ", name, layout.VolumePrefix)
+		return nil, failure.Invalid("there is more than one volume with the name %q; use unique names across the task "+
+			"and the pod template, and avoid the controller's own names (%s*)", name, layout.VolumePrefix)
 	}
 	return pod, nil
 }

@@ -47,7 +47,7 @@ func TestPodCountsAsCompletedIfAStepCannotWriteItsCompletionFile(t *testing.T) {
 }
 
 // A stale cached pod shows a finished step as running. The step's stored results must be kept.
-func TestStepResultsSurviveStalePod(t *testing.T) {
+func TestStepResultsAreKeptIfTheCachedPodIsStale(t *testing.T) {
 	spec := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	view := func(state corev1.ContainerState, before []crds.StepState) []crds.StepState {
