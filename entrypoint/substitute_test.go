@@ -42,7 +42,7 @@ func TestSubstitutionIsNotRecursive(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "$(steps.0.results.token) $(m=step-0/token)\n")
 }
 
-func TestOnlyExactResultReferencesInEnvVarsNamedByEnvFlagAreSubstituted(t *testing.T) {
+func TestStepResultsAreSubstitutedOnlyInListedEnvVars(t *testing.T) {
 	const lookalikes = " $(steps.0.results.text) $(n=step-0/text) $(=step-0/text)"
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)

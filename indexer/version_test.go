@@ -100,7 +100,7 @@ func TestWaitForRejectsResourceVersionThatIsNotAPositiveInteger(t *testing.T) {
 }
 
 // An aggregated API may return non-numeric resourceVersions. Waiters must then fail instead of blocking forever.
-func TestBlockedWaitForFailsIfCacheGetsNonNumericResourceVersion(t *testing.T) {
+func TestWaitingForTheCacheFailsIfANonNumericResourceVersionArrives(t *testing.T) {
 	for _, before := range []string{"", "10"} {
 		synctest.Test(t, func(t *testing.T) {
 			x := indexer.New("pods")

@@ -224,7 +224,7 @@ func TestWaitBlocksUntilEveryCacheReachesHighestWrittenResourceVersion(t *testin
 }
 
 // A second write is recorded while Wait is blocked on the first. The next Wait call must block until the cache has the second write.
-func TestNextWaitBlocksUntilCacheHasWriteMadeDuringPreviousWait(t *testing.T) {
+func TestWriteMadeWhileWaitingForTheCacheIsStillTracked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "2")
@@ -337,7 +337,7 @@ func TestSuccessfulWaitForTheCacheResetsTheTimeoutCount(t *testing.T) {
 
 // The count of consecutive cache timeouts must restart when the cache catches up. This also applies to a key that is
 // flagged (by Gate.Doubt) because one of its API writes may or may not have succeeded.
-func TestTimeoutCountResetsWhenCacheCatchesUpEvenIfAWriteMayHaveFailed(t *testing.T) {
+func TestCountOfTimeoutsIsResetWhenCacheCatchesUpAfterAnUnconfirmedWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -359,7 +359,7 @@ func TestTimeoutCountResetsWhenCacheCatchesUpEvenIfAWriteMayHaveFailed(t *testin
 	})
 }
 
-func TestUnknownWriteOutcomeMarksCacheUntrustedUntilClearIsCalled(t *testing.T) {
+func TestKeyStaysFlaggedUntilClearedIfItsAPIWriteMayHaveFailed(t *testing.T) {
 	pods, gate := newCache(5), reconcile.NewGate()
 	gate.Doubt(keyA)
 	gate.Wrote(keyA, pods, "4")

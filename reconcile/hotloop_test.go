@@ -23,7 +23,7 @@ func gaps(times []time.Time) (all []time.Duration) {
 
 // Guarantee 9: hot loops and repeated panics are throttled.
 // A key that requeues itself every millisecond gets exponentially longer delays.
-func TestRequeueAfterHotLoopIsThrottled(t *testing.T) {
+func TestReconcileThatRequeuesItselfEveryMillisecondIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Time
 		others := 0

@@ -81,7 +81,7 @@ func TestValidObjectIsAllowed(t *testing.T) {
 	}
 }
 
-func TestWebhookDetectsUnmutatedSpecByComparingItsHashWithTheObjectName(t *testing.T) {
+func TestWebhookReportsWhetherAdmissionLeftTheSpecUnchanged(t *testing.T) {
 	name := validation.UnmutatedName([]byte(`{"taskSpec": {"steps": [{"script": "true", "image": "busybox"}]}}`))
 	for object, want := range map[string]bool{good: true, strings.Replace(good, "busybox", "mirror/busybox", 1): false} {
 		body := strings.ReplaceAll(review{object: object}.body(), `"build"`, `"`+name+`"`)

@@ -72,7 +72,7 @@ func TestKeysWhoseRequeueDelayExpiredBecomeReadyInBatches(t *testing.T) {
 
 // Guarantee 15: an expired AddAfter delay is reported as a reason for the next reconcile, even if the queue's timer has not fired yet.
 // The test stops the timer to simulate a late timer.
-func TestExpiredAddAfterIsReportedAsReconcileReasonEvenIfTimerIsLate(t *testing.T) {
+func TestOverdueRequeueIsListedAsAReasonForTheNextReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})

@@ -173,7 +173,7 @@ func TestReschedulingRetriesAfterOutageNeverPostponesARetry(t *testing.T) {
 }
 
 // Queue.Release does not shorten a key's backoff twice in a row. It may do so again after a successful reconcile or an AddUrgent.
-func TestBackoffCanBeShortenedAgainAfterSuccessfulReconcileOrAddUrgent(t *testing.T) {
+func TestAnotherEarlyRetryIsAllowedAfterASuccessOrAnUrgentEnqueue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.failWithServerError("ns/a", 0)

@@ -560,7 +560,7 @@ func TestFailedReconcileSkipsBackoffIfObjectWasRecreatedMeanwhile(t *testing.T) 
 	})
 }
 
-func TestResetOfAReadyKeyKeepsItReady(t *testing.T) {
+func TestResettingAQueuedKeyDoesNotRemoveItFromTheQueue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Reset("ns/unknown")
 		r.Add("ns/a", because("delete"))

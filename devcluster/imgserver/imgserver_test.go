@@ -297,7 +297,7 @@ func TestImageDigestIsReproducible(t *testing.T) {
 	}
 }
 
-func TestSlowPullNameDelaysThePull(t *testing.T) {
+func TestImageWithTheSlowPullPrefixIsServedAfterADelay(t *testing.T) {
 	f := newFixture(t)
 	start := time.Now()
 	f.wantPull("slow-pull/a:1", digestOf(t, f.base))

@@ -190,7 +190,7 @@ func checkStatic(t *testing.T, name string, r io.Reader, machine elf.Machine) {
 }
 
 // crane, skopeo and ctr look up an image in an OCI layout by its ref.name annotation.
-func TestLayoutHasOneIndexNamedByTag(t *testing.T) {
+func TestOCILayoutHasOneImageIndexAnnotatedWithTheTag(t *testing.T) {
 	dir, _ := buildLayout(t, "-module", stubModule(t), "-tag", "latest", "-platform", "linux/amd64")
 	root, err := layout.ImageIndexFromPath(dir)
 	must(t, err)

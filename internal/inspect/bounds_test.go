@@ -60,7 +60,7 @@ func TestKeyHistoriesStayWithinTheMemoryLimit(t *testing.T) {
 }
 
 // Guarantee 4: a key in a hot loop uses bounded memory and does not evict the history of other keys.
-func TestHistoryOfOneKeyIsBounded(t *testing.T) {
+func TestReconcileHistoryOfOneObjectHasASizeLimit(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	quiet, hot := types.NamespacedName{Namespace: "ci", Name: "quiet"}, types.NamespacedName{Namespace: "ci", Name: "hot"}
 	recordReconciles(c, quiet, 1)

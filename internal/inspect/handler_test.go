@@ -50,7 +50,7 @@ func TestBadRequestNamesInvalidParameter(t *testing.T) {
 	})
 }
 
-func TestKeyReportIsServedAsJSONOrText(t *testing.T) {
+func TestDebugReportForAnObjectIsServedAsJSONOrText(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.queue.Add(build, workqueue.Cause{Source: "test", Event: "update"})
 		h := r.inspector.Handler()

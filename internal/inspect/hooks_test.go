@@ -10,7 +10,7 @@ import (
 )
 
 // A hook added to a Trace struct must also be added to its Then method, or combining two traces silently drops the hook.
-func TestCombinedTracesCallEveryHook(t *testing.T) {
+func TestCombiningTwoSetsOfTraceHooksKeepsEveryHook(t *testing.T) {
 	for _, none := range []any{workqueue.Trace[string]{}, reconcile.Trace{}, reflector.Trace{}} {
 		kind := reflect.TypeOf(none)
 		calls := make([]string, kind.NumField())

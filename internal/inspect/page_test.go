@@ -35,7 +35,7 @@ func TestPageLoadsNoExternalResources(t *testing.T) {
 }
 
 // Guarantee 5: the debug page's script renders data only as text, which prevents cross-site scripting.
-func TestScriptNeverInsertsMarkup(t *testing.T) {
+func TestDebugPageJavaScriptNeverInsertsRawHTML(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	if found := regexp.MustCompile(`innerHTML|outerHTML|insertAdjacentHTML|document\.write|eval\(|new Function|DOMParser`).FindAllString(js, -1); found != nil {
 		t.Errorf("the script uses %q", found)

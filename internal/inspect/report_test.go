@@ -138,7 +138,7 @@ func TestDebugReportShowsThatAKeyIsQueuedWithHighPriority(t *testing.T) {
 }
 
 // Guarantee 3: Explain reports a key as unknown if it is not cached, not queued and has no history.
-func TestUnknownKeyHasNoReport(t *testing.T) {
+func TestUnknownObjectHasNoDebugReport(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		if _, known := r.inspector.Explain(r.control, types.NamespacedName{Namespace: "ci", Name: "none"}); known {
 			r.t.Error("Explain knows a key that never existed")

@@ -42,7 +42,7 @@ func runUntilSynced(t *testing.T, store *indexer.Indexer, deltas *fifo.FIFO, han
 }
 
 // OwnerRunning decides whether a cached pod stays uncompressed. It is true if any owner, matched by UID, has not completed.
-func TestOwnerRunningIsTrueOnlyIfAnOwnerOfThePodIsUnfinished(t *testing.T) {
+func TestPodCountsAsActiveOnlyWhileATaskRunThatOwnsItIsUnfinished(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	taskRuns := indexer.New("taskruns")
 	working := NewActive(taskRuns, succeeded)

@@ -222,7 +222,7 @@ func TestRerunHidesReusedImageResultsFromTektonChains(t *testing.T) {
 	}
 }
 
-func TestRerunHidesArtifactsBuiltFromReusedTasksFromTektonChains(t *testing.T) {
+func TestRerunPreventsSigningOfArtifactsThatDependOnReusedTasks(t *testing.T) {
 	for emitted, signed := range map[string]string{"r": "", "IMAGES": "failed"} {
 		c := newObjectCluster(t, "", `
 kind: PipelineRun

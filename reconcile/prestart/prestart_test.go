@@ -227,7 +227,7 @@ func TestPrestartedPodIsDeletedToFreeCPUEvenIfItsRunsReconcileFails(t *testing.T
 	}
 }
 
-func TestUnschedulablePodEnqueuesRunsWhosePrestartedPodsUseTheLackingResource(t *testing.T) {
+func TestRunIsEnqueuedIfItsPrestartedPodHoldsResourcesThatAnotherPodNeeds(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, waitingPod("b", usesCPU))
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))

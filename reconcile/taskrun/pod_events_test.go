@@ -113,7 +113,7 @@ func TestEventsOfAStuckPendingPodAreListedEightTimesInTheFirstHour(t *testing.T)
 }
 
 // A reconcile between two checks of the pod's Events requeues for the remaining time, not for a full interval.
-func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
+func TestExtraReconcileDoesNotDelayPollingForPodEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)

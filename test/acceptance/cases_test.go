@@ -23,7 +23,7 @@ func refusedByWebhook(code int32, fields ...string) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-func TestAdmissionCasePassesOnlyWithTheExpectedResponseAndFieldPath(t *testing.T) {
+func TestAcceptanceSuiteChecksTheAdmissionDecisionAndTheRejectedField(t *testing.T) {
 	bySchema := apierrors.NewInvalid(schema.GroupKind{Kind: "Task"}, "x", field.ErrorList{
 		field.Required(field.NewPath("spec", "steps").Index(0).Child("image"), "x")})
 	refuse := func(paths ...string) sample { return sample{Verdict: "refuse", Paths: paths} }

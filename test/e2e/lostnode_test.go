@@ -117,7 +117,7 @@ func TestWorkersTaskRunIsRetriedIfItsNodeIsDeleted(t *testing.T) {
 	}
 }
 
-func TestWorkersRebootCausesRetry(t *testing.T) {
+func TestWorkersThatRebootCauseTheirTaskRunsToBeRetried(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	s.startOn(node, "r")
 	s.fault("reboot", node)

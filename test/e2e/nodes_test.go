@@ -115,7 +115,7 @@ func TestNodesPodsSharingAPVCAreColocated(t *testing.T) {
 	}
 }
 
-func TestNodesConsecutiveTasksOfAPipelineRunUseTheSameNode(t *testing.T) {
+func TestNodesAreReusedByConsecutiveTasksThatShareAWorkspace(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
 	const runs = 6 // more runs than nodes, so that every node also has pods of other runs
 	for i := range runs {
@@ -155,7 +155,7 @@ func TestNodesNextTaskMovesOffCordonedNodeOncePVCIsUnused(t *testing.T) {
 	s.untilPipelineRun("r", "Succeeded")
 }
 
-func TestNodesCoschedulePipelineRunsPutsAllTasksOnOneNode(t *testing.T) {
+func TestNodesAreReusedByTasksOfACoscheduledPipelineRunUnlessCordoned(t *testing.T) {
 	s := newNodeSpace(t, "pipelineruns")
 	s.create(diskRun("r", "a"+withDisk, "b, runAfter: [a]", "c, runAfter: [b]"))
 	first := s.nodeOf("r-a")

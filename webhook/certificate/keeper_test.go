@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestFirstReplicaCreatesSecretAndBundles(t *testing.T) {
+func TestFirstReplicaCreatesTheCertificateSecretAndSetsCABundles(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "no certificate") {

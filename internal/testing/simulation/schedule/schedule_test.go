@@ -20,7 +20,7 @@ func ExampleSeed() {
 	// Output: true false
 }
 
-func TestRandomValueDiffersWhenSameInputTextIsSplitDifferently(t *testing.T) {
+func TestSeededRandomValueDependsOnArgumentBoundaries(t *testing.T) {
 	if schedule.Seed(1).Draw("ab", "c") == schedule.Seed(1).Draw("a", "bc") {
 		t.Error(`("ab", "c") and ("a", "bc") give the same draw`)
 	}
