@@ -312,7 +312,8 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 						time.Sleep(time.Minute)
 						s.succeed("build", "s")
 					})
-					if (err != nil) != c.more || c.more && err.Error() != "read the log of step s in TaskRun ci/build: output may be incomplete: pod build-pod is gone" {
+					if (err != nil) != c.more || c.more &&
+						err.Error() != "read the log of step s in TaskRun ci/build: output may be incomplete: pod build-pod is gone" {
 						t.Error(err)
 					}
 					wantLines(t, got+"--\n", append(c.want, "--")...)

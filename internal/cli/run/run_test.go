@@ -207,7 +207,8 @@ func TestParamFlagRejectsNewParamIfThePipelineDefinitionIsNotProvided(t *testing
 	expect(t, r.External, `['Pipeline "p"']`)
 	_, err := build(t, files, "", Arguments{Params: []string{"b=1"}})
 	expectError(t, err,
-		`-p b: PipelineRun "r" does not set this param, and the files do not define the Pipeline or Task that it runs; add the param to spec.params, or add the definition with -f`)
+		`-p b: PipelineRun "r" does not set this param, and the files do not define the Pipeline or Task that it runs; `+
+			`add the param to spec.params, or add the definition with -f`)
 }
 
 func FuzzArguments(f *testing.F) {
