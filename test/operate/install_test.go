@@ -138,7 +138,7 @@ func (p *installTest) checkInstalled(what string, replicas int) {
 		ready := shell(p.t, p.new.dir, "kubectl -n tekton-pipelines get deployment/millrace-controller -o jsonpath='{.status.readyReplicas}'").out
 		bundles := shell(p.t, p.new.dir,
 			`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations,crds -o json | grep -c '"caBundle": "[^"]'`).out
-		return ready == strconv.Itoa(replicas) && bundles == "7"
+		return ready == strconv.Itoa(replicas) && bundles == "6" // two admission webhooks, and four CRDs with conversion
 	})
 	if s := shell(p.t, p.new.dir, "kubectl diff "+what); s.err != nil || s.out != "" {
 		p.t.Errorf("kubectl diff %s shows changes after the install: %v\n%s\n%s", what, s.err, s.out, s.stderr)
