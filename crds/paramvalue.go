@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"millrace/internal/fastjson"
 )
 
 // ParamType is the type of a parameter or result. If empty, it is inferred from the value.
@@ -92,7 +94,7 @@ func decodeIfStartsWith[T any](raw []byte, firstByte byte) (value T, ok bool) {
 // decodeString decodes a JSON string. For any other JSON value, it returns the JSON text itself.
 func decodeString(raw []byte) (string, error) {
 	var text string
-	if json.Unmarshal(raw, &text) == nil {
+	if fastjson.Unmarshal(raw, &text) == nil {
 		return text, nil
 	}
 	if !json.Valid(raw) {

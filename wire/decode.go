@@ -7,11 +7,31 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"millrace/internal/fastjson"
 	"millrace/wire/internal/protoscan"
 )
 
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
+
+// decodeInto decodes o into a zero T. ordinary is false if it called a DecodeJSON method.
+func decodeInto[T any](o *Object, into *T) (ordinary bool, err error) {
+	custom, isCustom := any(into).(jsonDecoder)
+	_, onlyForUnknownFields := any(into).(unknownFieldDecoder[T])
+	switch ordinary = true; {
+	case o.format == Protobuf:
+		err = o.unmarshalProtobuf(into, reflect.ValueOf(into).Elem())
+	case !isCustom:
+		err = fastjson.Unmarshal(o.Bytes(), into)
+	case !onlyForUnknownFields || !fastjson.Try(o.Bytes(), into, true):
+		*into = *new(T)
+		ordinary, err = false, custom.DecodeJSON(o.Bytes())
+	}
+	if err != nil {
+		return false, &DecodeError{Key: o.key, Type: reflect.TypeFor[T]().String(), Err: err}
+	}
+	return ordinary, nil
+}
 
 // unmarshalProtobuf decodes o into *into, whose reflect.Value is value. If *into is itself a
 // pointer, a new object is allocated for it.

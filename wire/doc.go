@@ -1,10 +1,10 @@
 // Package wire reads API server responses into objects without decoding them.
 //
-// client-go decodes every watch event into a struct, although most states are replaced
-// before any reconciler reads them. This package makes one pass over the bytes instead.
+// client-go decodes every watch event into a struct, although most events change only a
+// few of its fields. This package makes one pass over the bytes instead.
 // It extracts the metadata needed to store, index and route an object, plus any extra
-// fields declared as a Facet. The cache keeps the bytes and readers decode on demand,
-// so ten events for a waiting key cost one decode.
+// fields declared as a Facet. The cache keeps the bytes and readers decode on demand.
+// With a Decoded, they decode only the fields that changed since the previous read.
 //
 //	list  ─▶ Scanner.List   ─┬─▶ borrowed ─▶ Own or Cut ─▶ owned Object ─▶ fifo, indexer
 //	watch ─▶ Scanner.Events ─┘    Object                    ├─▶ Facet      read one field
@@ -12,7 +12,7 @@
 //	                                                        └─▶ Packer     compress
 //
 // Start reading at wire.go. The internal packages jsonscan and protoscan parse the two
-// formats, and compress wraps zstd.
+// formats, redecode compares two versions, and compress wraps zstd.
 //
 // # Borrowed and owned objects
 //

@@ -1,10 +1,7 @@
 package wire
 
 import (
-	"reflect"
 	"sync"
-
-	"k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/wire/internal/facet"
 	"millrace/wire/internal/input"
@@ -112,16 +109,8 @@ func (o *Object) Own() *Object {
 // retain its argument. For protobuf, T or *T must be a generated type such as corev1.Pod.
 func Decode[T any](o *Object) (T, error) {
 	var into, zero T
-	var err error
-	if o.format == Protobuf {
-		err = o.unmarshalProtobuf(&into, reflect.ValueOf(&into).Elem())
-	} else if custom, ok := any(&into).(interface{ DecodeJSON(raw []byte) error }); ok {
-		err = custom.DecodeJSON(o.Bytes())
-	} else {
-		err = json.Unmarshal(o.Bytes(), &into)
-	}
-	if err != nil {
-		return zero, &DecodeError{Key: o.key, Type: reflect.TypeFor[T]().String(), Err: err}
+	if _, err := decodeInto(o, &into); err != nil {
+		return zero, err
 	}
 	return into, nil
 }

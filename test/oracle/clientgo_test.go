@@ -48,10 +48,10 @@ func startClientGo(t *testing.T, k serverConfig, resync time.Duration) *side {
 	return s
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
+func must(tb testing.TB, err error) {
+	tb.Helper()
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 }
 

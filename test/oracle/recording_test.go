@@ -73,15 +73,15 @@ func (r resource) recorded(t *testing.T, file string) resource {
 	return r
 }
 
-func unpack(t *testing.T, file string) []byte {
-	t.Helper()
+func unpack(tb testing.TB, file string) []byte {
+	tb.Helper()
 	packed, err := os.ReadFile(recorded + file + ".zst")
-	must(t, err)
+	must(tb, err)
 	d, err := zstd.NewReader(nil)
-	must(t, err)
+	must(tb, err)
 	defer d.Close()
 	raw, err := d.DecodeAll(packed, nil)
-	must(t, err)
+	must(tb, err)
 	return raw
 }
 

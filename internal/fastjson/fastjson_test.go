@@ -1,0 +1,48 @@
+package fastjson
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	kjson "k8s.io/apimachinery/pkg/util/json"
+)
+
+type holder[T any] struct {
+	A T `json:"a"`
+}
+
+// FuzzUnmarshal compares values and errors with Kubernetes' decoder, mostly for types on which the two decoders differ.
+// Package test/oracle does the same for whole API objects.
+func FuzzUnmarshal(f *testing.F) {
+	for _, value := range []string{
+		`1`, `1.5`, `-0`, `4294967296`, `"1"`, `null`, `true`, `"YQ=="`, `"YR=="`, `[]`, `[1,null]`, `{ "a": 1 }`, `"\ud800"`, "\"\xff\"",
+		`1,"A":2`, `1,"a":null`, `"2020-01-01T1:00:00Z"`, `1}{`, `[`,
+	} {
+		f.Add([]byte(`{"a":` + value + `}`))
+	}
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		for _, initial := range []any{
+			holder[int32]{}, holder[int]{7}, holder[*bool]{}, holder[string]{}, holder[[]byte]{}, holder[[]int]{}, holder[[1]int]{}, holder[any]{},
+			holder[json.Number]{}, holder[json.RawMessage]{}, holder[time.Duration]{}, holder[time.Time]{}, holder[*metav1.Time]{},
+			holder[intstr.IntOrString]{}, holder[runtime.RawExtension]{}, holder[map[string]int]{}, struct{ A int }{}, struct{ holder[int] }{},
+			holder[map[string]any]{},
+			struct {
+				B holder[int] `json:",inline"`
+			}{},
+		} {
+			got, want := reflect.New(reflect.TypeOf(initial)), reflect.New(reflect.TypeOf(initial))
+			got.Elem().Set(reflect.ValueOf(initial))
+			want.Elem().Set(reflect.ValueOf(initial))
+			gotErr, wantErr := Unmarshal(raw, got.Interface()), kjson.Unmarshal(raw, want.Interface())
+			if fmt.Sprint(gotErr) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got.Interface(), want.Interface()) {
+				t.Errorf("%s: got %#v, %v; want %#v, %v", raw, got.Elem(), gotErr, want.Elem(), wantErr)
+			}
+		}
+	})
+}

@@ -1,0 +1,87 @@
+package redecode
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/fastjson"
+)
+
+// maxFields limits the field numbers in a schema. A struct that needs more is decoded as a whole.
+const maxFields = 64
+
+// A schema maps the fields of an encoding to those of a struct. JSON fields are numbered in the order of their declaration.
+type schema struct {
+	fields       []field
+	numberByName map[string]int
+}
+
+type field struct {
+	index  []int   // for reflect.Value.FieldByIndex
+	nested *schema // nil if the field is decoded as a whole
+}
+
+type schemas struct{ json, protobuf *schema }
+
+var schemasByType sync.Map //nolint:gochecknoglobals // memoizes schemasOf, a pure function
+
+func schemasOf(t reflect.Type) schemas {
+	cached, ok := schemasByType.Load(t)
+	if !ok {
+		cached = schemas{jsonSchema(t), protobufSchema(t)}
+		schemasByType.Store(t, cached)
+	}
+	s, _ := cached.(schemas)
+	return s
+}
+
+func jsonSchema(t reflect.Type) *schema {
+	s := &schema{numberByName: map[string]int{}}
+	if !fastjson.Supports(t) || !s.addJSONFields(t, nil) || len(s.fields) > maxFields || len(s.numberByName) < len(s.fields) {
+		return nil
+	}
+	return s
+}
+
+func (s *schema) addJSONFields(t reflect.Type, parent []int) bool {
+	if t.Kind() != reflect.Struct || fastjson.DecodesItself(t) {
+		return false
+	}
+	for f := range t.Fields() {
+		index := slices.Concat(parent, f.Index)
+		switch name, _, _ := strings.Cut(f.Tag.Get("json"), ","); {
+		case name == "-":
+		case name != "" || !f.Anonymous:
+			s.numberByName[cmp.Or(name, f.Name)] = len(s.fields)
+			s.fields = append(s.fields, field{index, jsonSchema(f.Type)})
+		case !s.addJSONFields(f.Type, index):
+			return false
+		}
+	}
+	return true
+}
+
+// protobufSchema accepts only the types whose Unmarshal method is known to be generated from their tags.
+func protobufSchema(t reflect.Type) *schema {
+	if t.Kind() != reflect.Struct || !strings.HasPrefix(t.PkgPath(), "k8s.io/api/") && t != reflect.TypeFor[metav1.ObjectMeta]() {
+		return nil
+	}
+	s := &schema{fields: make([]field, maxFields)}
+	for f := range t.Fields() {
+		if f.Type == reflect.TypeFor[metav1.TypeMeta]() {
+			continue // it is in the envelope
+		}
+		n, err := strconv.Atoi(strings.Split(f.Tag.Get("protobuf")+",", ",")[1])
+		if err != nil || n >= maxFields || s.fields[n].index != nil {
+			return nil
+		}
+		s.fields[n] = field{f.Index, protobufSchema(f.Type)}
+	}
+	return s
+}
