@@ -3,6 +3,8 @@ package indexer
 import (
 	"sync/atomic"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/wire"
 )
 
@@ -70,6 +72,17 @@ func (x *Indexer) decompressAndCount(c storedObject) *wire.Object {
 		x.decompressCount.Add(1)
 	}
 	return decompress(c)
+}
+
+// readKey returns an object to a reader, or nil, and reports whether the object was unused until now.
+func (x *Indexer) readKey(key types.NamespacedName) (o *wire.Object, wasIdle bool) {
+	ref, ok := x.lookup(key)
+	if !ok {
+		x.scope.checkMissingKey(x.name, key)
+		return nil, false
+	}
+	wasIdle = ref.stored.compressed != nil || ref.lastAccess.Load() == neverRead
+	return x.readObject(ref), wasIdle
 }
 
 // readObject returns an object to a reader. A compressed object that is read twice within

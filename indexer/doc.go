@@ -16,8 +16,9 @@
 //
 // Start reading at indexer.go, which has these three steps and the reads.
 //
-// The cache stores the bytes that the server sent, and decodes them on each read. A
-// reader owns the result and needs no deep copy. Most objects in a cluster are finished
+// The cache stores the bytes that the server sent, and a [Reader] decodes them. A reader
+// owns the result and needs no deep copy. Recently read objects also stay decoded, so that
+// the next read decodes only the fields that changed. Most objects in a cluster are finished
 // and rarely read, so an optional [Packer] compresses ("packs") the idle ones to less
 // than a tenth of their decoded size.
 //
@@ -41,6 +42,7 @@
 //  12. If an index function panics, only that index omits only that object.
 //  13. An update that keeps its index values does not allocate.
 //  14. Readers that iterate over a list do not block the writer.
+//  15. Kept decoded values affect only speed, and their memory is bounded.
 //
 // The cache is not guaranteed to be current. It lags the server by milliseconds, or by
 // minutes during an outage. A list or a resync must decompress every object, so use

@@ -1,10 +1,12 @@
 package indexer
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
 	"sync"
 	"sync/atomic"
 
@@ -39,14 +41,16 @@ type Indexer struct {
 	dictionaryRefCounts map[*wire.Dictionary]int
 	strippedBytes       int64 // total bytes that the transform stripped from objects
 
-	scope             scopeCheck
-	clock             accessClock
-	compressCount     atomic.Int64
-	decompressCount   atomic.Int64
-	decodeCount       atomic.Int64
-	indexFailureCount atomic.Int64
-	running           atomic.Bool
-	synced            chan struct{}
+	recent             recentReads
+	scope              scopeCheck
+	clock              accessClock
+	compressCount      atomic.Int64
+	decompressCount    atomic.Int64
+	partialDecodeCount atomic.Int64
+	decodeCount        atomic.Int64
+	indexFailureCount  atomic.Int64
+	running            atomic.Bool
+	synced             chan struct{}
 }
 
 var _ fifo.Known = (*Indexer)(nil)
@@ -59,6 +63,7 @@ func New(name string) *Indexer {
 		idsByKey:            newKeyTable(0),
 		failureStateByIndex: map[string]*indexFailureState{},
 		dictionaryRefCounts: map[*wire.Dictionary]int{},
+		recent:              recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes},
 		synced:              make(chan struct{}),
 	}
 }
@@ -199,17 +204,14 @@ func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
 		index.remove(id, old)
 	}
 	x.removeFromStorageLocked(key, id)
+	x.recent.forget(key)
 }
 
 // Object returns the cached version of one object, without decoding it. It logs an error, once, if
 // the key has a namespace and the resource is cluster-scoped, or the reverse.
 func (x *Indexer) Object(key types.NamespacedName) (*wire.Object, bool) {
-	ref, ok := x.lookup(key)
-	if !ok {
-		x.scope.checkMissingKey(x.name, key)
-		return nil, false
-	}
-	return x.readObject(ref), true
+	o, _ := x.readKey(key)
+	return o, o != nil
 }
 
 // Objects returns a snapshot of the objects in a namespace, in key order. An empty namespace

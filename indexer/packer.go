@@ -140,6 +140,7 @@ func (p *Packer) compressionPass(ctx context.Context) (Sweep, error) {
 	defer p.mu.Unlock()
 	start := time.Now()
 	p.indexer.clock.ticks.Add(1)
+	p.indexer.forgetDecodedUnless(p.cfg.Live)
 	s, totals, err := p.takeInitialListStats()
 	if err != nil {
 		return s, err

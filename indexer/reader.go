@@ -2,6 +2,7 @@ package indexer
 
 import (
 	"errors"
+	"reflect"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -11,27 +12,55 @@ import (
 // Reader is a typed lister: it decodes cached objects into T, a struct or a pointer to one.
 //
 // The caller owns each result and may modify it, but must not write it back with a full update,
-// because the transform may have stripped fields. Every read decodes; to check only a label, an
+// because the transform may have stripped fields. To check only a label, an
 // owner or existence, use Indexer.Object.
-type Reader[T any] struct{ indexer *Indexer }
+type Reader[T any] struct {
+	indexer  *Indexer
+	reusable bool
+}
 
 // Read returns a Reader for x.
-func Read[T any](x *Indexer) Reader[T] { return Reader[T]{x} }
+func Read[T any](x *Indexer) Reader[T] { return Reader[T]{x, wire.Reusable[T]()} }
 
 // Get returns one object and whether it exists. The error is a *wire.DecodeError if the object
 // cannot be decoded into T.
-func (r Reader[T]) Get(key types.NamespacedName) (T, bool, error) {
-	o, ok := r.indexer.Object(key)
-	if !ok {
-		var none T
-		return none, false, nil
+//
+// If T is [wire.Reusable], Get keeps the decoded values of recently read objects, and returns
+// copies. After an update, it decodes only the fields that changed. See [Indexer.KeepDecoded].
+func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
+	o, wasIdle := r.indexer.readKey(key)
+	if o == nil {
+		return t, false, nil
 	}
-	t, err := decode[T](r.indexer, o)
-	return t, true, err
+	if wasIdle || !r.reusable { // a starting controller reads every idle object, but only once
+		t, err = decode[T](r.indexer, o)
+		return t, true, err
+	}
+	decoded, _ := r.indexer.recent.get(reflect.TypeFor[T](), key).(*wire.Decoded[T])
+	if decoded == nil || decoded.Object() != o {
+		if decoded, err = r.decodeChanges(decoded, o); err != nil {
+			return t, true, err
+		}
+		r.indexer.recent.put(reflect.TypeFor[T](), o, decoded)
+	}
+	return decoded.Copy(), true, nil
+}
+
+// decodeChanges decodes o, and reuses what it can of another version, which may be nil.
+func (r Reader[T]) decodeChanges(other *wire.Decoded[T], o *wire.Object) (*wire.Decoded[T], error) {
+	if other != nil {
+		if updated, ok := other.Update(o); ok {
+			r.indexer.partialDecodeCount.Add(1)
+			return updated, nil
+		}
+	}
+	r.indexer.decodeCount.Add(1)
+	return wire.NewDecoded[T](o)
 }
 
 // List returns the objects in a namespace, or in all namespaces if it is empty, in key order. It
 // omits objects that cannot be decoded, and joins a *wire.DecodeError for each into the error.
+// It decodes every object in full.
 func (r Reader[T]) List(namespace string) ([]T, error) {
 	return decodeAll[T](r.indexer, r.indexer.Objects(namespace))
 }

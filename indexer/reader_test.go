@@ -23,8 +23,8 @@ func TestReaderReturnsPrivateCopies(t *testing.T) {
 	if again.Labels["app"] != "web" {
 		t.Error("modifying a returned object changed the cache")
 	}
-	if n := x.Stats().Decodes; n != 2 {
-		t.Errorf("%d decodes", n)
+	if n := x.Stats().Decodes; n != 1 {
+		t.Errorf("got %d decodes, want 1", n)
 	}
 }
 

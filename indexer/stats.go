@@ -23,10 +23,12 @@ type Stats struct {
 
 	// The remaining fields are cumulative counters.
 	SavedBytes    int64 // bytes stripped from objects by the transform
-	Decodes       int64 // objects decoded for readers
+	Decodes       int64 // objects decoded in full for readers
 	Packs         int64 // objects compressed
 	Unpacks       int64 // objects decompressed for a read or an update
 	IndexFailures int64 // panics in index functions (see Failures)
+
+	PartialDecodes int64 // reads that decoded only the changed fields
 }
 
 // Stats returns the current statistics. Its cost does not depend on the number of objects.
@@ -44,6 +46,8 @@ func (x *Indexer) Stats() Stats {
 		Packs:         x.compressCount.Load(),
 		Unpacks:       x.decompressCount.Load(),
 		IndexFailures: x.indexFailureCount.Load(),
+
+		PartialDecodes: x.partialDecodeCount.Load(),
 	}
 	for d := range x.dictionaryRefCounts {
 		s.DictionaryBytes += int64(d.Size())

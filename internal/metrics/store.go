@@ -39,7 +39,8 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
 	failures := desc("informer_index_failures_total", "Objects that caused an index function to panic.")
 	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
-	decodes := desc("informer_decode_total", "Objects that were decoded for a reader.")
+	decodes := desc("informer_decode_total", "Objects that were decoded in full for a reader.")
+	partialDecodes := desc("informer_partial_decode_total", "Reads that decoded only the changed fields.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
 	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {
@@ -56,10 +57,11 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 			send(failures, prometheus.CounterValue, float64(s.IndexFailures))
 			send(saved, prometheus.CounterValue, float64(s.SavedBytes))
 			send(decodes, prometheus.CounterValue, float64(s.Decodes))
+			send(partialDecodes, prometheus.CounterValue, float64(s.PartialDecodes))
 			if v, ok := versionAsFloat(x.ResourceVersion()); ok {
 				send(version, prometheus.GaugeValue, v)
 			}
-		}, queued, plainObjects, compressedObjects, plainSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, version)
+		}, queued, plainObjects, compressedObjects, plainSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, partialDecodes, version)
 	}
 }
 
