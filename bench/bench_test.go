@@ -70,3 +70,9 @@ func BenchmarkPackedTaskRun(b *testing.B) {
 func BenchmarkPackedPipelineRun(b *testing.B) {
 	round(b, packing(server.PipelineRuns, wire.JSON, "pipelinerun"))
 }
+
+func BenchmarkReconcileTaskRun(b *testing.B) { round(b, reconcileExperiments()[0]) }
+func BenchmarkReconcilePod(b *testing.B)     { round(b, reconcileExperiments()[1]) }
+func BenchmarkReconcileBoth(b *testing.B)    { round(b, reconcileExperiments()[2]) }
+func BenchmarkGetTaskRun(b *testing.B)       { round(b, readingTaskRuns()) }
+func BenchmarkListTaskRuns(b *testing.B)     { round(b, listingTaskRuns()) }

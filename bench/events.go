@@ -12,7 +12,7 @@ import (
 func events(id string, target float64, spec server.Spec) experiment {
 	spec.Objects, spec.Events, spec.Seed = 2000, 10_000, 1
 	return experiment{
-		name: id, rounds: 3,
+		name:    id,
 		metrics: []metric{{id: id, unit: "µs/event", target: target, noisy: true}},
 		prepare: func(ctx context.Context) (*bench, error) {
 			s, err := server.Start(ctx, spec)

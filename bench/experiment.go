@@ -18,10 +18,14 @@ type metric struct {
 	peerOf string
 }
 
+// noTarget is the target of a ratio that is only reported.
+const noTarget = 0
+
+func (m metric) hasTarget() bool { return m.absolute || m.target != noTarget }
+
 // An experiment measures one or more metrics for both Millrace and client-go.
 type experiment struct {
 	name    string
-	rounds  int
 	metrics []metric
 	// prepare sets up the data and servers that all repetitions of the experiment share.
 	prepare func(ctx context.Context) (*bench, error)

@@ -22,7 +22,7 @@ func reading() experiment {
 	const gets = 20_000
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.JSON, wire.Protobuf}, Objects: 500, Seed: 6}
 	return experiment{
-		name: "get-hot", rounds: 3,
+		name:    "get-hot",
 		metrics: []metric{{id: "get-hot", unit: "µs", target: 3, noisy: true}},
 		prepare: func(ctx context.Context) (*bench, error) {
 			s, err := server.Start(ctx, spec)

@@ -21,7 +21,7 @@ const (
 func indexing() experiment {
 	spec := server.Spec{Resource: server.Pods, Objects: manyIndexed, Seed: 5}
 	return experiment{
-		name: "index-overhead", rounds: 2,
+		name:    "index-overhead",
 		metrics: []metric{{id: "index-overhead", unit: "B/object", target: 200, absolute: true}},
 		prepare: func(context.Context) (*bench, error) {
 			m, err := objects.New(spec.Seed, objects.Measured)

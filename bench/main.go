@@ -5,8 +5,8 @@
 //	go run -C bench . -only 'event|queue'   the matching rows
 //	go test -C bench -bench . -count 5      the same as Go benchmarks, for benchstat
 //
-// Each benchmark measures Millrace and client-go alternately, several times, and collects garbage before each measurement.
-// It reports the lowest timing, because background load can only add time, and the median of other values.
+// Each benchmark measures Millrace and client-go alternately, five times, and collects garbage before each measurement.
+// It reports the lowest timing, because background load can only add time, and the median of other values and of paced replays.
 // The results are also written to results.json and bench/README.md.
 //
 // Bench is a separate module, so that the product does not depend on controller-runtime.
@@ -33,6 +33,9 @@ import (
 	"millrace/wire"
 )
 
+// publishedRounds is the minimum number of samples per side in a published row.
+const publishedRounds = 5
+
 func main() {
 	server.Main()
 	quiet()
@@ -57,12 +60,18 @@ func quiet() {
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", "", "measure only the rows whose id matches this pattern")
-	rounds := flags.Int("rounds", 0, "number of rounds per experiment (default: set by each experiment)")
+	rounds := flags.Int("rounds", publishedRounds, "number of rounds per experiment")
 	results := flags.String("results", "results.json", "JSON file to write the results to; empty disables it")
 	docs := flags.String("write-docs", "", "Markdown file whose results table to update; unmeasured rows are kept")
 	profiles := flags.String("profiles", "", "directory for CPU profiles, one per experiment and implementation")
 	if err := flags.Parse(args); err != nil {
 		return err
+	}
+	if *rounds <= 0 {
+		*rounds = publishedRounds
+	}
+	if *docs != "" && *rounds < publishedRounds {
+		return fmt.Errorf("-write-docs needs at least %d rounds", publishedRounds)
 	}
 	pattern, err := regexp.Compile(*only)
 	if err != nil {
@@ -92,7 +101,7 @@ func run(ctx context.Context, args []string) error {
 
 // experiments returns all experiments, in the order of the results table.
 func experiments() []experiment {
-	all := eventExperiments()
+	all := append(reconcileExperiments(), eventExperiments()...)
 	return append(all,
 		allocations(),
 		syncing(),
@@ -103,6 +112,8 @@ func experiments() []experiment {
 		packing(server.PipelineRuns, wire.JSON, "pipelinerun"),
 		indexing(),
 		reading(),
+		readingTaskRuns(),
+		listingTaskRuns(),
 		queueing(),
 		backingOff(),
 		stopping(),

@@ -20,7 +20,7 @@ type runner struct {
 	began    time.Time
 	progress io.Writer
 	profiles string // directory for CPU profiles; empty disables profiling
-	rounds   int    // how many times to repeat each experiment; 0 uses the experiment's default
+	rounds   int    // how many times to repeat each experiment
 }
 
 // A row holds the measured values of one metric.
@@ -64,12 +64,8 @@ func (m runner) one(ctx context.Context, e experiment) ([]row, error) {
 		return nil, fmt.Errorf("prepare %s: %w", e.name, err)
 	}
 	defer b.close()
-	rounds := e.rounds
-	if m.rounds > 0 {
-		rounds = m.rounds
-	}
 	numbers := map[side][][]float64{}
-	for i := range rounds {
+	for i := range m.rounds {
 		sides := e.sides()
 		if i%2 == 1 {
 			slices.Reverse(sides)

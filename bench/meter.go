@@ -75,3 +75,15 @@ func (p *peak) end() int64 {
 	p.done.Wait()
 	return int64(p.most)
 }
+
+// cpuPerCall calls f n times, and returns the mean CPU time in the given unit.
+func cpuPerCall(n int, unit time.Duration, f func(i int) error) (float64, error) {
+	runtime.GC() // returning memory to the OS would add page faults to a short measurement
+	from := cpu()
+	for i := range n {
+		if err := f(i); err != nil {
+			return 0, err
+		}
+	}
+	return float64(cpu()-from) / float64(unit) / float64(n), nil
+}

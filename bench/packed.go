@@ -21,7 +21,7 @@ const manyPacked = 20_000
 // trained on other runs of the same Tasks, and with a dictionary trained on different Tasks (metric suffix "-new").
 func packing(resource server.Resource, f wire.Format, row string) experiment {
 	return experiment{
-		name: "heap-packed-" + row, rounds: 1,
+		name: "heap-packed-" + row,
 		metrics: []metric{
 			{id: "heap-packed-" + row, unit: "B/object", target: 0.08, peerOf: "heap-plain-" + row},
 			{id: "heap-packed-" + row + "-new", unit: "B/object", target: 0.12, peerOf: "heap-plain-" + row},

@@ -66,7 +66,7 @@ func queueing() experiment {
 	const keys, times = 4096, 1_000_000
 	all := someKeys(keys)
 	return experiment{
-		name: "queue", rounds: 5,
+		name: "queue",
 		metrics: []metric{
 			{id: "queue-1", unit: "ns/key", target: 1, noisy: true},
 			{id: "queue-8", unit: "ns/key", target: 1, noisy: true},
@@ -136,7 +136,7 @@ func backingOff() experiment {
 	const keys = 100_000
 	all := someKeys(keys)
 	return experiment{
-		name: "queue-backoff", rounds: 2,
+		name: "queue-backoff",
 		metrics: []metric{
 			{id: "queue-backoff-heap", unit: "B/key", target: 1},
 			{id: "queue-backoff-cpu", unit: "ms/s", target: 1, absolute: true, noisy: true},

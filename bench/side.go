@@ -5,9 +5,13 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/bench/ours"
 	"millrace/bench/peer"
 	"millrace/bench/server"
+	"millrace/crds"
 )
 
 // A side is an implementation under test: Millrace or client-go.
@@ -54,6 +58,34 @@ func (s side) synced(ctx context.Context, on *server.Server) (informer, error) {
 	}
 	if n := c.Len(); n != on.Objects {
 		return nil, fmt.Errorf("side %s cached %d objects, want %d", s, n, on.Objects)
+	}
+	return c, nil
+}
+
+// controller is the common interface of the two sides' TaskRun controllers. The caller owns each object that it reads.
+type controller interface {
+	Watch(ctx context.Context, s *server.Server) error
+	Enqueue(key types.NamespacedName)
+	Work(ctx context.Context, reconcile func(types.NamespacedName))
+	TaskRun(key types.NamespacedName) (*crds.TaskRun, bool, error)
+	Pod(key types.NamespacedName) (*corev1.Pod, bool, error)
+	TaskRuns() ([]crds.TaskRun, error)
+	Stop()
+}
+
+// controller returns a controller that has synced with the servers.
+func (s side) controller(ctx context.Context, servers ...*server.Server) (controller, error) {
+	var c controller
+	if s == us {
+		c = ours.NewController()
+	} else {
+		c = peer.NewController()
+	}
+	for _, on := range servers {
+		if err := c.Watch(ctx, on); err != nil {
+			c.Stop()
+			return nil, err
+		}
 	}
 	return c, nil
 }

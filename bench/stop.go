@@ -71,7 +71,7 @@ func fail(code int, reason string) http.HandlerFunc {
 // stopping measures the worst-case time from cancelling a reflector's context until its Run returns.
 func stopping() experiment {
 	return experiment{
-		name: "stop", rounds: 2,
+		name:    "stop",
 		metrics: []metric{{id: "stop", unit: "ms", target: 50, absolute: true}},
 		prepare: func(context.Context) (*bench, error) {
 			return &bench{run: func(ctx context.Context, who side) ([]float64, error) {

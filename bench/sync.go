@@ -16,7 +16,7 @@ const manyPods = 50_000
 // syncing measures the initial sync of 50,000 pods, their steady-state memory, and the cost of a relist after a 410.
 func syncing() experiment {
 	return experiment{
-		name: "sync and relist", rounds: 2,
+		name: "sync and relist",
 		metrics: []metric{
 			{id: "sync-heap", unit: "MiB at most", target: 0.25},
 			{id: "sync-cpu", unit: "s", target: 0.4, noisy: true},
@@ -100,7 +100,7 @@ func relist(ctx context.Context, c informer, s *server.Server) (peak, calls int6
 // resting measures the steady-state heap size per cached object.
 func resting(id string, spec server.Spec) experiment {
 	return experiment{
-		name: id, rounds: 2,
+		name:    id,
 		metrics: []metric{{id: id, unit: "B/object", target: 0.35}},
 		prepare: func(ctx context.Context) (*bench, error) {
 			s, err := server.Start(ctx, spec)

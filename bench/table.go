@@ -25,6 +25,9 @@ func (r row) cells() []string {
 }
 
 func (r row) targetText() string {
+	if !r.hasTarget() {
+		return "–"
+	}
 	if r.absolute {
 		return "≤ " + number(r.target) + " absolute"
 	}
@@ -32,6 +35,9 @@ func (r row) targetText() string {
 }
 
 func (r row) verdict() string {
+	if !r.hasTarget() {
+		return "–"
+	}
 	if r.met() {
 		return "met"
 	}
@@ -66,7 +72,7 @@ func table(w io.Writer, rows []row, colours bool) {
 		t.Rows = append(t.Rows, r.cells())
 	}
 	for i, line := range t.Lines() {
-		if colours && i > 0 {
+		if colours && i > 0 && rows[i-1].hasTarget() {
 			line = coloured(line, rows[i-1].met())
 		}
 		_, _ = fmt.Fprintln(w, line)

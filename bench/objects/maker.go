@@ -30,6 +30,8 @@ type shape struct {
 	name   int // index of the run's name in values
 	runs   []template
 	pods   map[wire.Format][]template
+
+	lifecycle func() []Write
 }
 
 // New returns a Maker. The same arguments always generate the same objects.
@@ -97,6 +99,7 @@ func (s *shape) fill() {
 		pod.ResourceVersion = placeholder
 		podsJSON[i], podsProtobuf[i] = encodeJSON(pod), encodeProtobuf(pod)
 	}
+	s.lifecycle = sync.OnceValue(func() []Write { return paced(s.writes()) })
 	s.values = values(r, slices.Concat(runs, podsJSON))
 	s.name = slices.IndexFunc(s.values, func(v value) bool { return v.kind == name })
 	s.runs = templates(runs, s.values)

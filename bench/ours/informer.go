@@ -38,13 +38,36 @@ type Chain struct {
 
 // Start starts an informer pipeline that watches resource r on the server at url.
 func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
+	c, err := start(ctx, url, r, newQueue())
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	stopPipeline := c.cancel
+	c.cancel = func() {
+		stopPipeline()
+		cancel()
+	}
+	c.parts.Go(func() error {
+		work(ctx, c.queue, func(types.NamespacedName) {})
+		return nil
+	})
+	return c, nil
+}
+
+func newQueue() *workqueue.Queue[types.NamespacedName] {
+	return workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Namespace: namespaceOf})
+}
+
+// start starts an informer pipeline without a worker.
+func start(ctx context.Context, url string, r server.Resource, queue *workqueue.Queue[types.NamespacedName]) (*Chain, error) {
 	client, err := Client(url, r)
 	if err != nil {
 		return nil, err
 	}
 	c := &Chain{
 		Objects: indexer.New(string(r)),
-		queue:   workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Namespace: namespaceOf}),
+		queue:   queue,
 	}
 	f := fifo.New(c.Objects, fifo.Config{Transform: transform.Default()})
 	cfg := sourceConfig(r)
@@ -61,7 +84,6 @@ func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
 			handle(change)
 		})
 	})
-	c.parts.Go(func() error { return c.work(ctx) })
 	return c, nil
 }
 
@@ -99,15 +121,16 @@ func Client(url string, r server.Resource) (rest.Interface, error) {
 
 func namespaceOf(k types.NamespacedName) string { return k.Namespace }
 
-// work drains the workqueue without reconciling.
-func (c *Chain) work(ctx context.Context) error {
+// work reconciles keys until ctx is cancelled.
+func work(ctx context.Context, queue *workqueue.Queue[types.NamespacedName], reconcile func(types.NamespacedName)) {
 	for {
-		key, _, err := c.queue.Get(ctx)
+		key, _, err := queue.Get(ctx)
 		if err != nil {
-			return nil //nolint:nilerr // Cancellation is the normal way to stop.
+			return
 		}
-		c.queue.Forget(key)
-		c.queue.Done(key)
+		reconcile(key)
+		queue.Forget(key)
+		queue.Done(key)
 	}
 }
 

@@ -31,7 +31,7 @@ type Chain struct {
 
 	registration cache.ResourceEventHandlerRegistration
 	calls        atomic.Int64
-	queue        workqueue.TypedRateLimitingInterface[types.NamespacedName]
+	queue        keyQueue
 	cancel       context.CancelFunc
 	parts        sync.WaitGroup
 
@@ -43,13 +43,29 @@ type Chain struct {
 
 // Start starts an informer that watches resource r on the server at url.
 func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
+	c, err := start(ctx, url, r, newQueue())
+	if err != nil {
+		return nil, err
+	}
+	c.parts.Go(func() { work(c.queue, func(types.NamespacedName) {}) })
+	return c, nil
+}
+
+type keyQueue = workqueue.TypedRateLimitingInterface[types.NamespacedName]
+
+func newQueue() keyQueue {
+	return workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[types.NamespacedName]())
+}
+
+// start starts an informer without a worker.
+func start(ctx context.Context, url string, r server.Resource, queue keyQueue) (*Chain, error) {
 	informer, err := newInformer(url, r)
 	if err != nil {
 		return nil, err
 	}
 	c := &Chain{
 		Informer: informer,
-		queue:    workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[types.NamespacedName]()),
+		queue:    queue,
 	}
 	if err := informer.SetTransform(Transform); err != nil {
 		return nil, err
@@ -59,7 +75,6 @@ func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
 	}
 	ctx, c.cancel = context.WithCancel(ctx)
 	c.parts.Go(func() { informer.RunWithContext(ctx) })
-	c.parts.Go(c.work)
 	return c, nil
 }
 
@@ -156,15 +171,16 @@ func (c *Chain) note(version string) {
 	}
 }
 
-// work drains the workqueue without reconciling.
-func (c *Chain) work() {
+// work reconciles keys until the queue shuts down.
+func work(queue keyQueue, reconcile func(types.NamespacedName)) {
 	for {
-		key, down := c.queue.Get()
+		key, down := queue.Get()
 		if down {
 			return
 		}
-		c.queue.Forget(key)
-		c.queue.Done(key)
+		reconcile(key)
+		queue.Forget(key)
+		queue.Done(key)
 	}
 }
 

@@ -40,8 +40,17 @@ type PipelineRunList struct {
 	Items []PipelineRun `json:"items"`
 }
 
-// DeepCopyObject implements runtime.Object. It is slow, but no benchmark calls it.
-func (r *TaskRun) DeepCopyObject() runtime.Object { return copied(r) }
+//go:generate go run ./gencopy
+
+// DeepCopy returns a copy that shares no mutable data with r.
+func (r *TaskRun) DeepCopy() *TaskRun {
+	c := *r
+	deepenTaskRun(&r.TaskRun, &c.TaskRun)
+	return &c
+}
+
+// DeepCopyObject implements runtime.Object.
+func (r *TaskRun) DeepCopyObject() runtime.Object { return r.DeepCopy() }
 
 // DeepCopyObject implements runtime.Object.
 func (l *TaskRunList) DeepCopyObject() runtime.Object { return copied(l) }
@@ -52,6 +61,7 @@ func (r *PipelineRun) DeepCopyObject() runtime.Object { return copied(r) }
 // DeepCopyObject implements runtime.Object.
 func (l *PipelineRunList) DeepCopyObject() runtime.Object { return copied(l) }
 
+// copied is slow, but no benchmark calls it.
 func copied[T any](o *T) *T {
 	raw, err := json.Marshal(o)
 	if err != nil {

@@ -9,4 +9,5 @@
 //  1. Streaming, paged and single-response lists return the same objects, in both formats.
 //  2. [Server.Begin] sends the events to every open watch. The last has the version [Spec.Last].
 //  3. [Server.Expire] ends every watch with 410 and changes no object.
+//  4. In a [Replay], the events are those of [Spec.Schedule] instead, and each is flushed at its time.
 package server

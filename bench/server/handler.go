@@ -1,11 +1,13 @@
 package server
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"millrace/bench/objects"
 	"millrace/wire"
@@ -34,7 +36,8 @@ type encoded struct {
 	objects [][]byte // individually encoded objects
 	initial [][]byte // the frames of a streaming list, ending with its bookmark
 	events  [][]byte
-	expiry  []byte // the 410 event that ends a watch
+	times   []time.Duration // when to send each event of a replay
+	expiry  []byte          // the 410 event that ends a watch
 }
 
 func newHandler(spec Spec) (*handler, error) {
@@ -46,7 +49,10 @@ func newHandler(spec Spec) (*handler, error) {
 	for _, f := range spec.Formats {
 		h.bytes[f] = spec.encode(run, f)
 	}
-	return h, nil
+	if spec.Replay.Runs > 0 {
+		err = h.encodeReplay()
+	}
+	return h, err
 }
 
 func (s Spec) encode(run func(int) objects.Run, f wire.Format) *encoded {
@@ -201,7 +207,7 @@ func (h *handler) watch(w http.ResponseWriter, r *http.Request, responses *encod
 		select {
 		case <-begun:
 			begun = nil
-			if send(w, responses.events) != nil {
+			if responses.sendEvents(r.Context(), w) != nil {
 				return
 			}
 		case <-expired:
@@ -211,6 +217,13 @@ func (h *handler) watch(w http.ResponseWriter, r *http.Request, responses *encod
 			return
 		}
 	}
+}
+
+func (e *encoded) sendEvents(ctx context.Context, w http.ResponseWriter) error {
+	if e.times == nil {
+		return send(w, e.events)
+	}
+	return Play(ctx, e.times, func(i int) error { return send(w, e.events[i:i+1]) })
 }
 
 // send writes the frames and flushes once, as kube-apiserver does for a burst of events.

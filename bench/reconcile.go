@@ -1,0 +1,170 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/bench/server"
+	"millrace/wire"
+)
+
+// A replay measures the CPU time per watch event, from the socket through a worker that reads. As in the TaskRun controller,
+// each event of a TaskRun or its pod enqueues the run, and each reconcile reads both.
+//
+// To measure one resource, the replay neither watches nor reads the other. A timer enqueues the run at each of the other's events.
+type replay struct {
+	spec    server.Spec
+	watched []server.Resource
+	// sampleEvery is the interval between the reads that are kept, and compared with the served objects after the measurement.
+	sampleEvery int
+	// tolerance is the largest fraction of the reads that may be saved by events that merge.
+	tolerance float64
+}
+
+func reconcileExperiments() []experiment {
+	of := func(watched ...server.Resource) replay {
+		spec := server.Spec{Objects: 1000, Seed: 7, Replay: server.Replay{Runs: 500, Window: 7 * time.Second}}
+		return replay{spec: spec, watched: watched, sampleEvery: 53, tolerance: 0.02}
+	}
+	return []experiment{
+		of(server.TaskRuns).experiment("taskrun", 0.35),
+		of(server.Pods).experiment("pod", 0.6),
+		of(server.TaskRuns, server.Pods).experiment("both", noTarget),
+	}
+}
+
+func (r replay) experiment(name string, target float64) experiment {
+	return experiment{
+		name: "reconcile-cpu-" + name,
+		metrics: []metric{
+			// The median is reported because background load can also lower this time, by batching wake-ups.
+			{id: "reconcile-cpu-" + name, unit: "µs/event", target: target},
+			{id: "reconcile-reads-" + name, unit: "reads/event"},
+		},
+		prepare: r.prepare,
+	}
+}
+
+func formatOf(r server.Resource) wire.Format {
+	if r == server.Pods {
+		return wire.Protobuf
+	}
+	return wire.JSON
+}
+
+func (r replay) prepare(ctx context.Context) (*bench, error) {
+	t, err := newTraffic(r.spec, r.watched)
+	if err != nil {
+		return nil, err
+	}
+	var servers []*server.Server
+	done := func() {
+		for _, s := range servers {
+			s.Close()
+		}
+	}
+	for _, resource := range r.watched {
+		spec := r.spec
+		spec.Resource, spec.Formats = resource, []wire.Format{formatOf(resource)}
+		s, err := server.Start(ctx, spec)
+		if err != nil {
+			done()
+			return nil, err
+		}
+		servers = append(servers, s)
+	}
+	return &bench{func(ctx context.Context, who side) ([]float64, error) { return r.measure(ctx, who, t, servers) }, done}, nil
+}
+
+func (r replay) measure(ctx context.Context, who side, t *traffic, servers []*server.Server) ([]float64, error) {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
+	defer cancel()
+	c, err := who.controller(ctx, servers...)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Stop()
+	w := &worker{replay: r, controller: c, traffic: t, unread: t.finalVersions(), done: make(chan struct{})}
+	var working sync.WaitGroup
+	working.Go(func() { c.Work(ctx, w.reconcile) })
+	freeMemory()
+	from := cpu()
+	err = w.play(ctx, servers)
+	took := cpu() - from
+	cancel()
+	working.Wait()
+	if err := errors.Join(err, w.err, t.checkValues(w.samples), t.checkReads(w.reads, r.tolerance)); err != nil {
+		return nil, err
+	}
+	events := float64(len(t.digests))
+	return []float64{float64(took) / float64(time.Microsecond) / events, float64(w.reads) / events}, nil
+}
+
+// A worker reads the objects of one round of a replay.
+type worker struct {
+	replay
+	controller controller
+	traffic    *traffic
+
+	unread  map[string]bool // the final resourceVersions that have not been read
+	done    chan struct{}   // closed when unread is empty
+	reads   int             // reads that found an object
+	samples []metav1.Object
+	err     error
+}
+
+// play starts the events, and waits until the worker has read the final version of every object.
+func (w *worker) play(ctx context.Context, servers []*server.Server) error {
+	for _, s := range servers {
+		if err := s.Begin(ctx); err != nil {
+			return err
+		}
+	}
+	err := server.Play(ctx, w.traffic.unwatchedTimes, func(i int) error {
+		w.controller.Enqueue(w.traffic.unwatchedKeys[i])
+		return nil
+	})
+	select {
+	case <-w.done:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("wait for the worker to read the final versions: %w", ctx.Err())
+	}
+}
+
+func (w *worker) reconcile(key types.NamespacedName) {
+	pod, replayed := w.traffic.podOf[key]
+	if !replayed {
+		return // a completed run from the initial list
+	}
+	if slices.Contains(w.watched, server.TaskRuns) {
+		w.record(w.controller.TaskRun(key))
+	}
+	if slices.Contains(w.watched, server.Pods) {
+		w.record(w.controller.Pod(pod))
+	}
+}
+
+func (w *worker) record(o metav1.Object, found bool, err error) {
+	if err != nil {
+		w.err = err
+	}
+	if !found {
+		return
+	}
+	if w.reads++; w.reads%w.sampleEvery == 0 {
+		w.samples = append(w.samples, o)
+	}
+	if version := o.GetResourceVersion(); w.unread[version] {
+		if delete(w.unread, version); len(w.unread) == 0 {
+			close(w.done)
+		}
+	}
+}
