@@ -30,6 +30,10 @@ type traffic struct {
 	unwatchedKeys  []types.NamespacedName
 }
 
+// tick is the resolution of the timer that stands in for unwatched events. Waking the process for each would add a cost that
+// the other resource's row already counts. A run's events are further apart than this, so they do not merge.
+const tick = 25 * time.Millisecond
+
 // A runObject identifies a TaskRun or its pod.
 type runObject struct {
 	run      types.NamespacedName
@@ -66,7 +70,7 @@ func (t *traffic) add(e server.Event, watched []server.Resource) error {
 		t.latest[runObject{run, e.Resource}] = o.GetResourceVersion()
 		t.digests[o.GetResourceVersion()], err = digest(o)
 	} else {
-		t.unwatchedTimes, t.unwatchedKeys = append(t.unwatchedTimes, e.At), append(t.unwatchedKeys, run)
+		t.unwatchedTimes, t.unwatchedKeys = append(t.unwatchedTimes, e.At.Round(tick)), append(t.unwatchedKeys, run)
 	}
 	for _, resource := range watched {
 		if t.latest[runObject{run, resource}] != "" {

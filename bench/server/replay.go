@@ -78,11 +78,13 @@ func Play(ctx context.Context, times []time.Duration, do func(i int) error) erro
 	start, timer := time.Now(), time.NewTimer(0)
 	defer timer.Stop()
 	for i, at := range times {
-		timer.Reset(at - time.Since(start))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			return ctx.Err()
+		if wait := at - time.Since(start); wait > 0 {
+			timer.Reset(wait)
+			select {
+			case <-timer.C:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
 		}
 		if err := do(i); err != nil {
 			return err
