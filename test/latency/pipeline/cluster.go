@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,6 +63,23 @@ func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
 		}
 	}
 	return c, nil
+}
+
+// tektonVersion returns the version that Tekton's installation reports, or "" if Tekton is not measured.
+func tektonVersion(ctx context.Context, sides []side) (string, error) {
+	i := slices.IndexFunc(sides, func(s side) bool { return s.name == tekton })
+	if i < 0 {
+		return "", nil
+	}
+	var info corev1.ConfigMap
+	if err := sides[i].client.Get().AbsPath("/api/v1/namespaces/tekton-pipelines/configmaps/pipelines-info").Do(ctx).Into(&info); err != nil {
+		return "", fmt.Errorf("read Tekton's version: %w", err)
+	}
+	release := info.Data["version"]
+	if release == "" || release == "devel" {
+		return "", fmt.Errorf("ConfigMap tekton-pipelines/pipelines-info has version %q; set it to Tekton's release or commit", release)
+	}
+	return release, nil
 }
 
 // collection returns the API version of a kind, and the path of its objects in the namespace.

@@ -1,6 +1,6 @@
 // Pipeline benchmarks a PipelineRun's time overhead and the bytes that it writes to etcd. It runs the same workloads in several
-// setups, one at a time: bare pods, an earlier Millrace release, this checkout with and without prestart (early pod creation),
-// and optionally Tekton.
+// setups: bare pods, this checkout with and without prestart (early pod creation), and optionally an earlier Millrace
+// release and Tekton. Only one setup is timed at once.
 //
 // Each controller has its own devcluster; pipeline.sh starts them. A test checks that the tables in
 // bench/README.md match results.json.
@@ -11,14 +11,18 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/signal"
 	"regexp"
 	"runtime"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 func main() {
@@ -44,6 +48,9 @@ type side struct {
 	name string
 }
 
+// publishedRounds is the minimum number of samples behind a published value.
+const publishedRounds = 5
+
 type options struct {
 	current, released, tekton string // the kubeconfig path of each controller's cluster
 	variant, results, page    string
@@ -53,13 +60,13 @@ type options struct {
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
 	flags.StringVar(&o.current, "current", "", "kubeconfig of a devcluster that runs this checkout")
-	flags.StringVar(&o.released, "released", "", "kubeconfig of a devcluster that runs "+released)
+	flags.StringVar(&o.released, "released", "", "kubeconfig of a devcluster that runs "+released+" (optional)")
 	flags.StringVar(&o.tekton, "tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
 	flags.StringVar(&o.variant, "variant", "", "text to add to the Kubernetes version in the title")
 	flags.StringVar(&o.results, "results", "", "file to merge the samples into")
 	flags.StringVar(&o.page, "write-docs", "", "page to write the tables of -results into")
 	only := flags.String("only", "", "pattern that selects workloads: noop, chain, pull, etcd")
-	rounds := flags.Int("rounds", 3, "samples of the chain workload; noop gets three times as many, pull half as many, and etcd a third")
+	rounds := flags.Int("rounds", publishedRounds, "samples of each workload")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
@@ -73,8 +80,10 @@ func parse(args []string) (o options, err error) {
 		return o, fmt.Errorf("-only=%s matches no workload; use noop, chain, pull or etcd", *only)
 	case *rounds < 1:
 		return o, fmt.Errorf("-rounds=%d must be at least 1", *rounds)
-	case o.current == "" || o.released == "":
-		return o, errors.New("-current and -released are required; make bench WHAT=pipeline starts both clusters")
+	case o.page != "" && *rounds < publishedRounds:
+		return o, fmt.Errorf("-write-docs needs at least %d rounds", publishedRounds)
+	case o.current == "":
+		return o, errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
 	case (o.results == "") != (o.page == ""):
 		return o, errors.New("set both -results and -write-docs, or neither")
 	}
@@ -92,6 +101,10 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
+	version, err := tektonVersion(ctx, sides)
+	if err != nil {
+		return err
+	}
 	for _, s := range sides {
 		if s.name == bare || s.name == prestart {
 			continue // these two setups share a cluster with another setup, whose warm-up run is enough
@@ -104,10 +117,10 @@ func run(args []string) error {
 	var measured []result
 	for _, w := range o.workloads {
 		var samples map[string][]sample
-		if samples, err = alternate(ctx, w, sides); err != nil {
+		if samples, err = collect(ctx, w, sides); err != nil {
 			break // report the workloads that completed
 		}
-		measured = append(measured, result{Cluster: title, Workload: w.name, Cores: runtime.NumCPU(), Samples: samples})
+		measured = append(measured, result{Cluster: title, Workload: w.name, Cores: runtime.NumCPU(), Samples: samples, Tekton: version})
 	}
 	fmt.Print(text(measured))
 	if o.results != "" {
@@ -140,13 +153,36 @@ func connectSides(ctx context.Context, o options) ([]side, error) {
 	return sides, nil
 }
 
-// alternate measures a workload on each compared setup in turn, for several rounds. It measures Tekton only in every second
-// round, because Tekton is the slowest and no performance target depends on it.
+// collect takes a workload's samples. A workload that is not timed runs on all clusters at once.
+func collect(ctx context.Context, w workload, sides []side) (map[string][]sample, error) {
+	if w.timed {
+		return alternate(ctx, w, sides)
+	}
+	sidesOf := map[*cluster][]side{}
+	for _, s := range sides {
+		sidesOf[s.cluster] = append(sidesOf[s.cluster], s)
+	}
+	var mu sync.Mutex
+	all := map[string][]sample{}
+	group, ctx := errgroup.WithContext(ctx)
+	for _, sharing := range sidesOf {
+		group.Go(func() error {
+			samples, err := alternate(ctx, w, sharing)
+			mu.Lock()
+			defer mu.Unlock()
+			maps.Copy(all, samples)
+			return err
+		})
+	}
+	return all, group.Wait()
+}
+
+// alternate measures a workload on each compared setup in turn, for several rounds.
 func alternate(ctx context.Context, w workload, sides []side) (map[string][]sample, error) {
 	samples := map[string][]sample{}
 	for turn := range w.turns {
 		for i, s := range sides {
-			if s.name == w.without || s.name == tekton && turn%2 == 1 {
+			if s.name == w.without {
 				continue
 			}
 			// The kubelet polls containers once a second. Wait a random time so that measurements do not line up with that polling.

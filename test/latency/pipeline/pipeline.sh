@@ -5,7 +5,8 @@
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
 #   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, etcd
-#   ROUNDS=3            samples of chain; the other workloads scale with it
+#   RELEASED=0          leave out 0.2.0, and compare prestart with this checkout
+#   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
 #   WRITE=1             update results.json and bench/README.md for this Kubernetes version
 set -euo pipefail
@@ -23,6 +24,11 @@ case ${IMAGE_VOLUMES:-1} in
   0) mode=init-container variant=' without image volumes' ;;
   *) die "IMAGE_VOLUMES must be 0 or 1, not $IMAGE_VOLUMES" ;;
 esac
+case ${RELEASED:-1} in
+  1) ;;
+  0) released= ;;
+  *) die "RELEASED must be 0 or 1, not $RELEASED" ;;
+esac
 [ "$(id -u)" = 0 ] || die "make bench WHAT=pipeline starts clusters, which needs root"
 
 build() {
@@ -30,7 +36,7 @@ build() {
   platform=linux/$(go env GOARCH)
   go build -o .build/bin/pipeline ./test/latency/pipeline
   make image PLATFORM="$platform"
-  if ! [ -e $dir/$release/.build/image/index.json ]; then
+  if [ -n "$released" ] && ! [ -e $dir/$release/.build/image/index.json ]; then
     mkdir -p $dir/$release
     git archive $release | tar -x -C $dir/$release
     make -C $dir/$release image PLATFORM="$platform" VERSION=$release
@@ -58,7 +64,7 @@ clean_up() {
   trap - EXIT
   trap '' INT TERM HUP # an interrupted cleanup would leave a cluster behind
   wait
-  for name in "$current" "$released"; do KEEP='' NAME=$name devcluster/down.sh >&2; done
+  for name in "$current" ${released:+"$released"}; do KEEP='' NAME=$name devcluster/down.sh >&2; done
   exit $status
 }
 trap clean_up EXIT
@@ -70,7 +76,7 @@ exec 6>$dir/lock
 flock 6
 {
   build
-  cluster "$released" $((port + 1)) $dir/$release &
+  if [ -n "$released" ]; then cluster "$released" $((port + 1)) $dir/$release; fi &
   cluster "$current" "$port" .
   wait $!
 } >&2 6>&-
@@ -79,6 +85,6 @@ sleep 1
 flock -s 6
 exec 6>&-
 
-.build/bin/pipeline -current "$(kubeconfig "$current")" -released "$(kubeconfig "$released")" -variant "$variant" \
+.build/bin/pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} -variant "$variant" \
   ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
   ${WRITE:+-results test/latency/pipeline/results.json -write-docs bench/README.md}

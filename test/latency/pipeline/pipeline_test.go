@@ -24,11 +24,11 @@ func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 		}
 	}
 	for _, measured := range [][]result{
-		{{"B", "noop", 2, map[string][]sample{bare: totals(9), current: totals(9)}},
-			{"B", "chain", 2, map[string][]sample{bare: totals(8), released: totals(10), current: totals(9), prestart: totals(7)}}},
-		{{"A", "pull", 2, map[string][]sample{tekton: totals(40), released: totals(20), current: totals(19), prestart: totals(6)}},
-			{"A", "etcd", 2, map[string][]sample{current: {{total: 501, "pods": 300, "taskruns": 150, "other": 51}}}}},
-		{{"B", "noop", 2, map[string][]sample{bare: totals(2), current: totals(9, 2.5, 1)}}},
+		{{"B", "noop", 2, map[string][]sample{bare: totals(9), current: totals(9)}, ""},
+			{"B", "chain", 2, map[string][]sample{bare: totals(8), released: totals(10), current: totals(9), prestart: totals(7)}, ""}},
+		{{"A", "pull", 2, map[string][]sample{tekton: totals(40), released: totals(20), current: totals(19), prestart: totals(6)}, "v1.2.3"},
+			{"A", "etcd", 2, map[string][]sample{current: {{total: 501, "pods": 300, "taskruns": 150, "other": 51}}}, ""}},
+		{{"B", "noop", 2, map[string][]sample{bare: totals(2), current: totals(9, 2.5, 1)}, ""}},
 	} {
 		if err := save(path, page, measured); err != nil {
 			t.Fatal(err)
@@ -42,6 +42,7 @@ func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 		"| `noop`, s | 2.00 (1) | – | – | 2.50 (3) | – |",
 		"| `pull`, s | – | 40.0 (1) | 20.0 (1) | 19.0 (1) | 6.0 (1) |",
 		"| … pods | – | – | – | 300 | – |",
+		"| A | Bare pods | Tekton v1.2.3 | 0.2.0 | Millrace | With prestart |",
 		"| Target | A | B |",
 		"| `noop` ≤ 0.3 s above a bare pod | – | +0.50 s, missed |",
 		"| `chain` ≤ 0.3 s per task above bare pods | – | +0.20 s, met |",
@@ -52,6 +53,29 @@ func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 		if !strings.Contains(string(got), want+"\n") {
 			t.Errorf("no line %q in:\n%s", want, got)
 		}
+	}
+}
+
+func TestPrestartIsComparedWithThisCheckoutIfTheReleaseIsLeftOut(t *testing.T) {
+	got := markdown([]result{{Cluster: "A", Workload: "chain", Samples: map[string][]sample{current: totals(8), prestart: totals(4)}}})
+	if want := "| `chain` with prestart ≤ 0.6 of Millrace | 0.50, met |"; !strings.Contains(got, want) || strings.Contains(got, released) {
+		t.Errorf("want %q and no %s in:\n%s", want, released, got)
+	}
+}
+
+func TestPublishedWorkloadsHaveFiveSamples(t *testing.T) {
+	args := []string{"-current=c", "-results=r", "-write-docs=d"}
+	o, err := parse(args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, w := range o.workloads {
+		if w.turns != 5 {
+			t.Errorf("%s takes %d samples, want 5", w.name, w.turns)
+		}
+	}
+	if _, err := parse(append(args, "-rounds=4")); err == nil {
+		t.Error("got no error for publishing four samples")
 	}
 }
 

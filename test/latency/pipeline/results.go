@@ -16,6 +16,8 @@ type result struct {
 	Workload string              `json:"workload"`
 	Cores    int                 `json:"cores"`
 	Samples  map[string][]sample `json:"samples"` // keyed by the compared setup, such as bare pods or Tekton
+	// Tekton is the version of Tekton, if it was measured.
+	Tekton string `json:"tekton,omitempty"`
 }
 
 // save merges new results into the given JSON file, and regenerates the results tables in the given Markdown file.

@@ -43,10 +43,21 @@ func (c clusterResults) median(workload, side, key string) float64 {
 	return benchreport.Median(values)
 }
 
+// tektonTitle returns the title of Tekton's column, with each version that was measured.
+func (c clusterResults) tektonTitle() string {
+	words := []string{tekton}
+	for _, r := range c {
+		if r.Tekton != "" && !slices.Contains(words, r.Tekton) {
+			words = append(words, r.Tekton)
+		}
+	}
+	return strings.Join(words, " ")
+}
+
 // medians builds a table of median measurements and sample counts, with one column per compared setup, such as bare pods or Tekton.
-func (c clusterResults) medians() benchreport.Table {
-	sides := []string{bare, tekton, released, current, prestart}
+func (c clusterResults) medians(sides []string) benchreport.Table {
 	rows := [][]string{append([]string{c[0].Cluster}, sides...)}
+	rows[0][1+slices.Index(sides, tekton)] = c.tektonTitle()
 	for _, r := range []struct{ title, workload, key, format string }{
 		{"`noop`, s", "noop", total, "%.2f"},
 		{"`chain`, s", "chain", total, "%.1f"},
@@ -76,13 +87,14 @@ func (c clusterResults) medians() benchreport.Table {
 }
 
 // verdicts builds a table that shows whether each performance target (row) was met on each cluster (column).
-func verdicts(clusters []clusterResults) benchreport.Table {
+// Prestart is compared with the setup named baseline.
+func verdicts(clusters []clusterResults, baseline string) benchreport.Table {
 	rows := [][]string{
 		{"Target"},
 		{"`noop` ≤ 0.3 s above a bare pod"},
 		{"`chain` ≤ 0.3 s per task above bare pods"},
-		{"`chain` with prestart ≤ 0.6 of " + released},
-		{"`pull` with prestart ≤ 0.35 of " + released},
+		{"`chain` with prestart ≤ 0.6 of " + baseline},
+		{"`pull` with prestart ≤ 0.35 of " + baseline},
 		{"`etcd` ≤ 500 KB"},
 	}
 	for _, c := range clusters {
@@ -91,8 +103,8 @@ func verdicts(clusters []clusterResults) benchreport.Table {
 			c[0].Cluster,
 			verdict("%+.2f s", of("noop", current)-of("noop", bare), 0.3),
 			verdict("%+.2f s", (of("chain", current)-of("chain", bare))/tasks, 0.3),
-			verdict("%.2f", of("chain", prestart)/of("chain", released), 0.6),
-			verdict("%.2f", of("pull", prestart)/of("pull", released), 0.35),
+			verdict("%.2f", of("chain", prestart)/of("chain", baseline), 0.6),
+			verdict("%.2f", of("pull", prestart)/of("pull", baseline), 0.35),
 			verdict("%.0f KB", of("etcd", current), 500),
 		} {
 			rows[i] = append(rows[i], cell)
@@ -117,11 +129,15 @@ func render(all []result, format func(benchreport.Table) string) string {
 	}
 	var out strings.Builder
 	fmt.Fprintf(&out, "Medians on %d cores, with the number of samples in parentheses.\n\n", all[0].Cores)
+	sides, baseline := []string{bare, tekton, current, prestart}, current
+	if slices.ContainsFunc(all, func(r result) bool { return len(r.Samples[released]) > 0 }) {
+		sides, baseline = []string{bare, tekton, released, current, prestart}, released
+	}
 	clusters := byCluster(all)
 	for _, c := range clusters {
-		fmt.Fprintln(&out, format(c.medians()))
+		fmt.Fprintln(&out, format(c.medians(sides)))
 	}
-	fmt.Fprintln(&out, format(verdicts(clusters)))
+	fmt.Fprintln(&out, format(verdicts(clusters, baseline)))
 	return out.String()
 }
 

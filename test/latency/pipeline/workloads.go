@@ -17,6 +17,7 @@ const total = "total"
 type workload struct {
 	name    string
 	turns   int
+	timed   bool   // the result is a duration, so nothing else may run meanwhile
 	without string // the name of a setup, such as bare pods, on which this workload is skipped
 	// measure runs the workload once, and uses name as the name prefix of the objects that it creates.
 	measure func(ctx context.Context, s side, name string) (sample, error)
@@ -24,15 +25,15 @@ type workload struct {
 
 func workloads(rounds int) []workload {
 	return []workload{
-		{"noop", 3 * rounds, prestart, noop},
-		{"chain", rounds, "", func(ctx context.Context, s side, name string) (sample, error) {
+		{"noop", rounds, true, prestart, noop},
+		{"chain", rounds, true, "", func(ctx context.Context, s side, name string) (sample, error) {
 			return chain(ctx, s, name, func(int) string { return busybox })
 		}},
-		{"pull", (rounds + 1) / 2, bare, func(ctx context.Context, s side, name string) (sample, error) {
+		{"pull", rounds, true, bare, func(ctx context.Context, s side, name string) (sample, error) {
 			// A unique image name forces a pull. The test cluster delays pulls of slow-pull/ images by 3 s.
 			return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
 		}},
-		{"etcd", (rounds + 2) / 3, bare, etcdWrites},
+		{"etcd", rounds, false, bare, etcdWrites},
 	}
 }
 
