@@ -21,6 +21,7 @@ import (
 	"os"
 	"os/signal"
 	"regexp"
+	"slices"
 	"syscall"
 	"time"
 
@@ -62,7 +63,7 @@ func run(ctx context.Context, args []string) error {
 	only := flags.String("only", "", "measure only the rows whose id matches this pattern")
 	rounds := flags.Int("rounds", publishedRounds, "number of rounds per experiment")
 	results := flags.String("results", "results.json", "JSON file to write the results to; empty disables it")
-	docs := flags.String("write-docs", "", "Markdown file whose results table to update; unmeasured rows are kept")
+	docs := flags.String("write-docs", "", "Markdown file whose results table to update; rows that -only excludes are kept")
 	profiles := flags.String("profiles", "", "directory for CPU profiles, one per experiment and implementation")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -94,6 +95,7 @@ func run(ctx context.Context, args []string) error {
 		}
 	}
 	if *docs != "" {
+		all = slices.DeleteFunc(all, func(r row) bool { return !pattern.MatchString(r.id) })
 		return benchreport.UpdatePage(*docs, func(page []byte) ([]byte, error) { return withTable(page, all) })
 	}
 	return nil
@@ -120,13 +122,19 @@ func experiments() []experiment {
 	)
 }
 
+// chosen returns the experiments that measure a matching row or its baseline.
 func chosen(all []experiment, pattern *regexp.Regexp) (some []experiment) {
+	needed := map[string]bool{}
 	for _, e := range all {
 		for _, m := range e.metrics {
 			if pattern.MatchString(m.id) {
-				some = append(some, e)
-				break
+				needed[m.id], needed[m.peerOf] = true, true
 			}
+		}
+	}
+	for _, e := range all {
+		if slices.ContainsFunc(e.metrics, func(m metric) bool { return needed[m.id] }) {
+			some = append(some, e)
 		}
 	}
 	return some

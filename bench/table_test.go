@@ -125,6 +125,13 @@ func TestReadmeKeepsResultsOfSkippedBenchmarksAndDropsDeletedBenchmarks(t *testi
 	}
 }
 
+func TestSelectedRowIsMeasuredWithItsBaseline(t *testing.T) {
+	some := chosen(experiments(), regexp.MustCompile("^heap-packed-taskrun$"))
+	if len(some) != 2 || some[0].name != "heap-plain-taskrun" || some[1].name != "heap-packed-taskrun" {
+		t.Errorf("chose %v", some)
+	}
+}
+
 func TestMetricIDsAreUnique(t *testing.T) {
 	seen := map[string]bool{}
 	for _, e := range experiments() {
