@@ -30,6 +30,7 @@ func describeAction(action planner.Action) string {
 	}
 }
 
+// performAction performs any action except a cancellation; see cancelChildren.
 func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName, o *observation, action planner.Action) (replan bool, err error) {
 	switch a := action.(type) {
 	case planner.PatchMetadata:
@@ -52,8 +53,6 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 		return r.createChild(ctx, key, o, summarizeCustomRun(a.Run), func() (string, error) { return r.parts.Client.CreateCustomRun(ctx, a.Run) })
 	case planner.CreatePipelineRun:
 		return r.createChild(ctx, key, o, summarizePipelineRun(a.Run), func() (string, error) { return r.parts.Client.CreatePipelineRun(ctx, a.Run) })
-	case planner.CancelChild:
-		return false, r.cancelChild(ctx, key, a)
 	case planner.CreateAssistant:
 		return r.pvcsAndAssistants.createAssistant(ctx, o, a.Set)
 	case planner.StoreResolvedDefinition:
@@ -191,43 +190,6 @@ func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, 
 		return "", err
 	}
 	return r.parts.Client.PatchPipelineRunStatus(ctx, key, types.MergePatchType, patch)
-}
-
-// cancelChild cancels a child run, unless it was deleted or recreated. It returns a conflict if the
-// child has changed, because the child may have completed.
-func (r *Reconciler) cancelChild(ctx context.Context, key types.NamespacedName, a planner.CancelChild) error {
-	patch := r.parts.Client.CancelTaskRun
-	switch a.Kind {
-	case crds.KindCustomRun:
-		patch = r.parts.Client.CancelCustomRun
-	case crds.KindPipelineRun:
-		patch = func(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-			return r.parts.Client.EndPipelineRun(ctx, key, uid, version, a.As, message)
-		}
-	}
-	version, err := patch(ctx, keyInSameNamespace(key, a.Name), a.UID, a.Version, a.Message)
-	switch {
-	case err == nil:
-		r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(a.Kind), version)
-		return nil
-	case apierrors.IsConflict(err):
-		return err
-	default:
-		return call.UnlessGone(err)
-	}
-}
-
-// cancelRemainingChildren performs the cancellations among actions after an earlier one has failed
-// with a conflict. Otherwise each child that has just changed would delay all later ones by a
-// backoff. It drops errors, because the caller retries the whole plan.
-func (r *Reconciler) cancelRemainingChildren(ctx context.Context, key types.NamespacedName, actions []planner.Action) {
-	for _, action := range actions {
-		if a, ok := action.(planner.CancelChild); ok {
-			if err := r.cancelChild(ctx, key, a); err != nil && !apierrors.IsConflict(err) {
-				return
-			}
-		}
-	}
 }
 
 // cleanUpObject deletes a PVC or StatefulSet. If the delete is rejected, it only emits an event.

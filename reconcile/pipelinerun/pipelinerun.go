@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
@@ -95,11 +94,12 @@ type Reconciler struct {
 	definitions       definitionLoader
 	pvcsAndAssistants pvcAndAssistantManager
 	runStates         runStore
+	maxCancels        int // maxConcurrentCancels, except in tests that record the order of requests
 }
 
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
-	r := &Reconciler{config: config, parts: parts}
+	r := &Reconciler{config: config, parts: parts, maxCancels: maxConcurrentCancels}
 	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts, r.runClient.Event}, pvcAndAssistantManager{&r.parts}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.runStates}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
@@ -159,15 +159,20 @@ func (r *Reconciler) planAndAct(ctx context.Context, key types.NamespacedName, o
 }
 
 // executePlan performs a plan's actions in order, then its lookups. It stops at the first error.
+// Consecutive cancellations are concurrent, and all return before the next action starts.
 // replan is true if a response changed the observation, so that a new plan is needed.
 func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan,
 ) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
-	for i, action := range p.Actions {
-		if replan, err = r.performAction(ctx, key, o, action); err != nil {
-			if _, cancels := action.(planner.CancelChild); cancels && apierrors.IsConflict(err) && o.Run.Status.Annotations[crds.StatusFailedFirst] != "" {
-				r.cancelRemainingChildren(ctx, key, p.Actions[i+1:])
-			}
+	for actions := p.Actions; len(actions) > 0; {
+		action, cancels := actions[0], leadingCancels(actions)
+		if len(cancels) > 0 {
+			action, err = r.cancelChildren(ctx, key, cancels, o.Run.Status.Annotations[crds.StatusFailedFirst] != "")
+		} else {
+			replan, err = r.performAction(ctx, key, o, action)
+		}
+		actions = actions[max(len(cancels), 1):]
+		if err != nil {
 			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
 			return false, result, err
 		}

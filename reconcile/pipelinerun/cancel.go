@@ -1,0 +1,108 @@
+package pipelinerun
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/planner"
+)
+
+// maxConcurrentCancels limits the cancel requests that one reconcile has in flight.
+const maxConcurrentCancels = 16
+
+// A cancellation is a request to cancel a child, with its outcome once it has returned.
+type cancellation struct {
+	planner.CancelChild
+
+	newVersion string // empty unless the child was patched
+	err        error  // a conflict if the child has changed, and nil if it was deleted or recreated
+	panicked   string // the value and stack of a panic in the client
+}
+
+// leadingCancels returns the cancellations at the start of actions.
+func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
+	for _, action := range actions {
+		a, ok := action.(planner.CancelChild)
+		if !ok {
+			break
+		}
+		cancels = append(cancels, &cancellation{CancelChild: a})
+	}
+	return cancels
+}
+
+// cancelChildren cancels children concurrently, and returns the first failure in plan order. After
+// a failure it only waits for the requests in flight. With failFast it continues after a conflict,
+// because each child that has just changed would otherwise delay all later ones by a backoff.
+func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, failFast bool) (failed planner.Action, err error) {
+	returned := make(chan *cancellation)
+	inFlight := 0
+	for _, next := range cancels {
+		if inFlight == r.maxCancels {
+			inFlight--
+			if c := <-returned; c.panicked != "" || c.err != nil && (!failFast || !apierrors.IsConflict(c.err)) {
+				break
+			}
+		}
+		inFlight++
+		go next.send(ctx, r.parts.Client, keyInSameNamespace(key, next.Name), returned)
+	}
+	for range inFlight {
+		<-returned
+	}
+	return r.recordCancels(key, cancels)
+}
+
+// recordCancels reports every write to the gate, including those that follow a failure. It then
+// repeats any panic on the worker's goroutine, where the pool recovers it.
+func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancellation) (failed planner.Action, err error) {
+	var panicked string
+	for _, c := range cancels {
+		switch {
+		case c.panicked != "":
+			panicked = c.panicked
+		case c.newVersion != "":
+			r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(c.Kind), c.newVersion)
+		case c.err == nil:
+		case err == nil:
+			failed, err = c.CancelChild, c.err
+		case call.InDoubt(c.err): // the caller handles only the first error
+			r.parts.Gate.Doubt(key)
+		}
+	}
+	if panicked != "" {
+		panic(panicked)
+	}
+	return failed, err
+}
+
+// send makes the request, stores its outcome in c, and passes c to returned.
+func (c *cancellation) send(ctx context.Context, client Client, child types.NamespacedName, returned chan<- *cancellation) {
+	defer func() {
+		if v := recover(); v != nil {
+			c.panicked = fmt.Sprintf("%v\n%s", v, debug.Stack())
+		}
+		returned <- c
+	}()
+	var version string
+	switch c.Kind {
+	case crds.KindCustomRun:
+		version, c.err = client.CancelCustomRun(ctx, child, c.UID, c.Version, c.Message)
+	case crds.KindPipelineRun:
+		version, c.err = client.EndPipelineRun(ctx, child, c.UID, c.Version, c.As, c.Message)
+	default:
+		version, c.err = client.CancelTaskRun(ctx, child, c.UID, c.Version, c.Message)
+	}
+	switch {
+	case c.err == nil:
+		c.newVersion = version
+	case !apierrors.IsConflict(c.err):
+		c.err = call.UnlessGone(c.err)
+	}
+}
