@@ -55,6 +55,7 @@ const (
 // Draw builds the dependency graph of the pipeline spec at fldPath.
 func Draw(spec *crds.PipelineSpec, fldPath *field.Path) (*Graph, []Fault) {
 	g := &Graph{byName: make(map[string]int, len(spec.Tasks)+len(spec.Finally))}
+	g.Nodes = slices.Grow(g.Nodes, len(spec.Tasks)+len(spec.Finally))
 	g.addNodes(spec.Tasks, false)
 	g.addNodes(spec.Finally, true)
 	l := graphBuilder{Graph: g}
@@ -137,7 +138,7 @@ func (l *graphBuilder) addTaskDependencies(i int, fldPath *field.Path) {
 			l.addError(f)
 		}
 	}
-	Texts(t.PipelineTask, fldPath, func(text Text) {
+	TextsWithTaskReferences(t.PipelineTask, fldPath, func(text Text) {
 		reference.EachTask(text.Text, func(r reference.Task) {
 			if text.Place == When {
 				t.WhenRefs = append(t.WhenRefs, r)

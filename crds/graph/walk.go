@@ -1,8 +1,6 @@
 package graph
 
 import (
-	"bytes"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/jsontree"
 )
 
 // A Place is a part of a pipeline task that can contain variables.
@@ -36,10 +35,30 @@ type Text struct {
 // Texts calls found for each string of a task that may contain variables, in a stable order. It
 // skips an embedded task's params, results and description, which are never substituted.
 func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
-	w := textWalker{onText: found}
+	textWalker{onText: found, embeddedFilter: "$("}.visitTask(t, fldPath)
+}
+
+// TextsWithTaskReferences is like Texts, but may skip strings that do not refer to a task.
+func TextsWithTaskReferences(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
+	textWalker{onText: found, embeddedFilter: "$(tasks."}.visitTask(t, fldPath)
+}
+
+// TextsOutsideSpec is like Texts, but skips the embedded task, which is most of the work.
+func TextsOutsideSpec(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
+	textWalker{onText: found}.visitTask(t, fldPath)
+}
+
+type textWalker struct {
+	onText         func(Text)
+	embeddedFilter string // an embedded task is visited only if this is set and occurs in one of its strings
+}
+
+func (w textWalker) visitTask(t *crds.PipelineTask, fldPath *field.Path) {
 	w.visitParams(Params, t.Params, fldPath.Child("params"))
 	w.visitString(DisplayName, t.DisplayName, fldPath, "displayName")
-	w.visitMatrix(t.Matrix, fldPath.Child("matrix"))
+	if t.Matrix != nil {
+		w.visitMatrix(t.Matrix, fldPath.Child("matrix"))
+	}
 	if t.TaskRef != nil {
 		w.visitString(Ref, t.TaskRef.Name, fldPath, "taskRef", "name")
 		w.visitParams(Ref, t.TaskRef.Params, fldPath.Child("taskRef", "params"))
@@ -54,12 +73,10 @@ func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 		}
 	}
 	w.visitWhen(t.When, fldPath)
-	if t.TaskSpec != nil {
+	if t.TaskSpec != nil && w.embeddedFilter != "" && jsontree.MayContain(t.TaskSpec, w.embeddedFilter) {
 		w.visitEmbeddedTask(t.TaskSpec, fldPath.Child("taskSpec"))
 	}
 }
-
-type textWalker struct{ onText func(Text) }
 
 // mayHaveVariable reports whether text contains "$(". Checking it first avoids allocating paths.
 func mayHaveVariable(text string) bool { return strings.Contains(text, "$(") }
@@ -88,6 +105,9 @@ func (w textWalker) visitValue(place Place, value crds.ParamValue, fldPath *fiel
 		if mayHaveVariable(element) {
 			w.visitString(place, element, fldPath.Index(i))
 		}
+	}
+	if len(value.ObjectVal) == 0 {
+		return // sorting allocates even for no keys
 	}
 	for _, key := range slices.Sorted(maps.Keys(value.ObjectVal)) {
 		w.visitString(place, value.ObjectVal[key], fldPath, key)
@@ -123,14 +143,11 @@ func (w textWalker) visitWhen(when crds.WhenExpressions, task *field.Path) {
 func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, fldPath *field.Path) {
 	stripped := *spec
 	stripped.Description, stripped.Params, stripped.Results = "", nil, nil
-	raw, err := json.Marshal(stripped)
-	if err != nil || !bytes.Contains(raw, []byte("$(")) {
+	root, err := jsontree.Of(&stripped)
+	if err != nil {
 		return // a spec that was decoded from JSON always encodes
 	}
-	var tree map[string]any
-	if json.Unmarshal(raw, &tree) != nil {
-		return // unreachable: raw was just encoded
-	}
+	tree, _ := root.(map[string]any)
 	for _, key := range slices.Sorted(maps.Keys(tree)) {
 		place := Spec
 		if key == "steps" || key == "sidecars" {

@@ -133,6 +133,8 @@ func IsArtifact(name string) bool {
 	if name == "artifacts.path" || name == "step.artifacts.path" {
 		return true
 	}
-	parts := strings.SplitN(name, ".", 4)
-	return len(parts) > 2 && (parts[0] == "steps" || parts[0] == "tasks") && (parts[2] == "inputs" || parts[2] == "outputs")
+	scope, rest, _ := strings.Cut(name, ".")
+	_, rest, _ = strings.Cut(rest, ".")
+	direction, _, _ := strings.Cut(rest, ".")
+	return (scope == "steps" || scope == "tasks") && (direction == "inputs" || direction == "outputs")
 }

@@ -67,7 +67,7 @@ func declaredResultTypes(g *graph.Graph) map[resultKey]crds.ParamType {
 
 func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
 	t.currentTask = node
-	graph.Texts(node.PipelineTask, fldPath, func(text graph.Text) {
+	graph.TextsWithTaskReferences(node.PipelineTask, fldPath, func(text graph.Text) {
 		var found []reference.Task
 		reference.EachTask(text.Text, func(ref reference.Task) { found = append(found, ref) })
 		hasResultRef := slices.ContainsFunc(found, func(ref reference.Task) bool { return ref.Kind == reference.Result })

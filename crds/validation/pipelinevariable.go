@@ -130,8 +130,8 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 func (r *validationReport) validateContextVariables(tasks []crds.PipelineTask, fldPath *field.Path) {
 	known := pipelineContextVariables()
 	for i := range tasks {
-		graph.Texts(&tasks[i], fldPath.Index(i), func(text graph.Text) {
-			if text.Place == graph.Steps || text.Place == graph.Spec || text.Place == graph.DisplayName || !strings.Contains(text.Text, "$(context.") {
+		graph.TextsOutsideSpec(&tasks[i], fldPath.Index(i), func(text graph.Text) {
+			if text.Place == graph.DisplayName || !strings.Contains(text.Text, "$(context.") {
 				return
 			}
 			tektonChecks := i == len(tasks)-1 && (text.Place == graph.Params || text.Place == graph.Matrix)

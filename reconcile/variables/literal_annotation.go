@@ -1,7 +1,6 @@
 package variables
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/jsontree"
 )
 
 // ErrTooManyLiterals means that a child run uses too many results to list in LiteralsAnnotation.
@@ -31,6 +31,25 @@ type noExpandPositions map[string][]int
 // Seal prepares a child run's spec for storage. It removes the no-expand markers (see [Literal]),
 // and records their positions in an annotation on meta so that [Unseal] can restore them.
 func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
+	// A TaskRun usually has results only in its params, and then its embedded Task need not be rewritten.
+	if run, ok := any(&spec).(*crds.TaskRunSpec); ok {
+		params := run.Params
+		if run.Params = nil; !jsontree.MayContain(run, noExpandMarker) {
+			sealed, err := sealStrings(meta, paramsOnly{params})
+			run.Params = sealed.Params
+			return spec, err
+		}
+		run.Params = params
+	}
+	return sealStrings(meta, spec)
+}
+
+// paramsOnly gives params the JSON paths that they have in a spec.
+type paramsOnly struct {
+	Params crds.Params `json:"params,omitempty"`
+}
+
+func sealStrings[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	delete(meta.Annotations, LiteralsAnnotation)
 	positions, paramReferences := noExpandPositions{}, false
 	spec, err := rewriteStrings(spec, func(path, s string) string {
@@ -124,7 +143,9 @@ func rewriteStrings[T any](value T, f func(path, s string) string) (T, error) {
 func rewriteJSONStrings(tree any, path string, f func(path, s string) string) any {
 	switch node := tree.(type) {
 	case string:
-		return f(path, node)
+		if rewritten := f(path, node); rewritten != node {
+			return rewritten
+		}
 	case []any:
 		// Elements are addressed by name where possible, so that a path survives a
 		// mutating webhook that inserts a param or a step.
@@ -141,34 +162,24 @@ func rewriteJSONStrings(tree any, path string, f func(path, s string) string) an
 			node[i] = rewriteJSONStrings(node[i], path+"/"+key, f)
 		}
 	case map[string]any:
-		for key := range node {
-			node[key] = rewriteJSONStrings(node[key], path+"/"+key, f)
+		for key, value := range node {
+			node[key] = rewriteJSONStrings(value, path+"/"+key, f)
 		}
 	}
 	return tree
 }
 
 func toJSONTree(value any) (any, error) {
-	raw, err := json.Marshal(value)
+	tree, err := jsontree.Of(value)
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", value, err)
-	}
-	var tree any
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.UseNumber()
-	if err := decoder.Decode(&tree); err != nil {
-		return nil, fmt.Errorf("decode %T: %w", value, err)
 	}
 	return tree, nil
 }
 
 func fromJSONTree[T any](tree any) (T, error) {
-	var out T
-	raw, err := json.Marshal(tree)
+	out, err := jsontree.To[T](tree)
 	if err != nil {
-		return out, fmt.Errorf("encode %T: %w", out, err)
-	}
-	if err := json.Unmarshal(raw, &out); err != nil {
 		return out, fmt.Errorf("after replacing variables: %w", err)
 	}
 	return out, nil

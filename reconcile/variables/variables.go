@@ -93,6 +93,9 @@ func (v Set) Later() []string {
 
 // Text substitutes the references in s.
 func (v Set) Text(s string) string {
+	if !strings.Contains(s, "$") {
+		return v.stripNoExpandMarkersUnlessKept(s)
+	}
 	if v.inWhen {
 		s = escapeLiteralsForKubelet(s)
 	}

@@ -27,7 +27,7 @@ crds/conversion: [crds]
 crds/defaulting: [crds]
 crds/expression: [internal/testing/cputime]
 crds/fields: []
-crds/graph: [crds, crds/reference]
+crds/graph: [crds, crds/reference, internal/jsontree]
 crds/reference: [crds, internal/testing/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/testing/cputime]
 entrypoint: []
@@ -94,7 +94,7 @@ reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, cr
   reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
   reconcile/variables]
-reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/testing/cputime]
+reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/jsontree, internal/testing/cputime]
 
 # Test support.
 internal/testing/audit: []
@@ -146,6 +146,7 @@ internal/egress: []
 internal/fastjson: []
 internal/guard: []
 internal/hook: []
+internal/jsontree: [crds]
 internal/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, wire, workqueue]
 internal/leader: [internal/config, internal/testing/race, reconcile, shard]
 internal/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/config, internal/dryrun, internal/egress, internal/guard,
