@@ -21,17 +21,25 @@ type patchOperation struct {
 // After an Invalid error, retry with [StatusPatch] to find the real cause.
 func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error) {
 	oldStatus, newStatus := reflect.ValueOf(before), reflect.ValueOf(after)
-	operations := []patchOperation{{"test", "/metadata/resourceVersion", resourceVersion}}
 	appended := false
 	for i := range oldStatus.NumField() {
-		old, updated, path := oldStatus.Field(i), newStatus.Field(i), "/status/"+jsonName(oldStatus.Type().Field(i))
+		appended = appended || wasAppendedTo(oldStatus.Field(i), newStatus.Field(i))
+	}
+	if !appended {
+		return nil, nil
+	}
+	operations := []patchOperation{{"test", "/metadata/resourceVersion", resourceVersion}}
+	for i := range oldStatus.NumField() {
+		old, updated := oldStatus.Field(i), newStatus.Field(i)
+		if equalFields(old, updated) {
+			continue
+		}
+		path := "/status/" + jsonName(oldStatus.Type().Field(i))
 		switch {
 		case wasAppendedTo(old, updated):
-			appended = true
 			for j := old.Len(); j < updated.Len(); j++ {
 				operations = append(operations, patchOperation{"add", path + "/-", updated.Index(j).Interface()})
 			}
-		case equalFields(old, updated):
 		case isZeroOrEmpty(updated):
 			operations = append(operations, patchOperation{Op: "remove", Path: path})
 		case updated.Kind() == reflect.Slice || isZeroOrEmpty(old):
@@ -39,9 +47,6 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 		default:
 			return nil, nil // a nested object changed; replacing it whole could drop its unknown fields
 		}
-	}
-	if !appended {
-		return nil, nil
 	}
 	patch, err := json.Marshal(operations)
 	if err != nil {

@@ -30,12 +30,12 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 	first := true
 	for i := range oldStatus.NumField() {
 		change, err := fieldPatch(oldStatus.Field(i), newStatus.Field(i))
+		if change == nil && err == nil {
+			continue
+		}
 		name := jsonName(oldStatus.Type().Field(i))
 		if err != nil {
 			return nil, fmt.Errorf("compute the patch for status.%s: %w", name, err)
-		}
-		if change == nil {
-			continue
 		}
 		if !first {
 			out.WriteByte(',')
@@ -75,10 +75,28 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 
 // equalFields reports whether two field values are deeply equal. Empty and nil count as equal.
 func equalFields(a, b reflect.Value) bool {
-	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isZeroOrEmpty(a) && isZeroOrEmpty(b) {
+	switch kind := a.Kind(); {
+	case isZeroOrEmpty(a) && isZeroOrEmpty(b):
 		return true
+	case kind == reflect.Slice && a.Len() != b.Len():
+		return false
+	case (kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map) && a.Pointer() == b.Pointer():
+		return true
+	case kind == reflect.Slice && stringFieldsDiffer(a.Index(0), b.Index(0)):
+		return false
+	default:
+		return equality.Semantic.DeepEqual(a.Interface(), b.Interface())
 	}
-	return equality.Semantic.DeepEqual(a.Interface(), b.Interface())
+}
+
+// stringFieldsDiffer cheaply detects the usual change of a status: a condition's reason or message.
+func stringFieldsDiffer(a, b reflect.Value) bool {
+	for i := 0; a.Kind() == reflect.Struct && i < a.NumField(); i++ {
+		if f := a.Field(i); f.Kind() == reflect.String && f.String() != b.Field(i).String() {
+			return !equality.Semantic.Equalities[a.Type()].IsValid() // equal quantities can have different formats
+		}
+	}
+	return false
 }
 
 func isZeroOrEmpty(v reflect.Value) bool {

@@ -179,7 +179,7 @@ func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedNam
 	if err := r.definitions.loadLocalDefinitions(ctx, o, p); err != nil {
 		return true, result, err
 	}
-	if err := r.lookUpChildren(ctx, key, o, p); err != nil {
+	if err := r.lookUpChildren(ctx, key, o, p); err != nil || len(p.Remote) == 0 {
 		return true, result, err
 	}
 	return true, result, r.definitions.loadRemoteDefinitions(ctx, o, p.Remote)

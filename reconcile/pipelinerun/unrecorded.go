@@ -45,8 +45,15 @@ func (r *runRecord) dropChildren(drop func(createdChild) bool) {
 // dropRecordedChildren forgets the children that the run's status now lists, or all children if run is nil.
 func (r *runRecord) dropRecordedChildren(run *crds.PipelineRun) {
 	r.dropChildren(func(c createdChild) bool {
-		return run == nil || run.UID != c.parentUID || run.IsDone() ||
-			slices.ContainsFunc(run.Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == c.Name })
+		if run == nil || run.UID != c.parentUID || run.IsDone() {
+			return true
+		}
+		for i := range slices.Backward(run.Status.ChildReferences) { // new children are listed last
+			if run.Status.ChildReferences[i].Name == c.Name {
+				return true
+			}
+		}
+		return false
 	})
 }
 

@@ -233,10 +233,8 @@ func (c *checker) checkParamReferences() *failure.Failure {
 		}
 	}
 	for _, t := range c.tasks {
-		graph.Texts(t.PipelineTask, nil, func(text graph.Text) {
-			switch text.Place {
-			case graph.DisplayName, graph.Steps, graph.Spec:
-			default:
+		graph.TextsOutsideSpec(t.PipelineTask, nil, func(text graph.Text) {
+			if text.Place != graph.DisplayName {
 				reference.Each(text.Text, classify)
 			}
 		})

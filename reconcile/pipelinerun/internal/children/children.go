@@ -101,8 +101,9 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 			return nil, err
 		}
 		tr.Spec.TaskSpec = &spec
-		tr.Spec.Params = append(tr.Spec.Params, b.scope.Inherited(expand.References(scope.Substitutable(spec)), spec.Params, tr.Spec.Params)...)
-		if workspaces, err = b.embeddedWorkspaces(t, &spec); err != nil {
+		references := expand.References(scope.Substitutable(spec))
+		tr.Spec.Params = append(tr.Spec.Params, b.scope.Inherited(references, spec.Params, tr.Spec.Params)...)
+		if workspaces, err = b.embeddedWorkspaces(t, &spec, references); err != nil {
 			return nil, err
 		}
 	}

@@ -137,7 +137,8 @@ func (b *Builder) combinesClaims() bool {
 		b.anyTaskMountsSeveralPVCs = new(len(b.allPVCNames()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
 			workspaces := t.Workspaces
 			if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
-				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // an error is reported later, when the child is built
+				spec := &t.TaskSpec.TaskSpec
+				workspaces, _ = b.embeddedWorkspaces(&t, spec, expand.References(spec)) // an error is reported later, when the child is built
 			}
 			return len(b.ClaimNames(workspaces)) > 1
 		}))
@@ -177,13 +178,16 @@ func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.Work
 }
 
 // embeddedWorkspaces returns t's workspaces, plus those that its embedded task uses or requires.
-func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec) ([]crds.WorkspacePipelineTaskBinding, error) {
+// references lists the references in spec.
+func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec, references []string) ([]crds.WorkspacePipelineTaskBinding, error) {
 	used, optional, legacy := map[string]bool{}, map[string]bool{}, runinfo.IsLegacy(b.scope.Run)
-	containers := &crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate}
-	if legacy {
-		containers = &t.TaskSpec.TaskSpec
+	switch {
+	case legacy:
+		references = expand.References(&t.TaskSpec.TaskSpec)
+	case slices.ContainsFunc(references, func(name string) bool { return strings.HasPrefix(name, "workspaces") }): // only those in containers count
+		references = expand.References(&crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate})
 	}
-	for _, name := range expand.References(containers) {
+	for _, name := range references {
 		if w, ok := reference.Of("workspaces", name); ok && !expand.HasResultText(name) {
 			used[w.Name] = true
 		}

@@ -48,7 +48,7 @@ type DAG struct {
 // Load applies in to the DAG. Until then, task states reflect only the child runs.
 func (d *DAG) Load(in Input) *failure.Failure {
 	d.Input, d.neededResults = in, map[string]bool{}
-	for _, t := range d.Tasks {
+	for _, t := range d.index.withMatrixOrOnError {
 		if t.OnError != "" && d.Scope.OnError(t.Node) == crds.PipelineTaskContinue {
 			t.continueOnError = true
 			if t.State == Failed { // the Index computed this state before params were substituted into onError

@@ -21,8 +21,10 @@ func (d *DAG) Evaluate() *failure.Failure {
 	for {
 		d.runIsStopping = hasFailure(d)
 		before := d.runIsStopping
-		for _, t := range slices.Concat(d.Order, d.Finally()) {
-			if t.Final && !AllDone(d.Order) {
+		for i, t := range d.Tasks {
+			if i < len(d.Order) {
+				t = d.Order[i]
+			} else if !AllDone(d.Order) { // t is a finally task
 				break
 			}
 			if f := d.evaluateTask(t); f != nil {

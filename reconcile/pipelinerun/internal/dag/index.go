@@ -18,10 +18,12 @@ type Index struct {
 	refIndexByChild []int    // for each child, its position in childRefs, or -1
 	childByRefIndex []*Child // for each reference, its child, or nil
 	tasks           []Task
-	hasDuplicateRef bool   // childRefs lists a child twice, which happens only if another client edits the status
-	dagTaskBuffer   []Task // storage for the tasks of the latest DAG
+	hasDuplicateRef bool    // childRefs lists a child twice, which happens only if another client edits the status
+	dagTaskBuffer   []Task  // storage for the tasks of the latest DAG
+	dagPointers     []*Task // DAG.Tasks followed by DAG.Order, which are the same in every DAG
 
-	limitedMatrices map[string][]combination // by task; see limitedMatrix.combinations
+	withMatrixOrOnError []*Task                  // the subset of DAG.Tasks that sets either field, so that a plan need not read every task's spec
+	limitedMatrices     map[string][]combination // by task; see limitedMatrix.combinations
 }
 
 // maxIncrementalChanges is the number of changes above which rebuilding the Index is faster.
@@ -51,17 +53,21 @@ func (x *Index) Graph() *graph.Graph { return x.graph }
 // NewDAG returns a copy of the task states for one plan. It reuses the memory of the previous DAG,
 // which must no longer be used.
 func (x *Index) NewDAG() *DAG {
-	x.dagTaskBuffer = append(x.dagTaskBuffer[:0], x.tasks...)
 	n := len(x.tasks)
-	pointers := make([]*Task, n+len(x.graph.Order))
-	d := &DAG{Tasks: pointers[:n:n], Order: pointers[n:], index: x}
-	for i := range d.Tasks {
-		d.Tasks[i] = &x.dagTaskBuffer[i]
+	if x.dagTaskBuffer == nil {
+		x.dagTaskBuffer, x.dagPointers = make([]Task, n), make([]*Task, n+len(x.graph.Order))
+		for i := range n {
+			x.dagPointers[i] = &x.dagTaskBuffer[i]
+			if t := &x.tasks[i]; t.Matrix != nil || t.OnError != "" {
+				x.withMatrixOrOnError = append(x.withMatrixOrOnError, x.dagPointers[i])
+			}
+		}
+		for i, node := range x.graph.Order {
+			x.dagPointers[n+i] = &x.dagTaskBuffer[node]
+		}
 	}
-	for i, node := range x.graph.Order {
-		d.Order[i] = d.Tasks[node]
-	}
-	return d
+	copy(x.dagTaskBuffer, x.tasks)
+	return &DAG{Tasks: x.dagPointers[:n:n], Order: x.dagPointers[n:], index: x}
 }
 
 func (x *Index) isUpToDate(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {

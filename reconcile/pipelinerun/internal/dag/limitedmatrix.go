@@ -25,7 +25,7 @@ type limitedMatrix struct {
 // UnstoredMatrixSizes returns the status annotations to store before Start is called. Call it after
 // Evaluate.
 func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
-	for _, t := range d.Tasks {
+	for _, t := range d.index.withMatrixOrOnError {
 		if size := cmp.Or(t.unstoredSize, unstoredLimitedSize(d, t)); size > 1 {
 			if annotations == nil {
 				annotations = map[string]string{}
@@ -37,7 +37,7 @@ func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
 }
 
 func loadMatrixSizes(d *DAG) {
-	for _, t := range d.Tasks {
+	for _, t := range d.index.withMatrixOrOnError {
 		if t.Matrix != nil {
 			t.size = d.Scope.Run.StoredMatrixSize(t.Name)
 		}
@@ -46,7 +46,7 @@ func loadMatrixSizes(d *DAG) {
 
 // restoreStartedMatrices corrects the state that the Index derived from the children alone.
 func restoreStartedMatrices(d *DAG) {
-	for _, t := range d.Tasks {
+	for _, t := range d.index.withMatrixOrOnError {
 		if !t.isStartedMatrix() {
 			continue
 		}

@@ -14,8 +14,8 @@ import (
 // children. It returns the listed children that are neither cached nor known to be deleted.
 func (d *DAG) Restore() (missing []string) {
 	for i, c := range d.index.childByRefIndex {
-		if name := d.index.childRefs[i].Name; c == nil && !d.Gone[name] && d.index.taskAtRefIndex(i) != nil {
-			missing = append(missing, name)
+		if ref := &d.index.childRefs[i]; c == nil && !d.Gone[ref.Name] && d.index.taskAtRefIndex(i) != nil {
+			missing = append(missing, ref.Name)
 		}
 	}
 	for _, skip := range d.Scope.Run.Status.SkippedTasks {

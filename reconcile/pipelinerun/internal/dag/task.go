@@ -192,7 +192,7 @@ func (t *Task) cutShortBy(timeout crds.SkippingReason) bool {
 
 // stopsRun reports whether the task has failed in a way that lets only finally tasks start.
 func (t *Task) stopsRun() bool {
-	return !t.Final && (t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid)
+	return (t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid) && !t.Final
 }
 
 func (t *Task) skip(reason crds.SkippingReason) {

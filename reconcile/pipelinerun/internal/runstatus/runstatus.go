@@ -36,6 +36,9 @@ type Builder struct {
 
 // Equal compares statuses without observedGeneration, which alone does not justify a write.
 func Equal(a, b crds.PipelineRunStatus) bool {
+	if len(a.Conditions) > 0 && len(b.Conditions) > 0 && a.Conditions[0].Message != b.Conditions[0].Message {
+		return false // the usual change, because the message counts the tasks
+	}
 	a.ObservedGeneration, b.ObservedGeneration = 0, 0
 	return equality.Semantic.DeepEqual(a, b)
 }

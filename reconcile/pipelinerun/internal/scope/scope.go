@@ -5,7 +5,6 @@
 package scope
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 
@@ -64,7 +63,7 @@ func legacyParamValues(specs crds.ParamSpecs, given crds.Params) map[string]crds
 
 func (s *Scope) contextVariables() variables.Set {
 	v := variables.New()
-	maps.Copy(v.Strings, runinfo.ContextVariables(s.Run, runinfo.PipelineName(s.Run)))
+	v.Strings = runinfo.ContextVariables(s.Run, runinfo.PipelineName(s.Run))
 	for _, w := range s.Spec.Workspaces {
 		v.Strings["workspaces."+w.Name+".bound"] = "false"
 	}
@@ -107,7 +106,7 @@ func (s *Scope) Binding(workspace string) (crds.WorkspaceBinding, bool) {
 
 // BindingRefs returns the results that the run's workspace bindings refer to.
 func (s *Scope) BindingRefs() []reference.Task {
-	if s.workspaceResultRefs == nil {
+	if s.workspaceResultRefs == nil && len(s.RunSpec.Workspaces) > 0 {
 		s.workspaceResultRefs = []reference.Task{}
 		for _, name := range expand.References(s.RunSpec.Workspaces) {
 			if r, ok := reference.OfTask(name); ok {

@@ -113,6 +113,9 @@ func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crd
 		return spec, nil
 	}
 	v := env.selectVariables(names, taskParams)
+	if leavesUnchanged(v, names, spec.Steps) {
+		return spec, v.Overspent()
+	}
 	out, err := variables.Apply(v, Substitutable(spec))
 	if err != nil {
 		return out, err
@@ -125,6 +128,13 @@ func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crd
 		}
 	}
 	return out, nil
+}
+
+// leavesUnchanged reports whether v has no value for an embedded task, as when the task refers only
+// to its own params and results. A step's params and when expressions are normalized even then.
+func leavesUnchanged(v variables.Set, names []string, steps []crds.Step) bool {
+	return len(v.Strings)+len(v.Arrays)+len(v.Objects)+len(v.Results) == 0 && !slices.ContainsFunc(names, v.Known) &&
+		!slices.ContainsFunc(steps, func(step crds.Step) bool { return len(step.Params)+len(step.When) > 0 })
 }
 
 // Substitutable returns the parts of an embedded task in which pipeline variables are substituted.
