@@ -38,15 +38,16 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 }
 
 // cancelChildren cancels children concurrently, and returns the first failure in plan order. After
-// a failure it only waits for the requests in flight. With failFast it continues after a conflict,
+// a failure it only waits for the requests in flight. With pastConflicts it continues after a conflict,
 // because each child that has just changed would otherwise delay all later ones by a backoff.
-func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, failFast bool) (failed planner.Action, err error) {
+func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, pastConflicts bool,
+) (failed planner.Action, err error) {
 	returned := make(chan *cancellation)
 	inFlight := 0
 	for _, next := range cancels {
 		if inFlight == r.maxCancels {
 			inFlight--
-			if c := <-returned; c.panicked != "" || c.err != nil && (!failFast || !apierrors.IsConflict(c.err)) {
+			if c := <-returned; c.panicked != "" || c.err != nil && (!pastConflicts || !apierrors.IsConflict(c.err)) {
 				break
 			}
 		}

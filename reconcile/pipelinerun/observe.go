@@ -323,6 +323,19 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 	}
 }
 
+// prefetchResults reads from the cache the results that the planner is about to request, which saves
+// a plan. The planner still requests any that are missing.
+func (r *Reconciler) prefetchResults(key types.NamespacedName, o *observation) {
+	for _, child := range o.Index.TakeResultsToPrefetch() {
+		if _, known := o.Results[child.Name]; known || child.Kind != crds.KindTaskRun || child.Child == nil {
+			continue
+		}
+		if run, ok, err := r.parts.Caches.TaskRun(keyInSameNamespace(key, child.Name)); ok && err == nil && run.IsDone() && run.UID == child.Child.UID {
+			o.Results[child.Name] = dag.TaskRunResults(&run)
+		}
+	}
+}
+
 // readResults returns the results of a completed child. A deleted or undecodable child has none.
 func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, kind, name string) ([]crds.TaskRunResult, error) {
 	childKey := keyInSameNamespace(key, name)

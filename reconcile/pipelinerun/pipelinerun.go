@@ -211,6 +211,7 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 // computePlan calls the planner and reports the plan to the log and the trace hooks.
 func (r *Reconciler) computePlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
 	o.updateIndex()
+	r.prefetchResults(key, o)
 	config := o.config.plannerConfig()
 	config.Check.Rules.IgnoreInvalidAnnotations = o.Run != nil && validation.InFlight(o.Run)
 	p := planner.Next(o.Observation, time.Now(), config)

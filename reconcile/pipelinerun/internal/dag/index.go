@@ -1,10 +1,13 @@
 package dag
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/crds/graph"
+	"millrace/crds/reference"
 )
 
 // An Index matches status.childReferences to children and tasks. It is updated in place, so a
@@ -18,6 +21,7 @@ type Index struct {
 	refIndexByChild []int    // for each child, its position in childRefs, or -1
 	childByRefIndex []*Child // for each reference, its child, or nil
 	tasks           []Task
+	justSucceeded   *Task   // see TakeResultsToPrefetch
 	hasDuplicateRef bool    // childRefs lists a child twice, which happens only if another client edits the status
 	dagTaskBuffer   []Task  // storage for the tasks of the latest DAG
 	dagPointers     []*Task // DAG.Tasks followed by DAG.Order, which are the same in every DAG
@@ -186,7 +190,30 @@ func (x *Index) setChild(refIndex int, c *Child) {
 			r.Child = c
 		}
 	}
-	task.State = task.stateFromRuns()
+	before := task.State
+	if task.State = task.stateFromRuns(); task.State == Succeeded && before != Succeeded {
+		x.justSucceeded = task
+	}
+}
+
+// TakeResultsToPrefetch returns the children of the task that Update last saw succeed, if a task
+// that no longer waits refers to their results. It returns them only once.
+func (x *Index) TakeResultsToPrefetch() []Run {
+	if x == nil || x.justSucceeded == nil {
+		return nil
+	}
+	from := x.justSucceeded
+	x.justSucceeded = nil
+	at, _ := x.graph.Find(from.Name)
+	unfinished := func(i int) bool { return x.tasks[i].State != Succeeded }
+	usesResult := func(r reference.Task) bool { return r.Kind == reference.Result && r.Task == from.Name }
+	for i := range x.tasks {
+		if t := &x.tasks[i]; !t.Recorded && slices.Contains(t.Needs, at) && !slices.ContainsFunc(t.Needs, unfinished) &&
+			(slices.ContainsFunc(t.Refs, usesResult) || slices.ContainsFunc(t.WhenRefs, usesResult)) {
+			return from.Runs
+		}
+	}
+	return nil
 }
 
 // findRefIndex returns a child's index in x.childRefs, or -1. It searches from the newest.
