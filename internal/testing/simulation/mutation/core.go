@@ -12,10 +12,10 @@ func Mutations() []Mutation {
 		{
 			Name: "stale-lister", Description: "a lister always returns the first version of an object", CaughtBy: "I2",
 			Dir: "indexer", Plans: workloadOnly("one step"),
-			Old: `	o, ok := r.indexer.Object(key)
+			Old: `	o, wasIdle := r.indexer.readKey(key)
 `,
-			New: `	o, ok := r.indexer.Object(key)
-	if mutated("stale-lister") && ok {
+			New: `	o, wasIdle := r.indexer.readKey(key)
+	if mutated("stale-lister") && o != nil {
 		o = mutationFirstValue([3]any{r.indexer, key, o.UID()}, o)
 	}
 `,
