@@ -73,8 +73,8 @@ func (w textWalker) visitTask(t *crds.PipelineTask, fldPath *field.Path) {
 		}
 	}
 	w.visitWhen(t.When, fldPath)
-	if t.TaskSpec != nil && w.embeddedFilter != "" && jsontree.MayContain(t.TaskSpec, w.embeddedFilter) {
-		w.visitEmbeddedTask(t.TaskSpec, fldPath.Child("taskSpec"))
+	if t.TaskSpec != nil && w.embeddedFilter != "" {
+		w.visitEmbeddedTask(t.TaskSpec, fldPath)
 	}
 }
 
@@ -140,9 +140,12 @@ func (w textWalker) visitWhen(when crds.WhenExpressions, task *field.Path) {
 }
 
 // visitEmbeddedTask visits an embedded task as JSON, because any string in it can have variables.
-func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, fldPath *field.Path) {
+func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, task *field.Path) {
 	stripped := *spec
 	stripped.Description, stripped.Params, stripped.Results = "", nil, nil
+	if !jsontree.MayContain(&stripped, w.embeddedFilter) {
+		return
+	}
 	root, err := jsontree.Of(&stripped)
 	if err != nil {
 		return // a spec that was decoded from JSON always encodes
@@ -153,7 +156,7 @@ func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, fldPath *field.Pa
 		if key == "steps" || key == "sidecars" {
 			place = Steps
 		}
-		w.visitJSON(place, tree[key], fldPath.Child(key))
+		w.visitJSON(place, tree[key], task.Child("taskSpec", key))
 	}
 }
 

@@ -26,7 +26,8 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 		return nil, err
 	}
 	var out bytes.Buffer
-	fmt.Fprintf(&out, `{"metadata":%s,"status":{`, metadata)
+	out.Grow(512) // enough for a changed condition
+	out.WriteString(`{"metadata":` + string(metadata) + `,"status":{`)
 	first := true
 	for i := range oldStatus.NumField() {
 		change, err := fieldPatch(oldStatus.Field(i), newStatus.Field(i))
@@ -78,6 +79,8 @@ func equalFields(a, b reflect.Value) bool {
 	switch kind := a.Kind(); {
 	case isZeroOrEmpty(a) && isZeroOrEmpty(b):
 		return true
+	case kind == reflect.String, kind == reflect.Int64:
+		return a.Equal(b)
 	case kind == reflect.Slice && a.Len() != b.Len():
 		return false
 	case (kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map) && a.Pointer() == b.Pointer():

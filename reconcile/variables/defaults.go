@@ -16,6 +16,9 @@ const MaxDepth = 1000
 // the defaults. It leaves given values, other references and text protected by [Literal] as is. A
 // cycle among the defaults is an error that names the params involved.
 func Resolve(specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[string]crds.ParamValue, error) {
+	if !slices.ContainsFunc(specs, func(spec crds.ParamSpec) bool { return spec.Default != nil }) {
+		return Values(nil, given), budget.Overspent()
+	}
 	names := make([]string, len(specs))
 	for i, spec := range specs {
 		names[i] = spec.Name

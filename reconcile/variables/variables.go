@@ -100,6 +100,7 @@ func (v Set) Text(s string) string {
 		s = escapeLiteralsForKubelet(s)
 	}
 	var out Draft
+	out.Grow(len(s))
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)

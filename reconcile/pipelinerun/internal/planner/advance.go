@@ -202,6 +202,9 @@ func (r Rejections) includesPVCOrAssistant(run *crds.PipelineRun, c *children.Co
 
 // checkRejectedCreates fails the run for a permanent rejection, and schedules a retry for the others.
 func (p *planner) checkRejectedCreates() (blocked runstatus.Blocked, retry time.Duration, _ *failure.Failure) {
+	if len(p.Rejected) == 0 {
+		return blocked, 0, nil
+	}
 	for _, name := range slices.Sorted(maps.Keys(p.Rejected)) {
 		rejection := p.Rejected[name]
 		isPVC := slices.ContainsFunc(p.config.Children.Coschedule.Claims(p.Run), func(claim *corev1.PersistentVolumeClaim) bool { return claim.Name == name })
