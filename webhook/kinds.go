@@ -12,13 +12,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/crds/conversion"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
+	"millrace/internal/fastjson"
 )
 
 // A kindHandler defaults and validates one kind.
@@ -174,7 +174,7 @@ func decodeObject[T any](raw []byte) (*T, error) {
 		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, maxJSONValues)
 	}
 	object := new(T)
-	return object, kjson.Unmarshal(raw, object)
+	return object, fastjson.Unmarshal(raw, object)
 }
 
 // patchToKeepOldSpec returns a patch that restores the old spec's JSON if the new spec decodes to

@@ -32,7 +32,7 @@ crds/reference: [crds, internal/testing/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/testing/cputime]
 entrypoint: []
 entrypoint/cel: [crds/expression]
-webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, reconcile/variables, webhook/certificate]
+webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/fastjson, reconcile/variables, webhook/certificate]
 webhook/certificate: [crds]
 
 # The reconcilers. walls_test.go has further rules for them.
