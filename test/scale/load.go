@@ -102,7 +102,8 @@ func (w workload) execute(ctx context.Context, s benchEnv, p *process) error {
 				return true, nil
 			}
 			// Scraping metrics costs the controller more than executing a run, so scrape often only when few runs remain.
-			return false, pause(ctx, min(5*time.Second, time.Duration(w.taskRuns-ended)*10*time.Millisecond))
+			// The pause outlasts the remaining runs, and so lowers the measured rate, only if over 250 complete per second.
+			return false, pause(ctx, min(5*time.Second, time.Duration(w.taskRuns-ended)*4*time.Millisecond))
 		})
 	})
 	return both.Wait()

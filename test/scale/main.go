@@ -30,6 +30,7 @@ type options struct {
 	page    string
 	shards  bool
 
+	baseline       string
 	rounds         int
 	state, account string
 }
@@ -40,12 +41,13 @@ func parse(args []string) (options, error) {
 	only := flags.String("only", "", "run only the scenarios whose names match this regular expression")
 	flags.IntVar(&o.runs, "runs", 0, "override the number of runs in each scenario, for a quick trial")
 	flags.StringVar(&o.program, "program", ".build/bin/millrace", "path of the controller binary")
+	flags.StringVar(&o.baseline, "baseline", "", "path of an earlier release's controller binary, to alternate with taskruns-few")
 	flags.StringVar(&o.image, "entrypoint-image", "localhost/millrace:scale", "entrypoint image name; kwok nodes never pull it")
 	flags.StringVar(&o.logs, "logs", ".build/scale", "folder for the controller's logs and heap profiles")
 	flags.StringVar(&o.results, "results", "", "JSON file to merge the results into; other scenarios keep their results")
 	flags.StringVar(&o.page, "write-docs", "", "page to write the table into, between its markers")
 	flags.BoolVar(&o.shards, "shards", false, "run only the sharding benchmark; set AUDIT_LOG to the API server's audit log")
-	flags.IntVar(&o.rounds, "rounds", 2, "number of alternating rounds of the taskruns-few and floor scenarios")
+	flags.IntVar(&o.rounds, "rounds", minSamples, "number of alternating rounds of the taskruns-few and floor scenarios")
 	flags.StringVar(&o.state, "state", "devcluster/.state/scale", "the devcluster's state folder")
 	flags.StringVar(&o.account, "account", ".build/scale/controller.kubeconfig", "kubeconfig of the controller's ServiceAccount")
 	if err := flags.Parse(args); err != nil {
@@ -79,7 +81,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	var measured []result
 	for _, group := range groups(parts(o.runs), o.only) {
-		results, err := alternate(ctx, s, group)
+		results, err := alternate(ctx, s, withBaseline(group, o.baseline))
 		if err != nil {
 			addRatios(measured) // still report the scenarios that finished
 			return errors.Join(err, report(os.Stdout, o, measured))

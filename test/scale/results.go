@@ -32,7 +32,7 @@ func report(w io.Writer, o options, measured []result) error {
 	if err != nil {
 		return err
 	}
-	all := merge(known, measured)
+	all := merge(known, publishable(measured))
 	if err := benchreport.WriteJSON(o.results, all); err != nil {
 		return err
 	}

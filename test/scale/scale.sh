@@ -3,7 +3,8 @@
 #   KEEP=1         keep the cluster for the next call
 #   ONLY=PATTERN   only the parts whose names match: taskruns-few, floor, taskruns-many,
 #                  pipelineruns, completed
-#   ROUNDS=2       how often taskruns-few and floor (bare pods) alternate
+#   ROUNDS=5       how often taskruns-few and floor (bare pods) alternate
+#   BASELINE=REV   also alternate with the controller of that commit, and compare CPU and peak memory
 #   RUNS=200       the number of runs in each part, for a quick trial
 #   SHARDS=1       only measure one, two and four shards with 200 namespaces (make bench WHAT=shards);
 #                  FEATURE_GATES=ShardedListAndWatch=false turns off the API server's filtering by shard
@@ -20,12 +21,22 @@ export PORT=${PORT:-7643}
 
 [ "$(id -u)" = 0 ] || die "starting a cluster needs root"
 
-dir=.build/scale
+dir=.build/scale baseline=
 mkdir -p $dir
 
 build() {
   make build
   go build -o .build/bin/scale ./test/scale
+  if [ -n "${BASELINE:-}" ]; then
+    local checkout
+    checkout=$dir/$(git rev-parse --verify "$BASELINE^{commit}")
+    baseline=$checkout/.build/bin/millrace
+    if ! [ -x "$baseline" ]; then
+      mkdir -p "$checkout"
+      git archive "$BASELINE" | tar -x -C "$checkout"
+      make -C "$checkout" build VERSION="$BASELINE"
+    fi
+  fi
   if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
     say "building kwok (only the first time)"
     go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
@@ -100,5 +111,5 @@ scale() { "${in_node[@]}" .build/bin/scale -state "$state" ${RUNS:+-runs "$RUNS"
 build
 trap clean_up EXIT
 cluster
-scale ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} \
+scale ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} ${baseline:+-baseline "$baseline"} \
   ${WRITE:+-results test/scale/results.json -write-docs bench/README.md}

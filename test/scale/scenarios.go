@@ -81,6 +81,18 @@ func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	return selected
 }
 
+// withBaseline adds a scenario that repeats taskruns-few with another controller binary, under the same manifests.
+func withBaseline(group []part, program string) []part {
+	few := group[0]
+	if program == "" || few.name != "taskruns-few" {
+		return group
+	}
+	return append(group, part{"baseline", "baseline release", func(ctx context.Context, s benchEnv) (numbers, error) {
+		s.program = program
+		return few.measure(ctx, s)
+	}})
+}
+
 // alternate measures a group's scenarios in turn, so that a change in the machine's speed affects them equally.
 func alternate(ctx context.Context, s benchEnv, group []part) ([]result, error) {
 	rounds := 1
@@ -95,6 +107,7 @@ func alternate(ctx context.Context, s benchEnv, group []part) ([]result, error) 
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", p.name, err)
 			}
+			n["samples"] = float64(rounds)
 			samples[i] = append(samples[i], n)
 			results[i] = result{Part: p.name, Title: p.title, Cores: runtime.NumCPU(),
 				Took: results[i].Took + time.Since(start).Seconds(), Numbers: median(samples[i])}

@@ -46,14 +46,18 @@ func rows() []row {
 	milliseconds := func(n float64) string { return short(n) + " ms" }
 	mebibytes := func(n float64) string { return short(n/(1<<20)) + " MiB" }
 	return []row{
+		{"samples", "Samples", count, none()},
 		{"rate", "TaskRuns per second", short, target{"≥ 30", "taskruns", func(got float64) bool { return got >= 30 }}},
+		{"rate-to-bare", "Rate relative to bare pods", short, atLeast(0.65, "taskruns")},
 		{"rate-to-few", "Rate relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
 		{"api-cpu-each", "API server CPU per TaskRun", milliseconds, none()},
 		{"api-cpu-to-bare", "API server CPU relative to bare pods", short, atMost(2, "taskruns")},
 		{"api-cpu-to-few", "… relative to the smaller TaskRun batch", short, atMost(1.2, "taskruns")},
 		{"cpu", "Controller CPU time", seconds, none()},
 		{"cpu-each", "Controller CPU per TaskRun", milliseconds, none()},
+		{"cpu-to-baseline", "… relative to the baseline release", short, atMost(0.6, "taskruns")},
 		{"rss-peak", "Peak memory", mebibytes, none()},
+		{"rss-to-baseline", "… relative to the baseline release", short, atMost(1.1, "taskruns")},
 		{"requests-post", "POST requests", count, none()},
 		{"requests-put", "PUT requests", count, none()},
 		{"requests-patch", "PATCH requests", count, none()},
