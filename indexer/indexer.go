@@ -46,6 +46,7 @@ type Indexer struct {
 	clock              accessClock
 	compressCount      atomic.Int64
 	decompressCount    atomic.Int64
+	readCount          atomic.Int64
 	partialDecodeCount atomic.Int64
 	decodeCount        atomic.Int64
 	indexFailureCount  atomic.Int64

@@ -32,6 +32,7 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	if o == nil {
 		return t, false, nil
 	}
+	r.indexer.readCount.Add(1)
 	if wasIdle || !r.reusable { // a starting controller reads every idle object, but only once
 		t, err = decode[T](r.indexer, o)
 		return t, true, err
@@ -72,6 +73,7 @@ func ReadIndex[T any, V comparable](i *Index[V], v V) ([]T, error) {
 
 func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {
 	list := make([]T, 0, len(objects))
+	x.readCount.Add(int64(len(objects)))
 	var errs []error
 	for _, o := range objects {
 		t, err := decode[T](x, o)

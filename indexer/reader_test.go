@@ -23,8 +23,8 @@ func TestReaderReturnsPrivateCopies(t *testing.T) {
 	if again.Labels["app"] != "web" {
 		t.Error("modifying a returned object changed the cache")
 	}
-	if n := x.Stats().Decodes; n != 1 {
-		t.Errorf("got %d decodes, want 1", n)
+	if s := x.Stats(); s.Reads != 2 || s.Decodes != 1 {
+		t.Errorf("got %d reads and %d decodes, want 2 and 1", s.Reads, s.Decodes)
 	}
 }
 

@@ -28,6 +28,7 @@ type Stats struct {
 	Unpacks       int64 // objects decompressed for a read or an update
 	IndexFailures int64 // panics in index functions (see Failures)
 
+	Reads          int64 // objects returned to a Reader, whether or not they had to be decoded
 	PartialDecodes int64 // reads that decoded only the changed fields
 }
 
@@ -47,6 +48,7 @@ func (x *Indexer) Stats() Stats {
 		Unpacks:       x.decompressCount.Load(),
 		IndexFailures: x.indexFailureCount.Load(),
 
+		Reads:          x.readCount.Load(),
 		PartialDecodes: x.partialDecodeCount.Load(),
 	}
 	for d := range x.dictionaryRefCounts {

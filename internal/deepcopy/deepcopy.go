@@ -5,8 +5,10 @@ package deepcopy
 import (
 	"maps"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
+	"unsafe"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -38,14 +40,15 @@ type copier struct {
 	kind    reflect.Kind
 	flat    bool    // an assignment is a deep copy
 	element *copier // of a pointer, slice or map
-	fields  []field // the fields of a struct that are not flat
+	fields  []field // the fields that are not flat, including those of nested structs
 	special func(dst reflect.Value)
 }
 
 type field struct {
-	*copier
-
-	index int
+	offset  uintptr
+	nilable bool
+	copier  *copier
+	index   []int
 }
 
 // detach turns dst, a shallow copy of src, into a deep copy.
@@ -55,9 +58,11 @@ func (c *copier) detach(dst, src reflect.Value) {
 	case c.special != nil:
 		c.special(dst)
 	case c.kind == reflect.Struct:
-		for _, f := range c.fields {
-			if value := src.Field(f.index); f.kind == reflect.Struct || !value.IsNil() {
-				f.detach(dst.Field(f.index), value)
+		// Most fields are nil. The first word of a pointer, map or slice shows that much faster than reflection does.
+		base := unsafe.Pointer(dst.UnsafeAddr())
+		for i := range c.fields {
+			if f := &c.fields[i]; !f.nilable || *(*unsafe.Pointer)(unsafe.Add(base, f.offset)) != nil {
+				f.copier.detach(dst.FieldByIndex(f.index), src.FieldByIndex(f.index))
 			}
 		}
 	case src.IsNil():
@@ -153,12 +158,7 @@ func (a *analysis) analyze(t reflect.Type) *copier {
 	supported := true
 	switch c.kind {
 	case reflect.Struct:
-		for f := range t.Fields() {
-			if inner := a.analyze(f.Type); !inner.flat {
-				c.fields = append(c.fields, field{inner, f.Index[0]})
-				supported = supported && f.IsExported()
-			}
-		}
+		c.fields = a.fieldsOf(t, field{}, true)
 		c.flat = len(c.fields) == 0
 	case reflect.Pointer, reflect.Slice:
 		c.element = a.analyze(t.Elem())
@@ -173,4 +173,20 @@ func (a *analysis) analyze(t reflect.Type) *copier {
 	}
 	a.unsupported = a.unsupported || !supported
 	return c
+}
+
+// fieldsOf lists the fields that are not flat in t, which is the type of the struct at parent.
+func (a *analysis) fieldsOf(t reflect.Type, parent field, exported bool) (fields []field) {
+	for f := range t.Fields() {
+		next := field{parent.offset + f.Offset, f.Type.Kind() != reflect.Struct, a.analyze(f.Type), slices.Concat(parent.index, f.Index)}
+		switch {
+		case next.copier.flat:
+		case next.nilable || next.copier.special != nil:
+			fields = append(fields, next)
+			a.unsupported = a.unsupported || !exported || !f.IsExported()
+		default:
+			fields = append(fields, a.fieldsOf(f.Type, next, exported && f.IsExported())...)
+		}
+	}
+	return fields
 }

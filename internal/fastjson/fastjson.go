@@ -31,7 +31,11 @@ func Unmarshal(raw []byte, into any) error {
 // Try runs only the fast decoder, and reports whether it succeeded. If strict is set, an unknown
 // field is a failure. The fields that raw sets must be zero in *into, and are undefined after a failure.
 func Try(raw []byte, into any, strict bool) bool {
-	return Supports(reflect.TypeOf(into)) && jsonv2.Unmarshal(raw, into, untypedObjects, jsonv2.RejectUnknownMembers(strict)) == nil
+	t := traitsOf(reflect.TypeOf(into))
+	if t.hasUntypedObject { // the option slows down every value
+		return t.supported && jsonv2.Unmarshal(raw, into, jsonv2.RejectUnknownMembers(strict), untypedObjects) == nil
+	}
+	return t.supported && jsonv2.Unmarshal(raw, into, jsonv2.RejectUnknownMembers(strict)) == nil
 }
 
 // untypedObjects leaves each map[string]any to Kubernetes' decoder, which stores whole numbers as int64.
@@ -39,18 +43,24 @@ var untypedObjects = jsonv2.WithUnmarshalers(jsonv2.UnmarshalFunc(func(raw []byt
 	return kjson.UnmarshalCaseSensitivePreserveInts(raw, into)
 }))
 
-var supported sync.Map //nolint:gochecknoglobals // memoizes Supports, a pure function
-
 // Supports reports whether the fast decoder is used for t. The decoded value of such a type is a
 // tree that depends only on the input.
-func Supports(t reflect.Type) bool {
-	cached, known := supported.Load(t)
+func Supports(t reflect.Type) bool { return traitsOf(t).supported }
+
+type traits struct{ supported, hasUntypedObject bool }
+
+var traitsByType sync.Map //nolint:gochecknoglobals // memoizes traitsOf, a pure function
+
+func traitsOf(t reflect.Type) traits {
+	cached, known := traitsByType.Load(t)
 	if !known {
-		cached = decodersAgree(t, map[reflect.Type]bool{})
-		supported.Store(t, cached)
+		seen := map[reflect.Type]bool{}
+		supported := decodersAgree(t, seen)
+		cached = traits{supported, seen[reflect.TypeFor[map[string]any]()]}
+		traitsByType.Store(t, cached)
 	}
-	ok, _ := cached.(bool)
-	return ok
+	found, _ := cached.(traits)
+	return found
 }
 
 // DecodesItself reports whether t has a method that replaces the decoding of its fields.
@@ -61,7 +71,7 @@ func DecodesItself(t reflect.Type) bool {
 }
 
 func decodersAgree(t reflect.Type, seen map[reflect.Type]bool) bool {
-	if seen[t] || t == reflect.TypeFor[map[string]any]() {
+	if seen[t] {
 		return true
 	}
 	seen[t] = true
@@ -79,7 +89,7 @@ func decodersAgree(t reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Pointer, reflect.Slice:
 		return t == reflect.TypeFor[[]byte]() || decodersAgree(t.Elem(), seen)
 	case reflect.Map:
-		return t.Key().Kind() == reflect.String && !DecodesItself(t.Key()) && decodersAgree(t.Elem(), seen)
+		return t == reflect.TypeFor[map[string]any]() || t.Key().Kind() == reflect.String && !DecodesItself(t.Key()) && decodersAgree(t.Elem(), seen)
 	case reflect.String:
 		return t != reflect.TypeFor[json.Number]()
 	case reflect.Bool, reflect.Int, reflect.Int32, reflect.Int64:

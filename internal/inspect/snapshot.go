@@ -59,6 +59,7 @@ type ResourceSnapshot struct {
 	PackedBytes     int64 `json:"packedBytes"`
 	DictionaryBytes int64 `json:"dictionaryBytes"`
 	SavedBytes      int64 `json:"savedBytes"`
+	Reads           int64 `json:"reads"`
 	Decodes         int64 `json:"decodes"`
 	Unpacks         int64 `json:"unpacks"`
 	Packs           int64 `json:"packs"`
@@ -164,7 +165,7 @@ func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnaps
 		Backlog:      stages.fifo.Len(),
 		PlainObjects: store.Plain.Objects, PlainBytes: store.Plain.Bytes, PackedObjects: store.Packed.Objects, PackedBytes: store.Packed.Bytes,
 		DictionaryBytes: store.DictionaryBytes, SavedBytes: store.SavedBytes,
-		Decodes: store.Decodes, Unpacks: store.Unpacks, Packs: store.Packs, IndexFailures: store.IndexFailures,
+		Reads: store.Reads, Decodes: store.Decodes, Unpacks: store.Unpacks, Packs: store.Packs, IndexFailures: store.IndexFailures,
 	}
 	if !status.LastEvent.IsZero() {
 		s.LastEvent = ageSeconds(status.LastEvent, now)

@@ -122,7 +122,7 @@ function resourceView(r) {
     enqueueRates = snapshot.controllers.map((c) => [c.name,
     counterRate(c, findPrevious("controllers", c.name),
     (x) => x.asked[r.name] || 0)]).filter(([c]) => snapshot.controllers.find((x) => x.name === c).asked[r.name]);
-  const hitPercent = r.decodes > 0 ? 100 * Math.max(0, 1 - r.unpacks / r.decodes) : null;
+  const hitPercent = r.reads > 0 ? 100 * Math.max(0, 1 - r.unpacks / r.reads) : null;
   const activityLines = r.state === "watching" ? [[`events ${formatRate(events)}`], [`last ${r.lastEvent < 0 ? "—" : formatSeconds(r.lastEvent) + " ago"}`,
     "faint"]]
     : r.retryIn > 0 ? [[`retry in ${formatSeconds(r.retryIn)}`], [`${formatCount(r.failures)} failed`, "faint"]]
