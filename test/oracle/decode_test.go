@@ -103,8 +103,9 @@ func TestEveryRecordedUpdateIsDecodedPartiallyAndCorrectly(t *testing.T) {
 	}
 }
 
-func FuzzDecodedJSON(f *testing.F) {
-	documents := []string{
+// edgeCases returns documents on which JSON decoders tend to differ.
+func edgeCases() []string {
+	return []string{
 		`{}`, `{"spec":null,"status":{"steps":null,"startTime":null}}`, `{"spec":{"params":[]},"metadata":{"labels":{}}}`,
 		`{"spec":{"retries":1}}`, ` { "spec" : { "retries" : 12 } } `, `{"spec":{"retries":1.0}}`, `{"spec":{"retries":"1"}}`, `{"spec":{"retries":-0}}`,
 		`{"spec":{"Retries":1}}`, `{"spec":{"r\u0065tries":2}}`, `{"spec":{"retries":1},"spec":{"timeout":"1h"}}`, `{"spec":{"timeout":"1d"}}`,
@@ -115,19 +116,35 @@ func FuzzDecodedJSON(f *testing.F) {
 		`{"data":{"a":"YQ\n==","b":[1]}}`, `{"status":{"steps":[{"name":"a","running":{}},{"name":"b"}]}}`, `{"status":{"steps":[{"name":"a"}]}}`,
 		`{"status":{"provenance":{"featureFlags":{"a":1,"b":[1.5,null]}}}}`,
 	}
-	for _, a := range documents {
-		for _, b := range documents {
-			f.Add([]byte(a), []byte(b))
+}
+
+func checkJSONPair(t *testing.T, a, b []byte) {
+	t.Helper()
+	versions := scanBackAndForth(t, wire.JSON, a, b)
+	checkDecoded[crds.TaskRun](t, versions...)
+	checkDecoded[*crds.TaskRun](t, versions...)
+	checkDecoded[corev1.Pod](t, versions...)
+	checkDecoded[corev1.Secret](t, versions...)
+}
+
+func TestEachPairOfEdgeCasesIsDecodedAsByKubernetes(t *testing.T) {
+	for _, a := range edgeCases() {
+		_, err := wire.Scan(wire.JSON, []byte(a))
+		must(t, err) // otherwise the test would be skipped
+	}
+	for _, a := range edgeCases() {
+		for _, b := range edgeCases() {
+			checkJSONPair(t, []byte(a), []byte(b))
 		}
 	}
+}
+
+func FuzzDecodedJSON(f *testing.F) {
+	for _, document := range edgeCases() {
+		f.Add([]byte(document), []byte(document))
+	}
 	addRecordedUpdates(f, wire.JSON, "taskruns.json")
-	f.Fuzz(func(t *testing.T, a, b []byte) {
-		versions := scanBackAndForth(t, wire.JSON, a, b)
-		checkDecoded[crds.TaskRun](t, versions...)
-		checkDecoded[*crds.TaskRun](t, versions...)
-		checkDecoded[corev1.Pod](t, versions...)
-		checkDecoded[corev1.Secret](t, versions...)
-	})
+	f.Fuzz(checkJSONPair)
 }
 
 func FuzzDecodedProtobuf(f *testing.F) {
