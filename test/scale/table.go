@@ -63,7 +63,7 @@ func rows() []row {
 		{"requests-patch", "PATCH requests", count, none()},
 		{"requests-get", "GET requests", count, none()},
 		{"requests-each", "Requests per TaskRun", short, none()},
-		{"webhook-each", "Webhook calls per TaskRun", short, none()},
+		{"webhook-each", "Webhook calls per TaskRun", short, atMost(3, "taskruns")},
 		{"events", "Events delivered", count, none()},
 		{"events-progress-dropped", "Progress events dropped", count, none()},
 		{"events-final-missing", "Final events missing", count, atMost(0, "taskruns")},
