@@ -16,7 +16,7 @@ import (
 	"millrace/wire"
 )
 
-// reading benchmarks getting a pod from the cache. Millrace decodes the pod from bytes, and controller-runtime deep-copies a struct.
+// reading benchmarks getting a pod from the cache. Millrace keeps few of these pods decoded, and controller-runtime deep-copies a struct.
 // The benchmark reads every pod in turn, because pod sizes differ.
 func reading() experiment {
 	const gets = 20_000

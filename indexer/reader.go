@@ -33,11 +33,12 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 		return t, false, nil
 	}
 	r.indexer.readCount.Add(1)
-	if wasIdle || !r.reusable { // a starting controller reads every idle object, but only once
+	kept, keep := r.indexer.recent.get(reflect.TypeFor[T](), key)
+	if wasIdle || !keep || !r.reusable { // a starting controller reads every idle object, but only once
 		t, err = decode[T](r.indexer, o)
 		return t, true, err
 	}
-	decoded, _ := r.indexer.recent.get(reflect.TypeFor[T](), key).(*wire.Decoded[T])
+	decoded, _ := kept.(*wire.Decoded[T])
 	if decoded == nil || decoded.Object() != o {
 		if decoded, err = r.decodeChanges(decoded, o); err != nil {
 			return t, true, err

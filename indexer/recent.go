@@ -10,7 +10,12 @@ import (
 	"millrace/wire"
 )
 
-const defaultDecodedBytes = 1 << 20
+const (
+	defaultDecodedBytes = 1 << 20
+	// Keeping a value costs a copy. Once wastedLimit more values were evicted unused than used, as in
+	// a scan of many objects, only one in sampleEvery new values is kept.
+	wastedLimit, sampleEvery = 8, 16
+)
 
 // recentReads holds the decoded values of the most recently read objects, per Go type. A value may
 // be of any version of its object, so a reader must compare versions, and an update need not touch it.
@@ -18,18 +23,28 @@ type recentReads struct {
 	mu              sync.Mutex
 	byType          map[reflect.Type]map[types.NamespacedName]*list.Element
 	order           list.List // of *recentRead, newest first
-	bytes, maxBytes int       // the Size of the objects
+	bytes, maxBytes int       // by decodedSize
+	wasted, misses  int
 }
 
 type recentRead struct {
 	goType  reflect.Type
 	key     types.NamespacedName
 	size    int
+	reused  bool
 	decoded any // a *wire.Decoded of goType
 }
 
-// KeepDecoded limits the objects whose decoded values [Reader.Get] keeps to a total Size of maxBytes.
-// The values take two to four times as much memory. The default is 1 MiB, and 0 keeps none.
+// decodedSize estimates the memory of a decoded value, from the heap-plain rows of the benchmark.
+func decodedSize(o *wire.Object) int {
+	if o.Format() == wire.Protobuf {
+		return 4 * o.Size()
+	}
+	return 2 * o.Size()
+}
+
+// KeepDecoded limits the estimated memory of the decoded values that [Reader.Get] keeps. The default
+// is 1 MiB, and 0 keeps none. For the least CPU, allow four times the Size of the objects in active use.
 func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.mu.Lock()
 	defer x.recent.mu.Unlock()
@@ -37,21 +52,25 @@ func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.evictLocked()
 }
 
-func (r *recentReads) get(t reflect.Type, key types.NamespacedName) any {
+// get returns the kept value, or nil, and whether a newly decoded value is worth keeping.
+func (r *recentReads) get(t reflect.Type, key types.NamespacedName) (decoded any, keep bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := r.byType[t][key]
 	if e == nil {
-		return nil
+		r.misses++
+		return nil, r.maxBytes > 0 && (r.wasted < wastedLimit || r.misses%sampleEvery == 0 || r.bytes < r.maxBytes/2)
 	}
 	r.order.MoveToFront(e)
-	return readAt(e).decoded
+	readAt(e).reused = true
+	return readAt(e).decoded, true
 }
 
 func (r *recentReads) put(t reflect.Type, o *wire.Object, decoded any) {
-	read := &recentRead{t, o.Key(), o.Size(), decoded}
+	read := &recentRead{t, o.Key(), decodedSize(o), false, decoded}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	read.reused = r.byType[t][read.key] != nil
 	if r.removeLocked(r.byType[t][read.key]); read.size > r.maxBytes {
 		return
 	}
@@ -82,6 +101,11 @@ func (r *recentReads) keys() (keys []types.NamespacedName) {
 
 func (r *recentReads) evictLocked() {
 	for r.bytes > r.maxBytes {
+		if readAt(r.order.Back()).reused {
+			r.wasted = max(r.wasted-1, 0)
+		} else {
+			r.wasted = min(r.wasted+1, 2*wastedLimit)
+		}
 		r.removeLocked(r.order.Back())
 	}
 }

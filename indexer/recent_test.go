@@ -51,7 +51,7 @@ func TestGetDecodesOnlyWhatChanged(t *testing.T) {
 func TestKeepDecodedEvictsLeastRecentlyRead(t *testing.T) {
 	a := pod(t, "a", "1", "Running")
 	x := indexerWith(t, a, pod(t, "b", "2", "Running"), pod(t, "c", "3", "Running"))
-	x.KeepDecoded(2 * a.Size())
+	x.KeepDecoded(4 * a.Size()) // two decoded pods
 	for _, read := range [][2]string{{"a", "full"}, {"b", "full"}, {"a", "nothing"}, {"c", "full"}, {"a", "nothing"}, {"b", "full"}} {
 		wantRead(t, x, read[0], "Running", read[1])
 	}
@@ -93,4 +93,20 @@ func TestConcurrentGetsNeverMixOrRevertVersions(t *testing.T) {
 		put(x, pod(t, "a", strconv.Itoa(version), strconv.Itoa(version)))
 	}
 	readers.Wait()
+}
+
+// Plain LRU eviction would keep and copy every value, and reuse none.
+func TestRepeatedScanOfMoreThanFitsStillReusesValues(t *testing.T) {
+	pods := makePods(t, 100)
+	x := indexerWith(t, pods...)
+	x.KeepDecoded(100 * pods[0].Size()) // half of them
+	for i := range 1000 {
+		name := pods[i%len(pods)].Key().Name
+		if p, _, err := indexer.Read[corev1.Pod](x).Get(key(name)); err != nil || p.Name != name {
+			t.Fatalf("got %q, %v, want %q", p.Name, err, name)
+		}
+	}
+	if n := x.Stats().Decodes; n > 850 {
+		t.Errorf("1000 reads took %d decodes, want at most 850", n)
+	}
 }
