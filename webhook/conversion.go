@@ -8,9 +8,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	apijson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds/conversion"
+	"millrace/internal/fastjson"
 )
 
 // conversionAPIVersion is the apiVersion of a ConversionReview. The review types are declared here
@@ -68,14 +68,20 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 
 // convertObject converts one object. A conversion error names the object.
 func convertObject(raw []byte, toVersion string) ([]byte, error) {
-	var object map[string]any
-	if err := apijson.Unmarshal(raw, &object); err != nil {
+	const managedFields = "managedFields" // large, and the same in both versions, so it is set aside without decoding
+	object, err := fastjson.Object(raw, "metadata", managedFields)
+	if err != nil {
 		return nil, fmt.Errorf("invalid JSON object: %w", err)
 	}
+	metadata, _ := object["metadata"].(map[string]any)
+	managers, managed := metadata[managedFields]
+	delete(metadata, managedFields)
 	converted, err := conversion.Convert(object, toVersion)
 	if err != nil {
-		metadata, _ := object["metadata"].(map[string]any)
 		return nil, fmt.Errorf("%v %v/%v: %w", object["kind"], metadata["namespace"], metadata["name"], err)
 	}
-	return json.Marshal(converted)
+	if metadata, ok := converted["metadata"].(map[string]any); ok && managed {
+		metadata[managedFields] = managers
+	}
+	return fastjson.Marshal(converted)
 }

@@ -45,6 +45,14 @@ func TestConversionKeepsObjectOrder(t *testing.T) {
 	}
 }
 
+func TestConversionKeepsManagedFields(t *testing.T) {
+	const metadata = `"metadata":{"managedFields":[{"fieldsV1":{"f:spec":{}},"manager":"kubectl"}],"name":"a"}`
+	r := conversionOf(t, "tekton.dev/v1", `{"apiVersion":"tekton.dev/v1beta1","kind":"Task",`+metadata+`}`)
+	if want := `{"apiVersion":"tekton.dev/v1","kind":"Task",` + metadata + `}`; len(r.ConvertedObjects) != 1 || string(r.ConvertedObjects[0]) != want {
+		t.Errorf("got %s, want %s", r.ConvertedObjects, want)
+	}
+}
+
 func TestOneBadObjectFailsWholeConversion(t *testing.T) {
 	for name, other := range map[string]string{
 		"another kind": `{"apiVersion":"tekton.dev/v1beta1","kind":"Pod","metadata":{"name":"p","namespace":"ci"}}`,

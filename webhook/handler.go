@@ -14,6 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds/validation"
+	"millrace/internal/fastjson"
 )
 
 // These URL paths must match the webhook configurations and CRDs.
@@ -117,6 +118,7 @@ func (e *reviewHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	code, body := e.respond(w, r)
 	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Content-Length", strconv.Itoa(len(body))) // a chunked response takes more writes
 	if code == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", http.MethodPost)
 	}
@@ -140,6 +142,7 @@ func (e *reviewHandler) respond(w http.ResponseWriter, r *http.Request) (code in
 		return asHTTPError(err).response()
 	}
 	var review bytes.Buffer
+	review.Grow(int(min(r.ContentLength, smallRequestBytes)) + bytes.MinRead)
 	if err := readBody(&review, io.LimitReader(raw, smallRequestBytes)); err != nil {
 		return asHTTPError(err).response()
 	}
@@ -158,7 +161,10 @@ func (e *reviewHandler) respond(w http.ResponseWriter, r *http.Request) (code in
 	if err != nil {
 		return asHTTPError(err).response()
 	}
-	return http.StatusOK, mustMarshal(result)
+	if body, err = fastjson.Marshal(result); err != nil {
+		return asHTTPError(err).response()
+	}
+	return http.StatusOK, body
 }
 
 func acquireSlot(ctx context.Context, slots chan<- struct{}) error {

@@ -4,10 +4,9 @@ import (
 	"encoding/json"
 	"reflect"
 
-	kjson "k8s.io/apimachinery/pkg/util/json"
-
 	"millrace/crds/conversion"
 	"millrace/crds/fields"
+	"millrace/internal/fastjson"
 )
 
 // A normalizedObject is the JSON of an object after fields.Check, with its findings.
@@ -33,8 +32,11 @@ func normalizeRequest[T any](req admissionRequest) (current, old normalizedObjec
 // normalize runs fields.Check on the spec of a T, in the API version that the client sent. Input
 // that is too large or not a JSON object is returned unchanged, and decoding rejects it later.
 func normalize[T any](raw []byte, o fields.Options) normalizedObject {
-	var object map[string]any
-	if countJSONValues(raw) > maxJSONValues || kjson.Unmarshal(raw, &object) != nil {
+	if countJSONValues(raw) > maxJSONValues {
+		return normalizedObject{raw: raw}
+	}
+	object, err := fastjson.Object(raw)
+	if err != nil {
 		return normalizedObject{raw: raw}
 	}
 	if o.V1Beta1 {
@@ -48,7 +50,6 @@ func normalize[T any](raw []byte, o fields.Options) normalizedObject {
 		return normalizedObject{report, raw}
 	}
 	if o.V1Beta1 {
-		var err error
 		if object, err = conversion.Convert(object, conversion.V1); err != nil {
 			report.Rejected = append(report.Rejected, toFieldError(err))
 			return normalizedObject{report, raw}

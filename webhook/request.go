@@ -9,6 +9,8 @@ import (
 	"mime"
 	"net/http"
 
+	"millrace/internal/fastjson"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -58,9 +60,12 @@ func readBody(into *bytes.Buffer, from io.Reader) error {
 	return nil
 }
 
-func decodeReview(body []byte, apiVersion, kind string, into any, typeMeta *metav1.TypeMeta) error {
-	if err := json.Unmarshal(body, into); err != nil {
-		return badRequest("invalid review JSON: %v", err)
+func decodeReview[T any](body []byte, apiVersion, kind string, into *T, typeMeta *metav1.TypeMeta) error {
+	if !fastjson.Try(body, into, true) {
+		*into = *new(T)
+		if err := json.Unmarshal(body, into); err != nil {
+			return badRequest("invalid review JSON: %v", err)
+		}
 	}
 	if typeMeta.APIVersion != apiVersion || typeMeta.Kind != kind {
 		return badRequest("got kind %q in apiVersion %q: want %s in %s", typeMeta.Kind, typeMeta.APIVersion, kind, apiVersion)

@@ -22,11 +22,16 @@ type holder[T any] struct {
 func FuzzUnmarshal(f *testing.F) {
 	for _, value := range []string{
 		`1`, `1.5`, `-0`, `4294967296`, `"1"`, `null`, `true`, `"YQ=="`, `"YR=="`, `[]`, `[1,null]`, `{ "a": 1 }`, `"\ud800"`, "\"\xff\"",
-		`1,"A":2`, `1,"a":null`, `"2020-01-01T1:00:00Z"`, `1}{`, `[`,
+		`1,"A":2`, `1,"a":null`, `"2020-01-01T1:00:00Z"`, `1}{`, `[`, `1e2`, `1e999`, `9223372036854775808`,
 	} {
 		f.Add([]byte(`{"a":` + value + `}`))
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {
+		var wantObject map[string]any
+		wantErr := kjson.Unmarshal(raw, &wantObject)
+		if got, err := Object(raw); fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got, wantObject) {
+			t.Errorf("Object(%s) = %#v, %v; want %#v, %v", raw, got, err, wantObject, wantErr)
+		}
 		for _, initial := range []any{
 			holder[int32]{}, holder[int]{7}, holder[*bool]{}, holder[string]{}, holder[[]byte]{}, holder[[]int]{}, holder[[1]int]{}, holder[any]{},
 			holder[json.Number]{}, holder[json.RawMessage]{}, holder[time.Duration]{}, holder[time.Time]{}, holder[*metav1.Time]{},
@@ -45,4 +50,16 @@ func FuzzUnmarshal(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestOpaqueValueSurvivesARoundTrip(t *testing.T) {
+	const text = `{"a":{"b":{"z":1,"y":2}},"b":[1]}`
+	got, err := Object([]byte(text), "a", "b")
+	want := map[string]any{"a": map[string]any{"b": json.RawMessage(`{"z":1,"y":2}`)}, "b": []any{int64(1)}}
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Fatalf("got %#v, %v, want %#v", got, err, want)
+	}
+	if raw, err := Marshal(got); err != nil || string(raw) != text {
+		t.Errorf("got %s, %v, want %s", raw, err, text)
+	}
 }
