@@ -175,6 +175,8 @@ func (a *app) addPipelineRunWorkers() {
 		Objects:    client,
 		Pins:       client,
 		Prestart:   a.waitingPods,
+
+		ConcurrentCancels: 16,
 	})
 	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
 	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,

@@ -55,7 +55,6 @@ func (c *cluster) restart() {
 		Caches: c.cachesOf(), Client: c.server, Gate: c.gate, Recorder: c,
 		Trace: Trace{Done: func(d Done) { c.done = append(c.done, d) }},
 	})
-	c.rec.maxCancels = 1 // the fake server records the order of requests
 }
 
 // Event implements Recorder.

@@ -13,9 +13,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// maxConcurrentCancels limits the cancel requests that one reconcile has in flight.
-const maxConcurrentCancels = 16
-
 // A cancellation is a request to cancel a child, with its outcome once it has returned.
 type cancellation struct {
 	planner.CancelChild
@@ -45,7 +42,7 @@ func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedNam
 	returned := make(chan *cancellation)
 	inFlight := 0
 	for _, next := range cancels {
-		if inFlight == r.maxCancels {
+		if inFlight == max(r.parts.ConcurrentCancels, 1) {
 			inFlight--
 			if c := <-returned; c.panicked != "" || c.err != nil && (!pastConflicts || !apierrors.IsConflict(c.err)) {
 				break

@@ -84,7 +84,7 @@ func TestCancelsAreConcurrentAndPrecedeTheNextAction(t *testing.T) {
 					t.Errorf("%s: got %q, want %q", name, got, c.want)
 				}
 			}()
-			_, result, err := New(Config{}, Parts{Client: slowCancels{failures: c.failures}, Gate: g}).executePlan(t.Context(), runKey, o, p)
+			_, result, err := New(Config{}, Parts{Client: slowCancels{failures: c.failures}, Gate: g, ConcurrentCancels: 16}).executePlan(t.Context(), runKey, o, p)
 			outcome = fmt.Sprintf("requeue %v, %v", result.Requeue, err)
 		})
 	}

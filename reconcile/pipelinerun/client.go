@@ -20,7 +20,6 @@ import (
 
 // Client makes this package's API calls, all of which are idempotent. Errors are, or wrap,
 // apimachinery status errors. An object that cannot be decoded gives a *call.UnreadableError.
-// It must be safe for concurrent use.
 type Client interface {
 	GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error)
 	GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error)

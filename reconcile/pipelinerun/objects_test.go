@@ -38,7 +38,6 @@ func (c objectCluster) restart() {
 	parts := c.rec.parts
 	parts.Client, parts.Objects = c, c
 	c.rec = New(Config{Alpha: true, Coschedule: coschedule.Config{Mode: c.mode}}, parts)
-	c.rec.maxCancels = 1
 }
 
 func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.Objects[kind])) }

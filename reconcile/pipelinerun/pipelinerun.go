@@ -83,6 +83,9 @@ type Parts struct {
 	Groups *concurrency.Groups
 	// Prestart creates pods early for runs with the annotation crds.AnnotationPrestart. Optional.
 	Prestart Prestarter
+	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Above the
+	// default of 1, Client must be safe for concurrent use.
+	ConcurrentCancels int
 }
 
 // Reconciler executes PipelineRuns.
@@ -94,12 +97,11 @@ type Reconciler struct {
 	definitions       definitionLoader
 	pvcsAndAssistants pvcAndAssistantManager
 	runStates         runStore
-	maxCancels        int // maxConcurrentCancels, except in tests that record the order of requests
 }
 
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
-	r := &Reconciler{config: config, parts: parts, maxCancels: maxConcurrentCancels}
+	r := &Reconciler{config: config, parts: parts}
 	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts, r.runClient.Event}, pvcAndAssistantManager{&r.parts}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.runStates}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
