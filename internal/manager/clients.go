@@ -70,6 +70,8 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	// Disable client-side rate limiting, which would queue a watch behind a burst of pod creations.
 	// The server has API Priority and Fairness, and each stage has its own backoff.
 	restConfig.QPS = -1
+	// The API server compresses a streaming list and every later event of its watch, which costs both sides CPU.
+	restConfig.DisableCompression = true
 	pulse := &reflector.Pulse{}
 	restConfig.Wrap(withHeaderTimeout)
 	restConfig.Wrap(registry.Transport())

@@ -3,6 +3,7 @@ package plan
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -140,7 +141,7 @@ func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Con
 // patchStatus returns a plan that writes the status if it has changed.
 func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
 	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // do not write the status only to update observedGeneration
-	if pure.Same(pl.Run.Status, runStatus) {
+	if sameStatus(pl.Run.Status, runStatus) {
 		return Plan{Why: why}
 	}
 	runStatus.ObservedGeneration = pl.Run.Generation
@@ -153,4 +154,12 @@ func (pl planner) capDelayIfPodUncached(wait time.Duration) time.Duration {
 		return pure.Soonest(wait, 10*time.Second)
 	}
 	return wait
+}
+
+// sameStatus reports whether two statuses have the same JSON encoding. It encodes as little as it can.
+func sameStatus(a, b crds.TaskRunStatus) bool {
+	if a.TaskSpec == b.TaskSpec {
+		a.TaskSpec, b.TaskSpec = nil, nil
+	}
+	return reflect.DeepEqual(a, b) || (a.TaskSpec == nil) == (b.TaskSpec == nil) && pure.Same(a, b)
 }
