@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/listers" //nolint:depguard // The benchmarks compare Millrace with this package.
+	"k8s.io/client-go/listers"
 
 	"millrace/bench/server"
 	"millrace/crds"

@@ -59,7 +59,7 @@ func (c *copier) detach(dst, src reflect.Value) {
 		c.special(dst)
 	case c.kind == reflect.Struct:
 		// Most fields are nil. The first word of a pointer, map or slice shows that much faster than reflection does.
-		base := unsafe.Pointer(dst.UnsafeAddr())
+		base := unsafe.Pointer(dst.UnsafeAddr()) //nolint:gosec // only read, at offsets from reflect
 		for i := range c.fields {
 			if f := &c.fields[i]; !f.nilable || *(*unsafe.Pointer)(unsafe.Add(base, f.offset)) != nil {
 				f.copier.detach(dst.FieldByIndex(f.index), src.FieldByIndex(f.index))

@@ -36,8 +36,8 @@ func atLeast(n float64, parts string) target {
 	return target{"≥ " + short(n), parts, func(got float64) bool { return got >= n }}
 }
 
-func atMost(n float64, parts string) target {
-	return target{"≤ " + short(n), parts, func(got float64) bool { return got <= n }}
+func atMost(n float64) target {
+	return target{"≤ " + short(n), "taskruns", func(got float64) bool { return got <= n }}
 }
 
 // rows lists every measurement that the results table can show, in display order.
@@ -51,22 +51,22 @@ func rows() []row {
 		{"rate-to-bare", "Rate relative to bare pods", short, atLeast(0.65, "taskruns")},
 		{"rate-to-few", "Rate relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
 		{"api-cpu-each", "API server CPU per TaskRun", milliseconds, none()},
-		{"api-cpu-to-bare", "API server CPU relative to bare pods", short, atMost(2, "taskruns")},
-		{"api-cpu-to-few", "… relative to the smaller TaskRun batch", short, atMost(1.2, "taskruns")},
+		{"api-cpu-to-bare", "API server CPU relative to bare pods", short, atMost(2)},
+		{"api-cpu-to-few", "… relative to the smaller TaskRun batch", short, atMost(1.2)},
 		{"cpu", "Controller CPU time", seconds, none()},
 		{"cpu-each", "Controller CPU per TaskRun", milliseconds, none()},
-		{"cpu-to-baseline", "… relative to the baseline release", short, atMost(0.6, "taskruns")},
+		{"cpu-to-baseline", "… relative to the baseline release", short, atMost(0.6)},
 		{"rss-peak", "Peak memory", mebibytes, none()},
-		{"rss-to-baseline", "… relative to the baseline release", short, atMost(1.1, "taskruns")},
+		{"rss-to-baseline", "… relative to the baseline release", short, atMost(1.1)},
 		{"requests-post", "POST requests", count, none()},
 		{"requests-put", "PUT requests", count, none()},
 		{"requests-patch", "PATCH requests", count, none()},
 		{"requests-get", "GET requests", count, none()},
 		{"requests-each", "Requests per TaskRun", short, none()},
-		{"webhook-each", "Webhook calls per TaskRun", short, atMost(3, "taskruns")},
+		{"webhook-each", "Webhook calls per TaskRun", short, atMost(3)},
 		{"events", "Events delivered", count, none()},
 		{"events-progress-dropped", "Progress events dropped", count, none()},
-		{"events-final-missing", "Final events missing", count, atMost(0, "taskruns")},
+		{"events-final-missing", "Final events missing", count, atMost(0)},
 		{"wait-p50", "TaskRun queue wait, p50", within, none()},
 		{"wait-p99", "… p99", within, none()},
 		{"pipelines-wait-p50", "PipelineRun queue wait, p50", within, none()},
