@@ -84,7 +84,8 @@ func TestCancelsAreConcurrentAndPrecedeTheNextAction(t *testing.T) {
 					t.Errorf("%s: got %q, want %q", name, got, c.want)
 				}
 			}()
-			_, result, err := New(Config{}, Parts{Client: slowCancels{failures: c.failures}, Gate: g, ConcurrentCancels: 16}).executePlan(t.Context(), runKey, o, p)
+			parts := Parts{Client: slowCancels{failures: c.failures}, Gate: g, ConcurrentCancels: 16}
+			_, result, err := New(Config{}, parts).executePlan(t.Context(), runKey, o, p)
 			outcome = fmt.Sprintf("requeue %v, %v", result.Requeue, err)
 		})
 	}
