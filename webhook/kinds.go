@@ -170,8 +170,8 @@ func buildKindHandler[T any](
 }
 
 func decodeObject[T any](raw []byte) (*T, error) {
-	if n := countJSONValues(raw); n > maxJSONValues {
-		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, maxJSONValues)
+	if hasTooManyValues(raw) {
+		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", countJSONValues(raw), maxJSONValues)
 	}
 	object := new(T)
 	return object, fastjson.Unmarshal(raw, object)
@@ -192,6 +192,10 @@ func patchToKeepOldSpec[T any](encoded []byte, old normalizedObject) []patchOper
 // bytes of JSON but hundreds in memory, and no schema is enforced before mutating admission. At
 // etcd's 1.5 MiB limit, this allows one value per 30 bytes.
 const maxJSONValues = 50_000
+
+func hasTooManyValues(raw []byte) bool {
+	return len(raw) >= maxJSONValues && countJSONValues(raw) > maxJSONValues
+}
 
 // countJSONValues estimates the number of values by counting commas outside strings.
 func countJSONValues(raw []byte) int {

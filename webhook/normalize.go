@@ -32,7 +32,7 @@ func normalizeRequest[T any](req admissionRequest) (current, old normalizedObjec
 // normalize runs fields.Check on the spec of a T, in the API version that the client sent. Input
 // that is too large or not a JSON object is returned unchanged, and decoding rejects it later.
 func normalize[T any](raw []byte, o fields.Options) normalizedObject {
-	if countJSONValues(raw) > maxJSONValues {
+	if hasTooManyValues(raw) {
 		return normalizedObject{raw: raw}
 	}
 	object, err := fastjson.Object(raw)

@@ -2,13 +2,14 @@ package webhook
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+
+	"millrace/internal/fastjson"
 )
 
 // A patchOperation is one operation of a JSON patch (RFC 6902).
@@ -25,11 +26,10 @@ func createPatch(original, before, after []byte) ([]patchOperation, error) {
 	if bytes.Equal(before, after) {
 		return nil, nil
 	}
-	var trees [3]any
+	var trees [3]map[string]any
 	for i, raw := range [][]byte{original, before, after} {
-		decoder := json.NewDecoder(bytes.NewReader(raw))
-		decoder.UseNumber() // preserves large numbers
-		if err := decoder.Decode(&trees[i]); err != nil {
+		var err error
+		if trees[i], err = fastjson.Object(raw); err != nil {
 			return nil, fmt.Errorf("decode the object to patch: %w", err)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"mime"
 	"net/http"
 
-	"millrace/internal/fastjson"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/fastjson"
 )
 
 // An httpError is the response to a request that is not a valid review.

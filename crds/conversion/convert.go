@@ -2,6 +2,7 @@ package conversion
 
 import (
 	"fmt"
+	"maps"
 
 	"millrace/crds"
 )
@@ -26,7 +27,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 	if from == to {
 		return cloneMap(object), nil
 	}
-	converted, err := converter{toV1: to == V1}.convert(cloneMap(object))
+	converted, err := converter{toV1: to == V1}.convert(object)
 	if err != nil {
 		return nil, err
 	}
@@ -37,8 +38,10 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 	return converted, nil
 }
 
-// convert returns a new object in the target version. It also modifies its argument.
+// convert returns a new object in the target version.
 func (conv converter) convert(object map[string]any) (map[string]any, error) {
+	object = maps.Clone(object)
+	object["metadata"] = cloneJSON(object["metadata"]) // the next two calls modify annotations
 	dropEmptyAnnotations(object)
 	preserved := takePreservedFields(object, conv.inputPreservedAnnotation())
 	converted := conv.applyRules(cloneMap(object))
