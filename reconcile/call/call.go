@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
+
+	"millrace/internal/fastjson"
 )
 
 // Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.
@@ -94,11 +96,15 @@ func Write(ctx context.Context, request *rest.Request, body []byte) (resourceVer
 	if err != nil {
 		return "", err
 	}
-	var response metav1.PartialObjectMetadata
-	if err := json.Unmarshal(raw, &response); err != nil {
+	var response struct {
+		Metadata struct {
+			ResourceVersion string `json:"resourceVersion"`
+		} `json:"metadata"`
+	}
+	if err := fastjson.Unmarshal(raw, &response); err != nil {
 		return "", fmt.Errorf("decode the response to a write: %w", err)
 	}
-	return response.ResourceVersion, nil
+	return response.Metadata.ResourceVersion, nil
 }
 
 // Find reads an object from the cache. On a miss it reads from the API server, because a new object

@@ -36,7 +36,7 @@ webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, 
 webhook/certificate: [crds]
 
 # The reconcilers. walls_test.go has further rules for them.
-reconcile/call: [crds, internal/pure, reconcile]
+reconcile/call: [crds, internal/fastjson, internal/pure, reconcile]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, reconcile, reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
 reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wire]
