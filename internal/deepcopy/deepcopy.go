@@ -1,4 +1,4 @@
-// Package deepcopy copies decoded API objects without generated code. It analyzes each type once,
+// Package deepcopy copies decoded API objects, which need no generated code. It analyzes each type once,
 // and then visits only the fields that can refer to mutable memory.
 package deepcopy
 
@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 	"unsafe"
@@ -25,10 +26,19 @@ func New[T any](v *T) *T {
 	if c == nil {
 		panic("deepcopy: unsupported type " + reflect.TypeFor[T]().String())
 	}
-	out := *v
-	c.detach(reflect.ValueOf(&out).Elem(), reflect.ValueOf(v).Elem())
-	return &out
+	out := new(T)
+	if generated, ok := any(v).(interface{ DeepCopyInto(out *T) }); ok && isBuiltIn(reflect.TypeFor[T]()) {
+		generated.DeepCopyInto(out)
+		return out
+	}
+	*out = *v
+	c.detach(reflect.ValueOf(out).Elem(), reflect.ValueOf(v).Elem())
+	return out
 }
+
+// isBuiltIn reports whether t is one of Kubernetes' own API types. Their generated methods take half
+// the time of reflection. Another type's methods may be out of date, and then share memory.
+func isBuiltIn(t reflect.Type) bool { return strings.HasPrefix(t.PkgPath(), "k8s.io/api/") }
 
 // Supports reports whether values of t can be copied. Interfaces, functions, channels and unexported
 // references cannot, except inside a time.Time, resource.Quantity or runtime.RawExtension.

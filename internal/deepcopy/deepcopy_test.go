@@ -33,7 +33,22 @@ func TestCopyIsEqualAndSharesNoMutableMemory(t *testing.T) {
 			t.Fatalf("seed %d: the copy differs", seed)
 		}
 		wantDisjoint(t, "", reflect.ValueOf(copied), reflect.ValueOf(original))
+		pod := deepcopy.Of(original.Pod) // uses the generated method
+		if !reflect.DeepEqual(pod, original.Pod) {
+			t.Fatalf("seed %d: the pod's copy differs", seed)
+		}
+		wantDisjoint(t, "pod", reflect.ValueOf(pod), reflect.ValueOf(original.Pod))
 	}
+}
+
+// outdated has a method that was generated before its field was added.
+type outdated struct{ Items []string }
+
+func (o *outdated) DeepCopyInto(out *outdated) { *out = *o }
+
+func TestOutdatedGeneratedMethodIsNotUsed(t *testing.T) {
+	original := outdated{[]string{"a"}}
+	wantDisjoint(t, "", reflect.ValueOf(deepcopy.Of(original)), reflect.ValueOf(original))
 }
 
 func wantDisjoint(t *testing.T, path string, a, b reflect.Value) {
