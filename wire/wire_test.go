@@ -189,6 +189,23 @@ func TestReadBufferShrinksAfterSmallFrames(t *testing.T) {
 	}
 }
 
+// A watch of one large object, such as a CRD, gets only a bookmark per minute.
+func TestReadBufferShrinksWhenStreamPausesAfterBookmark(t *testing.T) {
+	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 1<<20) + `"}}` + "\n"
+	bookmark := `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7"}}}` + "\n"
+	r := new(Scanner).Events(JSON, strings.NewReader(big+bookmark))
+	if _, err := r.Next(); err != nil {
+		t.Fatal(err)
+	}
+	event, err := r.Next()
+	if err != nil || event.Object.ResourceVersion() != "7" || string(event.Object.Bytes()) != `{"metadata":{"resourceVersion":"7"}}` {
+		t.Fatalf("got %v, %v, want the bookmark", event, err)
+	}
+	if n := len(r.lexer.Storage()); n != input.InitialSize {
+		t.Errorf("the buffer has %d bytes, want %d", n, input.InitialSize)
+	}
+}
+
 func TestReadBufferIsReusedForLargeFrames(t *testing.T) {
 	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 100<<10) + `"}}` + "\n"
 	r := new(Scanner).Events(JSON, strings.NewReader(strings.Repeat(big, 200)))

@@ -18,6 +18,8 @@ const (
 	// smallValuesBeforeShrink is the number of consecutive small values after which a large buffer
 	// shrinks. The delay keeps a stream of large objects from allocating for each one.
 	smallValuesBeforeShrink = 32
+	// maxBookmarkSize tells a bookmark from an event with a whole object.
+	maxBookmarkSize = 512
 )
 
 // ErrTooLarge means that a watch event or list item exceeds MaxFrame.
@@ -68,8 +70,9 @@ func (s *bufferedReader) compactOrGrow(data []byte) []byte {
 	return s.buf[:copy(s.buf, data)]
 }
 
-// maybeShrink replaces a large buffer with a small one after many consecutive small values. length
-// is the size of the value just scanned. It returns the unread bytes, which may have moved.
+// maybeShrink replaces a large buffer with a small one after many consecutive small values, or if
+// the stream pauses after a bookmark. length is the size of the value just scanned. It returns the
+// unread bytes, which may have moved.
 func (s *bufferedReader) maybeShrink(length int, unread []byte) []byte {
 	if len(s.buf) <= shrinkThreshold {
 		return unread
@@ -78,7 +81,8 @@ func (s *bufferedReader) maybeShrink(length int, unread []byte) []byte {
 	if length > InitialSize/2 {
 		s.consecutiveSmallValues = 0
 	}
-	if s.consecutiveSmallValues < smallValuesBeforeShrink || len(unread) > InitialSize/2 {
+	paused := length <= maxBookmarkSize && len(unread) <= 1 // a newline follows a JSON event
+	if s.consecutiveSmallValues < smallValuesBeforeShrink && !paused || len(unread) > InitialSize/2 {
 		return unread
 	}
 	s.buf = make([]byte, InitialSize)
