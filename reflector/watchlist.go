@@ -28,7 +28,8 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 		return r.withRequestError(ctx, requestResult{}, "watch-list", err)
 	}
 	l.deadline = s.openedAt.Add(watchListDeadline)
-	l.deadlineTimer = time.AfterFunc(watchListDeadline, func() { s.cancel(errWatchListDeadline) })
+	cancel := s.cancel // the runtime may keep a stopped timer, and s refers to the whole cache
+	l.deadlineTimer = time.AfterFunc(watchListDeadline, func() { cancel(errWatchListDeadline) })
 	defer l.deadlineTimer.Stop()
 	s.idleTimeout = watchListIdleTimeout
 	l.begin()
