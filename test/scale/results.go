@@ -32,7 +32,7 @@ func report(w io.Writer, o options, measured []result) error {
 	if err != nil {
 		return err
 	}
-	all := merge(known, publishable(measured))
+	all := publishable(merge(known, measured))
 	if err := benchreport.WriteJSON(o.results, all); err != nil {
 		return err
 	}

@@ -24,18 +24,24 @@ export PORT=${PORT:-7643}
 dir=.build/scale baseline=
 mkdir -p $dir
 
+# fresh_copy FILE NAME copies a controller into $dir. Both controllers run from such a copy, because the
+# way in which a file was written can change how many of its pages count as resident by several MiB.
+fresh_copy() { rm -f "$dir/$2" && cat "$1" >"$dir/$2" && chmod +x "$dir/$2"; }
+
 build() {
   make build
+  fresh_copy .build/bin/millrace millrace
   go build -o .build/bin/scale ./test/scale
   if [ -n "${BASELINE:-}" ]; then
     local checkout
     checkout=$dir/$(git rev-parse --verify "$BASELINE^{commit}")
-    baseline=$checkout/.build/bin/millrace
-    if ! [ -x "$baseline" ]; then
+    if ! [ -x "$checkout/.build/bin/millrace" ]; then
       mkdir -p "$checkout"
       git archive "$BASELINE" | tar -x -C "$checkout"
       make -C "$checkout" build VERSION="$BASELINE"
     fi
+    fresh_copy "$checkout/.build/bin/millrace" baseline
+    baseline=$dir/baseline
   fi
   if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
     say "building kwok (only the first time)"
@@ -106,7 +112,7 @@ cluster() {
   kubectl wait --for=condition=Ready node -l type=kwok --timeout=60s >/dev/null
 }
 
-scale() { "${in_node[@]}" .build/bin/scale -state "$state" ${RUNS:+-runs "$RUNS"} ${ROUNDS:+-rounds "$ROUNDS"} "$@"; }
+scale() { "${in_node[@]}" .build/bin/scale -program $dir/millrace -state "$state" ${RUNS:+-runs "$RUNS"} ${ROUNDS:+-rounds "$ROUNDS"} "$@"; }
 
 build
 trap clean_up EXIT
