@@ -1,5 +1,7 @@
 package workqueue
 
+import "k8s.io/apimachinery/pkg/types"
+
 // Config configures a Queue. The zero value is valid.
 type Config[K comparable] struct {
 	// Name appears in errors and in the name label of metrics.
@@ -7,7 +9,8 @@ type Config[K comparable] struct {
 	// Limiter computes the backoff for AddRateLimited. Default: DefaultLimiter().
 	Limiter Limiter
 	// Namespace returns the namespace of a key, for round-robin fairness. It runs under the
-	// queue's lock and must be deterministic. Default: all keys share one namespace.
+	// queue's lock and must be deterministic. Default: the Namespace field if K is
+	// types.NamespacedName; otherwise all keys share one namespace.
 	Namespace func(K) string
 	// LowEvery prevents starvation of low-priority keys. While other keys are also ready, one Get
 	// in every LowEvery returns a low-priority key. A value of 1 serves them first. Default: 8.
@@ -31,7 +34,7 @@ func (c Config[K]) withDefaults() Config[K] {
 		c.Limiter = DefaultLimiter()
 	}
 	if c.Namespace == nil {
-		c.Namespace = func(K) string { return "" }
+		c.Namespace = defaultNamespace[K]()
 	}
 	if c.LowEvery <= 0 {
 		c.LowEvery = 8
@@ -47,4 +50,11 @@ func (c Config[K]) withDefaults() Config[K] {
 		c.MaxRemembered = 10_000
 	}
 	return c
+}
+
+func defaultNamespace[K comparable]() func(K) string {
+	if namespace, ok := any(func(key types.NamespacedName) string { return key.Namespace }).(func(K) string); ok {
+		return namespace
+	}
+	return func(K) string { return "" }
 }
