@@ -62,7 +62,8 @@ func NewGate() *Gate {
 }
 
 // Wrote records that a write for key returned resourceVersion and will appear in cache. An empty
-// resourceVersion is ignored.
+// resourceVersion is ignored. Do not report a write to an object outside the cache's selector: the
+// cache gets no event for it, so the key waits for a bookmark or for three timeouts.
 func (g *Gate) Wrote(key types.NamespacedName, cache Cache, resourceVersion string) {
 	if resourceVersion == "" {
 		return
