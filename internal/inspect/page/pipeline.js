@@ -11,8 +11,8 @@ let before = null, snapshot = null, paused = false, selectedKey = null, streamEr
 
 const formatCount = (n) => n >= 1e6 ? (n / 1e6).toFixed(1) + " M" : n >= 1e4 ? (n / 1e3).toFixed(1) + " k" : String(n);
 const formatBytes = (n) => n >= 1 << 20 ? (n / (1 << 20)).toFixed(1) + " MiB" : n >= 1024 ? (n / 1024).toFixed(n < 10240 ? 1 : 0) + " KiB" : n + " B";
-// abbreviate shortens a formatted count or size in kubectl's style: 50k, 152Ki.
-const abbreviate = (text) => text.replace(/(\d\d)\.\d/, "$1").replace(" ", "").replace(/B$/, "");
+// abbreviate shortens a formatted count: 50k.
+const abbreviate = (text) => text.replace(/(\d\d)\.\d/, "$1").replace(" ", "");
 const formatRate = (n) => (n === null ? "–" : n >= 9.95 ? n.toFixed(0) : n >= .095 ? n.toFixed(1) : n > 0 ? n.toFixed(2) : "0") + "/s";
 function formatSeconds(s) {
   if (s < 0) return "never";
@@ -128,13 +128,13 @@ function resourceView(r) {
     : r.retryIn > 0 ? [[`retry in ${formatSeconds(r.retryIn)}`], [`${formatCount(r.failures)} failed`, "faint"]]
     : [[`events ${formatRate(events)}`], [`for ${formatSeconds(r.inState)}`, "faint"]];
   const backlogTone = r.oldest > 5 ? "bad" : r.oldest > .5 ? "care" : "";
+  const objects = r.plainObjects + r.packedObjects;
   const boxes = [
     { title: "REFLECTOR", tone: tone === "well" ? "" : tone, lines: [[`${icon} ${r.state}`, "strong " + tone], ...activityLines] },
     { title: "FIFO", tone: backlogTone, lines: [[`${formatCount(r.backlog)} waiting`, r.backlog ? "strong" : ""],
       [r.backlog ? `oldest ${formatSeconds(r.oldest)}` : "empty", backlogTone || "faint"]] },
-    { title: "STORE", lines: [[`${abbreviate(formatCount(r.plainObjects))} raw ${abbreviate(formatBytes(r.plainBytes))}`],
-      [`${abbreviate(formatCount(r.packedObjects))} zstd ${abbreviate(formatBytes(r.packedBytes))}`],
-      [`stripped ${abbreviate(formatBytes(r.savedBytes))}`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
+    { title: "STORE", lines: [[`${formatCount(objects)} ${objects === 1 ? "object" : "objects"}`], [`size ${formatBytes(r.plainBytes + r.packedBytes)}`],
+      [`${abbreviate(formatCount(r.packedObjects))} compressed`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
     { title: "READERS, QUEUES",
       lines: [[`decodes ${formatRate(decodes)}`],
       [hitPercent === null ? "no reads yet" : `hits ${hitPercent.toFixed(hitPercent > 99 && hitPercent < 100 ? 1 : 0)} %`, "faint"],
@@ -145,7 +145,8 @@ function resourceView(r) {
   const label = `${r.name}: ${r.state}${r.why ? ", " + r.why : ""}; ${r.backlog} waiting; ` +
     `${r.plainObjects} objects uncompressed in ${formatBytes(r.plainBytes)}, ${r.packedObjects} compressed in ${formatBytes(r.packedBytes)}; ` +
     `events ${formatRate(events)}, decodes ${formatRate(decodes)}`;
-  return { label, boxes, flows, note: r.why ? `${r.why}` : "", side: r.resourceVersion ? `at ${r.resourceVersion}` : "" };
+  const side = r.resourceVersion ? `at resourceVersion ${r.resourceVersion}; the transform stripped ${formatBytes(r.savedBytes)}` : "";
+  return { label, boxes, flows, note: r.why ? `${r.why}` : "", side };
 }
 
 // --- queues --------------------------------------------------------------
