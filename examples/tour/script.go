@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/cockroachdb/datadriven"
@@ -10,11 +11,24 @@ import (
 	"millrace/internal/testing/stagetest"
 )
 
+// stages returns the stages that the tour explains, in the order in which an event passes them.
+func stages() []string {
+	return []string{"API server", "Reflector", "Transform", "FIFO", "Indexer", "Predicate", "Handler", "Work queue", "Gate", "Reconcile"}
+}
+
 // A scene is one step of the tour: narration and a command.
 type scene struct {
 	narration   []string
 	commandText string // the command's source text
 	command     stagetest.Command
+}
+
+// stage returns the stage that the scene explains, or "". The narration starts with it: "FIFO: …".
+func (s scene) stage() string {
+	if name, _, _ := strings.Cut(strings.Join(s.narration, " "), ":"); slices.Contains(stages(), name) {
+		return name
+	}
+	return ""
 }
 
 // parseScript parses the scenes of a script and ignores its recorded output.

@@ -19,8 +19,8 @@ func styleFor(f *os.File) terminalStyle {
 	}
 	return terminalStyle{map[string]string{
 		"sentence": "\x1b[1m", "command": "\x1b[2m",
-		"server": "\x1b[35m", "reflector": "\x1b[34m", "fifo": "\x1b[94m", "indexer": "\x1b[36m",
-		"handler": "\x1b[31m", "queue": "\x1b[33m", "worker": "\x1b[32m",
+		"server": "\x1b[35m", "reflector": "\x1b[34m", "transform": "\x1b[94m", "fifo": "\x1b[94m", "indexer": "\x1b[36m",
+		"predicate": "\x1b[31m", "handler": "\x1b[31m", "queue": "\x1b[33m", "worker": "\x1b[32m",
 	}}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -34,6 +35,23 @@ func TestScriptMatchesGoldenOutput(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestEveryStageHasASceneAndEverySceneAStage(t *testing.T) {
+	scenes, err := parseScript(tourScript)
+	if err != nil {
+		t.Fatal(err)
+	}
+	unexplained := stages()
+	for _, s := range scenes {
+		if s.stage() == "" {
+			t.Errorf("the narration %q does not start with one of %q", s.narration, stages())
+		}
+		unexplained = slices.DeleteFunc(unexplained, func(name string) bool { return name == s.stage() })
+	}
+	if len(unexplained) > 0 {
+		t.Errorf("no scene explains %q", unexplained)
+	}
 }
 
 // The tour command waits for the informers by polling, not with synctest.Wait. It must still print the output recorded in life.txt.

@@ -39,12 +39,14 @@ type webTour struct {
 }
 
 type sceneJSON struct {
+	Stage     string   `json:"stage"`
 	Sentences []string `json:"sentences"`
 	Command   string   `json:"command"`
 	Output    []string `json:"said"`
 }
 
 type progressJSON struct {
+	Stages []string    `json:"stages"`
 	Total  int         `json:"of"`
 	Played []sceneJSON `json:"played"`
 }
@@ -113,7 +115,7 @@ func (s *webTour) playNext(ctx context.Context) error {
 			return err
 		}
 		s.playedScenes = append(s.playedScenes,
-			sceneJSON{scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
+			sceneJSON{scene.stage(), scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
 		if !s.fakeCluster.Unavailable() {
 			break
 		}
@@ -125,7 +127,7 @@ func (s *webTour) writeProgress(w http.ResponseWriter) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
-	if err := json.NewEncoder(w).Encode(progressJSON{len(s.scenes), s.playedScenes}); err != nil {
+	if err := json.NewEncoder(w).Encode(progressJSON{stages(), len(s.scenes), s.playedScenes}); err != nil {
 		panic(http.ErrAbortHandler) // the client has disconnected
 	}
 }

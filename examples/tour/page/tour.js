@@ -1,6 +1,8 @@
 "use strict";
 
 const scenes = document.getElementById("scenes");
+const stages = document.getElementById("stages");
+const livePage = document.querySelector("iframe");
 const next = document.getElementById("next");
 const progress = document.getElementById("progress");
 
@@ -20,14 +22,34 @@ function renderScene(scene) {
   return li;
 }
 
+// liveHeading is the ID of the live page's section that contains the current stage.
+let liveHeading = "resources-title";
+
+// scrollLivePage does not use scrollIntoView, which would also scroll this page.
+function scrollLivePage() {
+  const heading = livePage.contentDocument.getElementById(liveHeading);
+  if (heading) livePage.contentWindow.scrollBy(0, heading.getBoundingClientRect().top);
+}
+
+function showStage(names, current) {
+  stages.replaceChildren(...names.map((name) => {
+    const li = element("li", name);
+    if (name === current) li.setAttribute("aria-current", "step");
+    return li;
+  }));
+  liveHeading = names.indexOf(current) <= names.indexOf("Indexer") ? "resources-title" : "queues-title";
+  scrollLivePage();
+}
+
 function render(state) {
   const played = state.played || [];
+  showStage(state.stages, played.at(-1)?.stage);
   for (const scene of played.slice(scenes.children.length)) scenes.append(renderScene(scene));
   progress.textContent = `scene ${played.length} of ${state.of}`;
   next.disabled = played.length === state.of;
   if (next.disabled) next.textContent = "The end";
-  // Scroll to the last scene. The button is sticky, so it is always visible.
-  if (played.length > 0) scenes.lastElementChild.scrollIntoView({ block: "end" });
+  // Show the last scene from its start.
+  if (played.length > 0) scenes.scrollTop = scenes.lastElementChild.offsetTop;
 }
 
 // request fetches and renders the played scenes, or shows the error.
@@ -58,4 +80,14 @@ document.addEventListener("keydown", (event) => {
     playNext();
   }
 });
-request("scenes");
+addEventListener("load", () => {
+  // The live page's panels grow as data arrives, which moves its sections.
+  const live = livePage.contentDocument;
+  let heights = "";
+  new MutationObserver(() => {
+    const before = heights;
+    heights = String(["alarms", "controllers", "resources"].map((id) => live.getElementById(id).offsetHeight));
+    if (heights !== before) scrollLivePage();
+  }).observe(live.body, { childList: true, subtree: true });
+  request("scenes");
+});

@@ -57,7 +57,7 @@ func (w *World) verbs() map[string]verb {
 		"via":       w.doVia,       // via taskruns|pods [predicate]: replace or remove the handler's predicate
 		"server":    w.doServer,    // server set|delete kind/name …, has RESOURCE, or drop|tear|expire|down|up: change, list or disrupt the server
 		"step":      w.doStep,      // step taskruns|pods [all]: the indexer takes an entry out of the FIFO
-		"show":      w.doShow,      // show deltas|cache taskruns, queue, index pods owner=taskrun/a
+		"show":      w.doShow,      // show deltas|stripped|cache taskruns, queue, index pods owner=taskrun/a
 		"resync":    w.doResync,    // resync taskruns: trigger a resync
 		"advance":   w.doAdvance,   // advance 5s: advance the clock
 		"worker":    w.doWorker,    // worker get, or done NAME [error] [after=1m] [requeue] [no-forget]
@@ -146,13 +146,28 @@ func (w *World) doShow(_ context.Context, c Command) (string, error) {
 	switch c.word(0) {
 	case "deltas":
 		return w.deltas(of), nil
+	case "stripped":
+		return stripped(of), nil
 	case "cache":
 		return w.cache(of), nil
 	case "index":
 		return w.found(of, c)
 	default:
-		return "", fmt.Errorf("unknown subcommand %q: want deltas, cache, queue or index", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want deltas, stripped, cache, queue or index", c.word(0))
 	}
+}
+
+// stripped describes what the transform did to each object that waits in the FIFO.
+func stripped(of *informer) string {
+	var out strings.Builder
+	for _, e := range of.fifo.Waiting(1000) {
+		for _, d := range e.Deltas {
+			if d.Object != nil {
+				fmt.Fprintf(&out, "transform %s: stripped %d bytes, kept %d\n", e.Key, d.Object.Saved(), len(d.Object.Bytes()))
+			}
+		}
+	}
+	return out.String()
 }
 
 // found runs an index query: owner=taskrun/a, first-owner=taskrun/a or app=web.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -139,6 +140,8 @@ func (w *World) changes(r resource, c Command) (change, status tree, err error) 
 			merged(change, tree{"metadata": tree{"labels": nil}})
 		case a.Key == "app":
 			merged(change, tree{"metadata": tree{"labels": tree{"app": a.Value}}})
+		case a.Key == "applied": // as kubectl apply does
+			merged(change, tree{"metadata": tree{"annotations": tree{corev1.LastAppliedConfigAnnotation: `{"kind":"` + r.kind + `"}`}}})
 		case a.Key == "owners":
 			owners, err := w.references(a.Value)
 			if err != nil {
