@@ -84,8 +84,11 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	}
 }
 
-func (t transfer) volume(i int) string { return filepath.Join(t.dir, strconv.Itoa(i)) }
-func (t transfer) stateFile() string   { return filepath.Join(t.dir, "state", "pulled") }
+func (t transfer) volume(i int) layers.Workspace {
+	return layers.Workspace{Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile())}
+}
+
+func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }
 
 func (t transfer) pull(ctx context.Context) error {
 	var result pulled
@@ -122,7 +125,7 @@ func (t transfer) push(ctx context.Context) (string, error) {
 	outputs := map[string]string{}
 	for i, workspace := range t.workspaces {
 		name, _, _ := strings.Cut(workspace, "=")
-		digest, err := t.repository.Push(ctx, before.States[i], t.volume(i), filepath.Dir(t.stateFile()), t.author)
+		digest, err := t.repository.Push(ctx, before.States[i], t.volume(i), t.author)
 		if err != nil {
 			return "", fmt.Errorf("push workspace %q: %w", name, err)
 		}

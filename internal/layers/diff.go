@@ -93,6 +93,9 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 	return entries
 }
 
+// errStillChanging is usually temporary, because the sidecars stop while the layer is written.
+var errStillChanging = errors.New("it was deleted or truncated after the last step; stop the sidecar that writes to it")
+
 func writeLayer(w io.Writer, dir string, entries []*tar.Header) error {
 	var size int64
 	for _, header := range entries {
@@ -112,7 +115,9 @@ func writeLayer(w io.Writer, dir string, entries []*tar.Header) error {
 	defer root.Close()
 	archive, buffer := tar.NewWriter(compressor), make([]byte, 128<<10)
 	for _, header := range entries {
-		if err := writeEntry(archive, root, header, buffer); err != nil {
+		if err := writeEntry(archive, root, header, buffer); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s: %w", header.Name, errStillChanging)
+		} else if err != nil {
 			return fmt.Errorf("%s: %w", header.Name, err)
 		}
 	}
@@ -151,5 +156,5 @@ func writeEntry(archive *tar.Writer, root *tree, header *tar.Header, buffer []by
 	if n, err := io.CopyBuffer(archive, io.LimitReader(file, header.Size), buffer); err != nil || n == header.Size {
 		return err
 	}
-	return errors.New("it was truncated after the last step; stop the sidecar that writes to it")
+	return errStillChanging
 }

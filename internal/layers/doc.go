@@ -12,7 +12,8 @@
 //     are lost.
 //  2. Pull fails if two layers, of which neither is an ancestor of the other, change a path differently. The result does
 //     not depend on the order of the inputs.
-//  3. Every manifest and layer is fetched by digest and verified. Extraction follows no symlink and stays in the directory.
+//  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
+//     stays in the directory.
 //  4. Push uploads nothing if nothing has changed.
 //  5. Network and server errors are retried with backoff. A missing or forbidden object fails at once.
 package layers

@@ -2,6 +2,7 @@ package layers
 
 import (
 	"archive/tar"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -33,12 +34,7 @@ func newExtractor(dir string) (*extractor, error) {
 	return &extractor{tree: root, dir: dir, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}}, err
 }
 
-// A permanentError is an error that another download of the same layer would repeat.
-type permanentError struct{ error }
-
-func (e permanentError) Unwrap() error { return e.error }
-
-// apply extracts one layer. If record is not nil, it receives each change. Applying a layer again has no further effect.
+// apply extracts one layer. If record is not nil, it receives each change.
 func (e *extractor) apply(layer io.Reader, record func(name string, c change) error) error {
 	decompressor, err := zstd.NewReader(layer, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxWindow(8*windowSize))
 	if err != nil {
@@ -49,48 +45,30 @@ func (e *extractor) apply(layer io.Reader, record func(name string, c change) er
 	for entries, size := 0, int64(0); ; entries++ {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
-			_, err := io.Copy(io.Discard, decompressor) // the reader verifies the digest at the end
-			return err
+			return nil
 		} else if err != nil {
 			return err
 		}
 		if size += header.Size; header.Size > maxLayerBytes || size > maxLayerBytes || entries > 2*maxFiles {
-			return permanentError{errors.New("the layer exceeds the size limits")}
+			return errors.New("the layer exceeds the size limits")
 		}
-		content, hash := &errorTracker{Reader: archive}, sha256.New()
-		if record != nil && header.Size > 0 {
-			content.Reader = io.TeeReader(archive, hash)
+		content, hash := io.Reader(archive), sha256.New()
+		if record != nil {
+			content = io.TeeReader(archive, hash)
 		}
 		err = e.applyEntry(header, content)
 		if record != nil {
 			// A conflict explains a failure better: a parallel layer may have removed the entry's directory.
-			if _, _ = io.Copy(io.Discard, content); content.err == nil {
-				if conflict := record(header.Name, newChange(header, hash)); conflict != nil {
-					return permanentError{conflict}
-				}
+			_, readErr := io.Copy(io.Discard, content)
+			if readErr == nil {
+				err = cmp.Or(record(header.Name, newChange(header, hash)), err)
 			}
+			err = cmp.Or(err, readErr)
 		}
-		if content.err != nil {
-			return content.err
-		} else if err != nil {
-			return permanentError{fmt.Errorf("%s: %w", header.Name, err)}
+		if err != nil {
+			return fmt.Errorf("%s: %w", header.Name, err)
 		}
 	}
-}
-
-// An errorTracker separates the errors of the download from those of the disk.
-type errorTracker struct {
-	io.Reader
-
-	err error
-}
-
-func (r *errorTracker) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	if !errors.Is(err, io.EOF) {
-		r.err = err
-	}
-	return n, err
 }
 
 func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {

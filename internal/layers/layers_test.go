@@ -3,6 +3,7 @@ package layers
 import (
 	"archive/tar"
 	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -66,13 +67,13 @@ func (r *testRegistry) RoundTrip(request *http.Request) (*http.Response, error) 
 
 // task pulls the inputs, lets change modify the files, and returns the task's outputs.
 func (r *testRegistry) task(name string, change func(dir string), inputs ...string) ([]string, error) {
-	dir := r.t.TempDir()
-	state, err := r.Pull(r.t.Context(), inputs, dir)
+	w := Workspace{Dir: r.t.TempDir(), TempDir: r.t.TempDir()}
+	state, err := r.Pull(r.t.Context(), inputs, w)
 	if err != nil {
 		return nil, err
 	}
-	change(dir)
-	digest, err := r.Push(r.t.Context(), state, dir, r.t.TempDir(), name)
+	change(w.Dir)
+	digest, err := r.Push(r.t.Context(), state, w, name)
 	if digest == "" {
 		return inputs, err
 	}
@@ -164,13 +165,14 @@ func TestRegistryFaults(t *testing.T) {
 	body := func(change func([]byte) io.Reader) fault {
 		return func(r *http.Response) {
 			content, _ := io.ReadAll(r.Body)
-			r.Body = io.NopCloser(change(content))
+			r.Body, r.ContentLength = io.NopCloser(change(content)), -1
 		}
 	}
 	broken := body(func(b []byte) io.Reader {
 		return io.MultiReader(bytes.NewReader(b[:len(b)/2]), iotest.ErrReader(syscall.ECONNRESET))
 	})
-	replaced := body(func([]byte) io.Reader { return bytes.NewReader(forge(t, []string{"file"})) })
+	replaced := body(func([]byte) io.Reader { return bytes.NewReader(forge(t, []string{"stray"})) })
+	endless := body(func(b []byte) io.Reader { return io.MultiReader(bytes.NewReader(b), rand.Reader) })
 	for _, c := range []struct {
 		name, request string
 		fault         fault
@@ -187,6 +189,8 @@ func TestRegistryFaults(t *testing.T) {
 		{"missing manifest", "GET /v2/ci/manifests", status(404), 99, "the files of an earlier task are no longer in the registry", 0},
 		{"no permission", "POST /v2/ci/blobs", status(403), 99, "list a Secret that can push to registry.example/ci", 0},
 		{"replaced layer", "GET /v2/ci/blobs", replaced, 99, "error verifying", 63 * time.Second},
+		{"layer replaced once", "GET /v2/ci/blobs", replaced, 1, "", time.Second},
+		{"endless layer", "GET /v2/ci/blobs", endless, 99, "does not have its size", 63 * time.Second},
 		{"replaced manifest", "GET /v2/ci/manifests", body(func([]byte) io.Reader { return strings.NewReader("{}") }), 99, "does not match", 63 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -200,8 +204,8 @@ func TestRegistryFaults(t *testing.T) {
 					}
 				}
 				_, err := r.task("build", func(dir string) {
-					if got, _ := os.ReadFile(dir + "/file"); string(got) != "text" {
-						t.Errorf("the steps ran with %q", got)
+					if got, _ := os.ReadFile(dir + "/file"); string(got) != "text" || len(describe(t, dir, false)) != 1 {
+						t.Errorf("the steps ran with %q", describe(t, dir, false))
 					}
 					must(t, os.WriteFile(dir+"/out", nil, 0o644))
 				}, inputs...)
@@ -211,6 +215,18 @@ func TestRegistryFaults(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestFileThatASidecarDeletesOrTruncatesIsWorthARetry(t *testing.T) {
+	for _, change := range []func(string) error{os.Remove, func(file string) error { return os.Truncate(file, 1) }} {
+		dir := t.TempDir()
+		must(t, os.WriteFile(dir+"/lock", []byte("text"), 0o644))
+		files, err := takeSnapshot(dir)
+		must(t, errors.Join(err, change(dir+"/lock")))
+		if err := writeLayer(io.Discard, dir, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
+			t.Errorf("got %v, want lock: %v", err, errStillChanging)
+		}
 	}
 }
 

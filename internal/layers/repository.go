@@ -52,8 +52,15 @@ type State struct {
 	Files  snapshot
 }
 
-// Pull fills an empty directory from the manifests with the given digests.
-func (r *Repository) Pull(ctx context.Context, digests []string, dir string) (*State, error) {
+// A Workspace is the directory that Pull fills and Push reads.
+type Workspace struct {
+	Dir string
+	// TempDir holds one compressed layer at a time.
+	TempDir string
+}
+
+// Pull fills an empty workspace from the manifests with the given digests.
+func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*State, error) {
 	h := newHistory()
 	for _, digest := range digests {
 		var manifest *v1.Manifest
@@ -70,14 +77,17 @@ func (r *Repository) Pull(ctx context.Context, digests []string, dir string) (*S
 			return nil, err
 		}
 	}
-	e, err := newExtractor(dir)
+	e, err := newExtractor(w.Dir)
 	if err != nil {
 		return nil, err
 	}
 	defer e.Close()
 	for i, layer := range h.layers {
-		if err := r.retry(ctx, func() error {
-			return r.download(ctx, layer, func(blob io.Reader) error { return e.apply(blob, h.recorder(i)) })
+		if err := w.withTempFile(func(file *os.File) error {
+			if err := r.retry(ctx, func() error { return r.download(ctx, layer, file) }); err != nil {
+				return err
+			}
+			return e.apply(io.NewSectionReader(file, 0, layer.Size), h.recorder(i))
 		}); err != nil {
 			return nil, r.explain(err, fmt.Sprintf("task %q", layer.Annotations[annotationTask]), layer.Digest.String())
 		}
@@ -85,12 +95,22 @@ func (r *Repository) Pull(ctx context.Context, digests []string, dir string) (*S
 	if err := e.finish(); err != nil {
 		return nil, err
 	}
-	files, err := takeSnapshot(dir)
+	files, err := takeSnapshot(w.Dir)
 	files.awaitNextTick()
 	return &State{Layers: h.layers, Heads: h.heads, Files: files}, err
 }
 
-func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, use func(io.Reader) error) error {
+func (w Workspace) withTempFile(use func(*os.File) error) error {
+	file, err := os.CreateTemp(w.TempDir, "layer")
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(file), file.Close(), os.Remove(file.Name()))
+}
+
+// download writes a layer to a file and verifies its digest. Extracting during the download would be faster, but the
+// files from a response that fails verification would outlast the retry.
+func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, file *os.File) error {
 	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
 	if err != nil {
 		return err
@@ -100,7 +120,12 @@ func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, use
 		return err
 	}
 	defer blob.Close()
-	return use(blob)
+	// The library verifies the digest at the end of the response, so the limit must lie beyond it.
+	n, err := io.Copy(io.NewOffsetWriter(file, 0), io.LimitReader(blob, descriptor.Size+1))
+	if err == nil && n != descriptor.Size {
+		return fmt.Errorf("the response for layer %s does not have its size, %d bytes", descriptor.Digest, descriptor.Size)
+	}
+	return err
 }
 
 func (r *Repository) explain(err error, author, digest string) error {
@@ -113,35 +138,44 @@ func (r *Repository) explain(err error, author, digest string) error {
 	return fmt.Errorf("get the files of %s: %w", author, err)
 }
 
-// Push uploads what has changed in dir since the Pull, and returns the digest of the new manifest. If nothing has changed,
-// it returns "". It keeps the layer in tempDir meanwhile, so that it can repeat the upload.
-func (r *Repository) Push(ctx context.Context, state *State, dir, tempDir, task string) (string, error) {
-	files, err := takeSnapshot(dir)
+// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. If nothing
+// has changed, it returns "".
+func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
+	err := w.withTempFile(func(file *os.File) error {
+		var descriptor *v1.Descriptor
+		if err := r.retry(ctx, func() (err error) {
+			if descriptor, err = pack(state.Files, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
+				return permanentError{err}
+			}
+			return err
+		}); err != nil || descriptor == nil {
+			return err
+		}
+		descriptor.Annotations = map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")}
+		var err error
+		digest, err = r.upload(ctx, layerFile{*descriptor, file.Name()}, append(slices.Clip(state.Layers), *descriptor))
+		return err
+	})
+	return digest, err
+}
+
+// pack replaces the content of file with the layer that turns before into dir. It returns nil if nothing has changed.
+func pack(before snapshot, dir string, file *os.File) (*v1.Descriptor, error) {
+	after, err := takeSnapshot(dir)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	entries := diff(state.Files, files)
+	entries := diff(before, after)
 	if len(entries) == 0 {
-		return "", nil
+		return nil, nil
 	}
-	temp, err := os.CreateTemp(tempDir, "layer")
-	if err != nil {
-		return "", err
+	out, hash := io.NewOffsetWriter(file, 0), sha256.New()
+	if err := writeLayer(io.MultiWriter(out, hash), dir, entries); err != nil {
+		return nil, err
 	}
-	defer func() { _ = os.Remove(temp.Name()) }()
-	hash := sha256.New()
-	if err := writeLayer(io.MultiWriter(temp, hash), dir, entries); err != nil {
-		return "", errors.Join(err, temp.Close())
-	}
-	size, err := temp.Seek(0, io.SeekCurrent)
-	if err := errors.Join(err, temp.Close()); err != nil {
-		return "", err
-	}
-	descriptor := v1.Descriptor{
-		MediaType: layerType, Size: size, Digest: v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(hash.Sum(nil))},
-		Annotations: map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")},
-	}
-	return r.upload(ctx, layerFile{descriptor, temp.Name()}, append(slices.Clip(state.Layers), descriptor))
+	size, err := out.Seek(0, io.SeekCurrent)
+	digest := v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(hash.Sum(nil))}
+	return &v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
 }
 
 func (r *Repository) upload(ctx context.Context, file layerFile, all []v1.Descriptor) (string, error) {
@@ -175,6 +209,11 @@ func (r *Repository) upload(ctx context.Context, file layerFile, all []v1.Descri
 	})
 	return "sha256:" + hex.EncodeToString(sum[:]), err
 }
+
+// A permanentError is an error that another attempt would repeat.
+type permanentError struct{ error }
+
+func (e permanentError) Unwrap() error { return e.error }
 
 func (r *Repository) retry(ctx context.Context, try func() error) (err error) {
 	for attempt, delay := 1, time.Second; ; attempt, delay = attempt+1, 2*delay {
