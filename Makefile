@@ -246,8 +246,8 @@ e2e-faults: ### e2e faults: inject faults between a real controller and a real c
 e2e-nodes: ### e2e nodes: test coscheduling with the real scheduler and three kwok nodes
 	@test/e2e/nodes.sh -run '^TestNodes'
 
-e2e-lost-nodes: ### e2e lost-nodes: drain, partition, reboot and delete nodes of a cluster with three kubelets (SHORT=1: two tests)
-	@test/e2e/workers.sh -run '^TestWorkers$(if $(SHORT),(Partition|PassFiles))'
+e2e-lost-nodes: ### e2e lost-nodes: drain, partition, reboot and delete nodes of a cluster with three kubelets (SHORT=1: three tests)
+	@test/e2e/workers.sh -run '^TestWorkers$(if $(SHORT),(Partition|PassFiles|FitMore))'
 
 e2e-soak: ### e2e soak: run 200 pipelines on three kubelets while the nodes fail (20 minutes)
 	@SOAK=1 test/e2e/workers.sh -run '^TestSoak'

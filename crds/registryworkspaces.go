@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 // NoWorkspaceRepository is the value of AnnotationWorkspaceRepository that keeps a run's PVCs despite a cluster default.
@@ -41,12 +43,21 @@ func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBin
 	}
 	if repository := annotations[AnnotationWorkspaceRepository]; repository != "" && repository != NoWorkspaceRepository {
 		for _, b := range bindings {
-			if b.VolumeClaimTemplate != nil {
+			if startsEmpty(b.VolumeClaimTemplate) {
 				r.Repository, r.Workspaces = repository, append(r.Workspaces, RegistryWorkspace{Name: b.Name, Bindings: []string{b.Name}})
 			}
 		}
 	}
 	return r, nil
+}
+
+// startsEmpty is false for a template that names a snapshot, PVC or volume, because an emptyDir would lack its data.
+func startsEmpty(template *corev1.PersistentVolumeClaim) bool {
+	if template == nil {
+		return false
+	}
+	spec := template.Spec
+	return spec.DataSource == nil && spec.DataSourceRef == nil && spec.VolumeName == "" && spec.Selector == nil
 }
 
 // StoredRegistryWorkspaces returns what a PipelineRun stored when it started, so that later edits have no effect.

@@ -32,6 +32,7 @@ import (
 type transfer struct {
 	dir, author, waitFile string
 	workspaces            []string // NAME=DIGEST,DIGEST
+	group                 *layers.FSGroup
 	repository            *layers.Repository
 }
 
@@ -65,9 +66,14 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		return nil
 	})
 	repositoryName := flags.String("repository", "", "the OCI `repository`")
+	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
+	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	logins := addCredentialFlags(flags)
 	if err := flags.Parse(args); err != nil {
 		return "", err
+	}
+	if *group >= 0 {
+		t.group = &layers.FSGroup{ID: *group, OnRootMismatch: *onRootMismatch}
 	}
 	repository, err := name.NewRepository(*repositoryName)
 	if err != nil {
@@ -85,7 +91,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 }
 
 func (t transfer) volume(i int) layers.Workspace {
-	return layers.Workspace{Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile())}
+	return layers.Workspace{Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()), Group: t.group}
 }
 
 func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -64,6 +66,31 @@ func digestIn(message string) string {
 	var report struct{ Outputs map[string]string }
 	check(json.Unmarshal([]byte(message), &report))
 	return report.Outputs["w"]
+}
+
+func TestPullAppliesTheFSGroupAsTheKubeletDoesToAPVC(t *testing.T) {
+	repository := serveRegistry(t, func(*http.Request) bool { return true })
+	first := newPod(t.TempDir(), repository, "")
+	must(run(t.Context(), first.args("pull")))
+	check(os.Mkdir(filepath.Join(first.files, "dir"), 0o700))
+	check(os.WriteFile(filepath.Join(first.files, "dir/file"), nil, 0o400))
+	digest, own := digestIn(must(run(t.Context(), first.args("push")))), strconv.Itoa(os.Getgid())
+	for flags, want := range map[string]string{
+		"":                                   "drwx------ -r--------",
+		"-fs_group " + own:                   "dgrwxrwx--- -rw-rw----",
+		"-on_root_mismatch -fs_group " + own: "drwx------ -r--------",
+		"-on_root_mismatch -fs_group " + own + "1": "dgrwxrwx--- -rw-rw----",
+	} {
+		second := newPod(t.TempDir(), repository, digest, strings.Fields(flags)...)
+		must(run(t.Context(), second.args("pull")))
+		dir, file := must(os.Stat(filepath.Join(second.files, "dir"))), must(os.Stat(filepath.Join(second.files, "dir/file")))
+		if got := fmt.Sprint(dir.Mode(), file.Mode()); got != want {
+			t.Errorf("%q: got the modes %s, want %s", flags, got, want)
+		}
+		if changed := digestIn(must(run(t.Context(), second.args("push")))); changed != "" {
+			t.Errorf("%q: a task that changed nothing pushed %s", flags, changed)
+		}
+	}
 }
 
 func TestEachKindOfSecretLogsIn(t *testing.T) {

@@ -23,15 +23,16 @@ type extractor struct {
 	*tree
 
 	dir    string
+	group  *FSGroup
 	buffer []byte
 	// dirs holds each directory's last state. It is applied at the end, because a mode may forbid writing, and each
 	// write changes the time.
 	dirs map[string]*tar.Header
 }
 
-func newExtractor(dir string) (*extractor, error) {
-	root, err := openTree(dir)
-	return &extractor{tree: root, dir: dir, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}}, err
+func newExtractor(w Workspace) (*extractor, error) {
+	root, err := openTree(w.Dir)
+	return &extractor{tree: root, dir: w.Dir, group: w.Group, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}}, err
 }
 
 // apply extracts one layer. If record is not nil, it receives each change.
@@ -52,6 +53,7 @@ func (e *extractor) apply(layer io.Reader, record func(name string, c change) er
 		if size += header.Size; header.Size > maxLayerBytes || size > maxLayerBytes || entries > 2*maxFiles {
 			return errors.New("the layer exceeds the size limits")
 		}
+		e.group.apply(header)
 		content, hash := io.Reader(archive), sha256.New()
 		if record != nil {
 			content = io.TeeReader(archive, hash)

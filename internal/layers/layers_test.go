@@ -285,7 +285,7 @@ func FuzzExtractorStaysInsideTheWorkspace(f *testing.F) {
 			return files
 		}
 		before := outside()
-		e, err := newExtractor(base + "/workspace")
+		e, err := newExtractor(Workspace{Dir: base + "/workspace"})
 		must(t, err)
 		defer e.Close()
 		if e.apply(bytes.NewReader(forge(t, strings.Split(entries, ";"))), nil) == nil {

@@ -57,6 +57,7 @@ type Workspace struct {
 	Dir string
 	// TempDir holds one compressed layer at a time.
 	TempDir string
+	Group   *FSGroup // nil if the pod has none
 }
 
 // Pull fills an empty workspace from the manifests with the given digests.
@@ -77,7 +78,7 @@ func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*
 			return nil, err
 		}
 	}
-	e, err := newExtractor(w.Dir)
+	e, err := newExtractor(w)
 	if err != nil {
 		return nil, err
 	}

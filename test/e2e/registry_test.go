@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/bcrypt"
-	"k8s.io/apimachinery/pkg/api/resource"
 )
 
 // A registrySpace is a namespace with a registry that only its default ServiceAccount can use.
@@ -95,6 +94,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		for name, test := range map[string]func(registrySpace, string){
 			"Shapes": registrySpace.everyKindOfTaskSeesItsAncestors, "Conflict": registrySpace.conflictNamesThePathAndBothTasks,
 			"Rerun": registrySpace.rerunNeedsTheLayers, "Denied": registrySpace.failedPushFailsTheTask, "Local": registrySpace.localFilesTravelWithoutRoot,
+			"FSGroup": registrySpace.fsGroupActsAsOnAPVC,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -182,6 +182,32 @@ func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
 }
 
+// The kubelet applies fsGroup to a local volume that no other pod has mounted. It ignores the default StorageClass's volumes.
+func (s registrySpace) fsGroupActsAsOnAPVC(string) {
+	const write = "mkdir -m 700 dir; touch dir/file; chmod 600 dir/file; chown -R 1000:3000 dir"
+	const show = "echo text >>dir/file; stat -c '%a %u %g' dir dir/file | xargs"
+	const user = "  taskRunSpecs: [{pipelineTaskName: show, podTemplate: {securityContext: {runAsUser: 2000, fsGroup: 4000}}}]\n"
+	s.create(s.pipelineRun("registry", "", fileTask("write", "", write)+fileTask("show", "runAfter: [write]", show), "") + user)
+
+	dir := "/tmp/hostpath_pv/" + s.ns
+	s.create(fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: write}, spec: {podTemplate: {nodeSelector: {kubernetes.io/hostname: %s}},
+  taskSpec: {volumes: [{name: v, hostPath: {path: %s, type: DirectoryOrCreate}}],
+    steps: [{image: busybox, workingDir: /v, script: %q, volumeMounts: [{name: v, mountPath: /v}]}]}}}`, workers[0], dir, "rm -rf dir; "+write))
+	s.completes("taskrun/write", "", "Succeeded")
+	s.create(fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: %s}, spec: {storageClassName: %[1]s, capacity: {storage: 1Gi},
+  accessModes: [ReadWriteOnce], local: {path: %s},
+  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}}}`, s.ns, dir, workers[0]))
+	s.t.Cleanup(func() { s.kubectl("delete", "pv", s.ns, "--wait=false") })
+	// A template that names its volume stays a PVC, although the run names a repository.
+	onVolume := fmt.Sprintf("volumeName: %s, storageClassName: %[1]s, accessModes:", s.ns)
+	s.create(strings.Replace(s.pipelineRun("pvc", "", fileTask("show", "", show), ""), "accessModes:", onVolume, 1) + user)
+
+	for _, run := range []string{"pvc", "registry"} {
+		s.completes("pipelinerun/"+run, "", "Succeeded")
+		s.wantOut(run+"-show", "2770 1000 4000 660 1000 4000")
+	}
+}
+
 func (s registrySpace) filesOutliveTheirNode(lost string) {
 	placement, others := "  taskRunSpecs:\n", strings.Fields(strings.Replace(strings.Join(workers, " "), lost, "", 1))
 	for task, node := range map[string]string{"clone": lost, "build": others[0], "test": others[1], "join": others[0]} {
@@ -198,31 +224,4 @@ func (s registrySpace) filesOutliveTheirNode(lost string) {
 	s.must("delete", "quota", "gate")
 	s.completes("pipelinerun/r", "", "Succeeded")
 	s.wantOut("r-join", "source\nsource\n")
-}
-
-// The pods that do not fit stay unscheduled, so the test counts those that get a node.
-func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
-	s, node := newWorkerSpace(t)
-	free := resource.MustParse(s.kubectl("get", "node", node, "-o", "jsonpath={.status.allocatable.memory}"))
-	// With the sum, two pods fit.
-	step := fmt.Sprintf("{image: busybox, script: sleep 3600, computeResources: {requests: {memory: %d}}},", free.Value()/11)
-	for _, test := range []struct {
-		reserve string
-		want    int
-	}{{"false", 2}, {"true", 5}} {
-		for i := range 5 {
-			s.create(fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: %s-%d, annotations: {millrace.dev/reserve-largest-step: "%[1]s"}},
-  spec: {podTemplate: {nodeSelector: {kubernetes.io/hostname: %[3]s}}, taskSpec: {steps: [%s]}}}`, test.reserve, i, node, strings.Repeat(step, 5)))
-		}
-		var scheduled []string
-		eventually(t, "the scheduler to decide", func() bool {
-			scheduled = strings.Fields(s.must("get", "pods", "-o", `jsonpath={.items[*].status.conditions[?(@.type=="PodScheduled")].status}`))
-			return len(scheduled) == 5
-		})
-		if got := strings.Count(strings.Join(scheduled, " "), "True"); got != test.want {
-			t.Errorf("with reserve-largest-step %s, %d of 5 pods fit, want %d", test.reserve, got, test.want)
-		}
-		s.must("delete", "taskruns", "--all")
-		eventually(t, "the pods to be deleted", func() bool { return s.must("get", "pods", "-o", "name") == "" })
-	}
 }

@@ -29,6 +29,7 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 		Image: b.Config.EntrypointImage, ImagePullPolicy: b.Config.EntrypointPullPolicy, WorkingDir: "/",
 		Command:         []string{transferPathInImage},
 		Args:            append([]string{"-repository", escapeDollars(registry.Repository)}, b.credentialArgs()...),
+		Env:             proxyEnv(b.allowedEnv(inputs.template.Env)),
 		SecurityContext: transferSecurityContext(b.Config, inputs),
 		VolumeMounts:    []corev1.VolumeMount{{Name: transferVolume, MountPath: transferDir + "/state"}},
 	}
@@ -42,7 +43,7 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 			corev1.VolumeMount{Name: inputs.workspaces.VolumeName(w), MountPath: transferDir + "/" + strconv.Itoa(i)})
 	}
 	first, last := *shared.DeepCopy(), *shared.DeepCopy()
-	first.Name, first.Args = layout.PullContainer, append(first.Args, "pull")
+	first.Name, first.Args = layout.PullContainer, slices.Concat(first.Args, fsGroupFlags(inputs.template.SecurityContext), []string{"pull"})
 	lastStep := b.runVolumeMounts()[len(b.Spec.Steps)-1]
 	author := b.Run.Name
 	if task := b.Run.Labels["tekton.dev/pipelineTask"]; task != "" {
@@ -51,6 +52,28 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 	last.Name, last.Args = layout.PushContainer, append(last.Args, "-author", author, "-wait_file", lastStep.MountPath+"/out", "push")
 	last.VolumeMounts, last.Resources = append(last.VolumeMounts, lastStep), b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
 	return []corev1.Container{first}, []corev1.Container{last}
+}
+
+// proxyEnv returns the pod template's proxy settings. Its other variables are meant for the steps.
+func proxyEnv(template []corev1.EnvVar) (env []corev1.EnvVar) {
+	for _, variable := range template {
+		if slices.Contains([]string{"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"}, strings.ToUpper(variable.Name)) {
+			variable.Value = withMarker(variable.Value, "", nil, false)
+			env = append(env, variable)
+		}
+	}
+	return env
+}
+
+func fsGroupFlags(pod *corev1.PodSecurityContext) []string {
+	if pod == nil || pod.FSGroup == nil {
+		return nil
+	}
+	flags := []string{"-fs_group", strconv.FormatInt(*pod.FSGroup, 10)}
+	if policy := pod.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {
+		flags = append(flags, "-on_root_mismatch")
+	}
+	return flags
 }
 
 // transferSecurityContext lets the transfer run as root, which can read and restore every user's files, unless the pod

@@ -1,0 +1,70 @@
+package pod
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/reconcile/taskrun/internal/workspace"
+)
+
+// podWithRegistry returns the pod of a run that names a repository, and its pull container if it has one.
+func podWithRegistry(t *testing.T, claimSpec, podTemplate string) (*corev1.Pod, *corev1.Container) {
+	t.Helper()
+	run := parseRun(t, `{params: [{name: proxy, value: "http://u:$$p@proxy"}], podTemplate: {`+podTemplate+`},
+  workspaces: [{name: w, volumeClaimTemplate: {spec: {`+claimSpec+`}}}],
+  taskSpec: {params: [{name: proxy}], workspaces: [{name: w}], steps: [{image: i, command: [c]}]}}`)
+	run.Annotations = map[string]string{crds.AnnotationWorkspaceRepository: "r.example/files"}
+	workspaces := workspace.Config{ClaimName: func(types.UID, crds.WorkspaceBinding) string { return "pvc" }}
+	spec, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{Workspaces: workspaces})
+	if failed != nil {
+		t.Fatal(failed)
+	}
+	pod := must(Build(Input{Run: run, Spec: spec, Config: Config{EntrypointImage: "entry", Workspaces: workspaces}})).Pod
+	if i := slices.IndexFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == layout.PullContainer }); i >= 0 {
+		return pod, &pod.Spec.InitContainers[i]
+	}
+	return pod, nil
+}
+
+func TestTemplateThatNamesExistingDataStaysAPVC(t *testing.T) {
+	for claimSpec, wantPVC := range map[string]bool{
+		"storageClassName: fast":                            false,
+		"dataSource: {kind: VolumeSnapshot, name: seed}":    true,
+		"dataSourceRef: {kind: VolumeSnapshot, name: seed}": true,
+		"volumeName: seed":                                  true,
+		"selector: {matchLabels: {content: seed}}":          true,
+	} {
+		pod, pull := podWithRegistry(t, claimSpec, "")
+		hasPVC := slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
+		if hasPVC != wantPVC || (pull == nil) != wantPVC {
+			t.Errorf("%s: the pod has a PVC: %t, and pulls: %t", claimSpec, hasPVC, pull != nil)
+		}
+	}
+}
+
+func TestPullGetsThePodsFSGroup(t *testing.T) {
+	for context, want := range map[string]string{
+		"runAsUser: 1": "w= pull",
+		"fsGroup: 0":   "w= -fs_group 0 pull",
+		"fsGroup: 7, fsGroupChangePolicy: OnRootMismatch": "w= -fs_group 7 -on_root_mismatch pull",
+	} {
+		if _, pull := podWithRegistry(t, "", "securityContext: {"+context+"}"); !strings.HasSuffix(strings.Join(pull.Args, " "), want) {
+			t.Errorf("%s: got %q, want the suffix %q", context, pull.Args, want)
+		}
+	}
+}
+
+func TestTransferUsesTheSameProxyAsTheSteps(t *testing.T) {
+	pod, pull := podWithRegistry(t, "", `env: [{name: https_proxy, value: $(params.proxy)}, {name: NO_PROXY, value: local}, {name: GOGC, value: "off"}]`)
+	want := slices.DeleteFunc(slices.Clone(pod.Spec.Containers[0].Env), func(e corev1.EnvVar) bool { return e.Name != "https_proxy" && e.Name != "NO_PROXY" })
+	if push := pod.Spec.Containers[1]; len(want) != 2 || !slices.Equal(pull.Env, want) || !slices.Equal(push.Env, want) {
+		t.Errorf("the pull has %v and the push %v, want %v", pull.Env, push.Env, want)
+	}
+}
