@@ -51,7 +51,7 @@ func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRang
 			}
 			s := share{resources: resources, wanted: amount(name, request)}
 			s.floor = min(s.wanted, leastRequest(ranges, corev1.LimitTypeContainer, name, amount(name, limit)))
-			if own := specified[i].container.Resources.Requests[name]; requested && own.Cmp(request) != 0 {
+			if own := specified[i].container.Resources.Requests[name]; requested && own.Cmp(request) != 0 || readsRequest(steps[i].container, name) {
 				s.floor = s.wanted
 			}
 			shares, largest, floors = append(shares, s), max(largest, s.wanted), floors+s.floor
@@ -66,6 +66,13 @@ func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRang
 			}
 		}
 	}
+}
+
+// readsRequest reports whether a step gets its request from the downward API, for example to size a heap.
+func readsRequest(step corev1.Container, name corev1.ResourceName) bool {
+	return slices.ContainsFunc(step.Env, func(e corev1.EnvVar) bool {
+		return e.ValueFrom != nil && e.ValueFrom.ResourceFieldRef != nil && e.ValueFrom.ResourceFieldRef.Resource == "requests."+string(name)
+	})
 }
 
 // leastRequest returns the smallest request that the LimitRanges admit with a limit. Zero means the default limit.

@@ -15,6 +15,7 @@ import (
 func TestPodReservesItsLargestStep(t *testing.T) {
 	const one, four = "{requests: {memory: 1Gi}}", "{requests: {memory: 4Gi}, limits: {memory: 6Gi}}"
 	const sidecar = "sidecars: [{image: i, command: [c], computeResources: " + one + "}],"
+	const readsRequest = one + ", env: [{name: HEAP, valueFrom: {resourceFieldRef: {resource: requests.memory}}}]"
 	for name, test := range map[string]struct {
 		steps                      []string
 		annotation, limitRange, in string
@@ -28,6 +29,7 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 		"a limit is the request": {steps: []string{"{limits: {memory: 2Gi}}", four}, want: "0/2Gi 4Gi/6Gi"},
 		"cpu has its own step":   {steps: []string{"{requests: {cpu: 2}}", "{requests: {cpu: 500m, memory: 1Gi}}"}, want: "2/0 0/0"},
 		"a sidecar is kept":      {steps: []string{one, one}, in: sidecar, want: "1Gi/0 0/0 1Gi/0"},
+		"a step reads its own":   {steps: []string{one, readsRequest, four}, want: "0/0 1Gi/0 3Gi/6Gi"},
 		"container minimum":      {steps: []string{one, four}, limitRange: "{type: Container, min: {memory: 512Mi}}", want: "512Mi/0 3584Mi/6Gi"},
 		"pod minimum":            {steps: []string{one, one}, limitRange: "{type: Pod, min: {memory: 1536Mi}}", want: "1Gi/0 512Mi/0"},
 		"limit ratio": {
