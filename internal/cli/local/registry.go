@@ -81,5 +81,8 @@ func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.Regis
 		return crds.RegistryWorkspaces{}, err
 	}
 	registry, err := crds.RegistryWorkspacesOf(completed.Annotations, bindingsOf(run))
+	if _, pushed := completed.Status.Annotations[crds.StatusWorkspaceOutputs]; !pushed && registry.Repository != "" {
+		s.printf("millrace: warning: the run ended before it pushed its files, so --out copies only what it started with\n")
+	}
 	return registry.WithOutputs(completed.Status.Annotations), err
 }

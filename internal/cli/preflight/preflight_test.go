@@ -58,9 +58,9 @@ func serve(t *testing.T, file string) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
-		"0.3.0": "binding binding-a | prestarted",
-		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | reuses-failure",
-		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued rejected reuses-failure reuses-success unlimited task",
+		"0.3.0": "binding binding-a | prestarted | registry",
+		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure",
+		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task",
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
 		must(t, err)

@@ -20,6 +20,8 @@
     status: {annotations: {millrace.dev/binding-defaults.a: $(params.p)}}
   - metadata: {namespace: ci, name: binding-a, annotations: {millrace.dev/binding-defaults: '{"params.p":"x"}'}}
   - metadata: {namespace: ci, name: prestarted, annotations: {millrace.dev/prestart: "true"}}
+  - metadata: {namespace: ci, name: registry}
+    status: {annotations: {millrace.dev/workspace-inputs: '{"repository":"r.example/files"}'}}
   - metadata: {namespace: ci, name: reuses-failure}
     status: {annotations: {millrace.dev/origin: first/1, millrace.dev/reused: '{"a":[{"name":"first-a","failed":true}]}'}}
   - metadata: {namespace: ci, name: reuses-success}

@@ -139,10 +139,16 @@ func (p *planner) failRun(f *failure.Failure) (plan Plan) {
 		p.dag.RecordAll()
 		refs = p.dag.AppendReferences(refs)
 	}
+	status := p.statusBuilder().Failed(f, refs)
+	if p.dag != nil && status.Annotations[crds.StatusWorkspaceOutputs] != "" {
+		if needed := p.dag.NeededResults(); len(needed) > 0 {
+			return Plan{Why: "the workspace files of the completed tasks are needed", Results: needed}
+		}
+	}
 	if !leavesChildrenRunning(&p.Observation, f.Reason) {
 		plan = cancelAllChildren(p.Children, messageCancelled)
 	}
-	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.writeStatus("", p.statusBuilder().Failed(f, refs)).Actions...)
+	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.writeStatus("", status).Actions...)
 	return plan
 }
 

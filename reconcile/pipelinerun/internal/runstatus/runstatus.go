@@ -138,10 +138,14 @@ func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.Pi
 	return b.completedStatus(status, conditionForFailure(f), withheld)
 }
 
-// Failed returns the final status of a run that cannot continue and has the given children.
+// Failed returns the final status of a run that cannot continue and has the given children. If the status has workspace
+// outputs and DAG.NeededResults is not empty afterwards, the caller must read those results and try again.
 func (b *Builder) Failed(f *failure.Failure, refs []crds.ChildStatusReference) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = refs
+	if b.DAG != nil && b.DAG.Scope != nil {
+		status, _ = b.withWorkspaceOutputs(status) // f is the failure to report
+	}
 	return b.completedStatus(status, conditionForFailure(f), nil)
 }
 

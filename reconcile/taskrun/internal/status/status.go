@@ -33,6 +33,8 @@ func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, lo
 	condition := applyPipelineOnError(run, finalCondition(pod))
 	if failed := cmp.Or(lostFiles, resultsSidecarFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
 		condition = Failed(failed.Reason, failed.Message)
+	} else if lostFiles != nil && allStepsTerminated(pod) && pushDone(pod) { // a retry or a later task would miss the files
+		condition.Message += "; its workspace files were not passed on: " + lostFiles.Message
 	}
 	return status, condition
 }
