@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -22,6 +21,10 @@ type stat struct {
 	Mode, UID, GID          uint32
 	Inode                   uint64
 	Size, Modified, Changed int64
+}
+
+func (s stat) sameAccess(other stat) bool {
+	return s.Mode == other.Mode && s.UID == other.UID && s.GID == other.GID
 }
 
 // A snapshot holds the files, directories and symlinks of a workspace, by name. The root is ".".
@@ -71,8 +74,7 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		was, is := before[name], after[name]
-		sameAccess := was.Mode == is.Mode && was.UID == is.UID && was.GID == is.GID
-		if was == is || name == "." && sameAccess {
+		if was == is || name == "." && was.sameAccess(is) {
 			continue
 		}
 		header := &tar.Header{
@@ -80,7 +82,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		}
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
-			if header.Typeflag = tar.TypeDir; sameAccess {
+			// The directory for a subPath or workingDir is created with mode 777, unless a parallel task was first.
+			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}
 		case unix.S_IFLNK:
@@ -93,10 +96,10 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 	return entries
 }
 
-// errStillChanging is usually temporary, because the sidecars stop while the layer is written.
+// errStillChanging is usually temporary, because a sidecar may stop while the layer is written.
 var errStillChanging = errors.New("it was deleted or truncated after the last step; stop the sidecar that writes to it")
 
-func writeLayer(w io.Writer, dir string, entries []*tar.Header) error {
+func writeLayer(w io.Writer, root *tree, entries []*tar.Header) error {
 	var size int64
 	for _, header := range entries {
 		if size += header.Size; size > maxLayerBytes {
@@ -108,11 +111,6 @@ func writeLayer(w io.Writer, dir string, entries []*tar.Header) error {
 		return err
 	}
 	defer compressor.Close()
-	root, err := openTree(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
 	archive, buffer := tar.NewWriter(compressor), make([]byte, 128<<10)
 	for _, header := range entries {
 		if err := writeEntry(archive, root, header, buffer); errors.Is(err, fs.ErrNotExist) {
@@ -129,11 +127,11 @@ func writeEntry(archive *tar.Writer, root *tree, header *tar.Header, buffer []by
 	if header.Typeflag == tar.TypeDir || header.PAXRecords[changeRecord] == deleted {
 		return archive.WriteHeader(header)
 	}
-	parent, name, err := root.parentOf(header.Name)
-	if err != nil {
-		return err
-	}
 	if header.Typeflag == tar.TypeSymlink {
+		parent, name, err := root.parentOf(header.Name)
+		if err != nil {
+			return err
+		}
 		n, err := unix.Readlinkat(parent, name, buffer)
 		if err != nil {
 			return err
@@ -141,13 +139,12 @@ func writeEntry(archive *tar.Writer, root *tree, header *tar.Header, buffer []by
 		header.Linkname = string(buffer[:n])
 		return archive.WriteHeader(header)
 	}
-	fd, err := unix.Openat(parent, name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	file, err := root.open(header.Name)
 	if errors.Is(err, syscall.EACCES) {
 		return fmt.Errorf("%w; make it readable, or set runAsUser in the pod template to its owner, %d", err, header.Uid)
 	} else if err != nil {
 		return err
 	}
-	file := os.NewFile(uintptr(fd), name)
 	defer file.Close()
 	if err := archive.WriteHeader(header); err != nil {
 		return err

@@ -14,8 +14,8 @@
 //     not depend on the order of the inputs.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
-//  4. Push uploads nothing if nothing has changed.
-//  5. Network and server errors are retried with backoff. A missing or forbidden object fails at once.
+//  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it lists the same objects.
+//  5. Network errors, server errors and stalled connections are retried with backoff. A missing or forbidden object fails at once.
 package layers
 
 // The limits of one workspace.
@@ -24,6 +24,10 @@ const (
 	maxFiles      = 1_000_000
 	maxLayerBytes = 20 << 30 // before compression
 )
+
+// maxInputs is the number of manifests that a task without changes passes on as they are. It merges more into one, or
+// each task after a large matrix would store all of its digests.
+const maxInputs = 8
 
 // windowSize limits the memory that zstd uses.
 const windowSize = 1 << 20
@@ -34,5 +38,5 @@ const changeRecord = "MILLRACE.change"
 // The values of changeRecord.
 const (
 	deleted = "deleted"
-	touched = "touched" // only a directory's time has changed, so a parallel task may change its mode
+	touched = "touched" // the task did not choose the directory's mode and owner, so a parallel task may
 )

@@ -27,12 +27,15 @@ type extractor struct {
 	buffer []byte
 	// dirs holds each directory's last state. It is applied at the end, because a mode may forbid writing, and each
 	// write changes the time.
-	dirs map[string]*tar.Header
+	dirs      map[string]*tar.Header
+	checksums map[string]checksum // of the regular files
 }
 
 func newExtractor(w Workspace) (*extractor, error) {
 	root, err := openTree(w.Dir)
-	return &extractor{tree: root, dir: w.Dir, group: w.Group, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}}, err
+	return &extractor{
+		tree: root, dir: w.Dir, group: w.Group, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}, checksums: map[string]checksum{},
+	}, err
 }
 
 // apply extracts one layer. If record is not nil, it receives each change.
@@ -54,11 +57,14 @@ func (e *extractor) apply(layer io.Reader, record func(name string, c change) er
 			return errors.New("the layer exceeds the size limits")
 		}
 		e.group.apply(header)
-		content, hash := io.Reader(archive), sha256.New()
-		if record != nil {
-			content = io.TeeReader(archive, hash)
+		hash := sha256.New()
+		content := io.TeeReader(archive, hash)
+		if err = e.applyEntry(header, content); header.Typeflag == tar.TypeReg {
+			e.checksums[header.Name] = checksumOf(hash)
+			if isGitIndex(header.Name) {
+				e.checksums[header.Name], _ = readChecksum(e.tree, header.Name) // one that cannot be read never counts as unchanged
+			}
 		}
-		err = e.applyEntry(header, content)
 		if record != nil {
 			// A conflict explains a failure better: a parallel layer may have removed the entry's directory.
 			_, readErr := io.Copy(io.Discard, content)
@@ -175,7 +181,7 @@ func chown(parent int, name string, header *tar.Header) error {
 	case header.Uid == os.Geteuid(), header.Uid == 0 && header.Typeflag == tar.TypeDir:
 		return nil
 	default:
-		return fmt.Errorf("it belongs to user %d, and this pod may not run as root; set runAsUser in the pod template to one user for all tasks", header.Uid)
+		return fmt.Errorf("it belongs to user %d, and this container may not run as root; set runAsUser in the pod template to one non-root user for all tasks", header.Uid)
 	}
 }
 

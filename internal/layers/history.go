@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash"
 	"math/big"
-	"slices"
 	"strings"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -21,7 +20,6 @@ const (
 // A history is the union of several manifests. It finds the conflicts between their layers.
 type history struct {
 	layers    []v1.Descriptor // ancestors first
-	heads     []string        // the ID of each manifest's last layer
 	index     map[string]int  // by ID
 	ancestors []*big.Int      // for each layer, the set of its ancestors' indexes
 	changes   map[string][]change
@@ -30,9 +28,8 @@ type history struct {
 func newHistory() *history { return &history{index: map[string]int{}, changes: map[string][]change{}} }
 
 func (h *history) add(manifest []v1.Descriptor) error {
-	id := ""
 	for _, layer := range manifest {
-		id = layer.Annotations[annotationID]
+		id := layer.Annotations[annotationID]
 		if _, known := h.index[id]; known {
 			continue
 		}
@@ -52,10 +49,21 @@ func (h *history) add(manifest []v1.Descriptor) error {
 		}
 		h.index[id], h.layers, h.ancestors = len(h.layers), append(h.layers, layer), append(h.ancestors, ancestors)
 	}
-	if id != "" && !slices.Contains(h.heads, id) {
-		h.heads = append(h.heads, id)
-	}
 	return nil
+}
+
+// heads returns the IDs of the layers that are no other layer's ancestors.
+func (h *history) heads() (ids []string) {
+	older := new(big.Int)
+	for _, ancestors := range h.ancestors {
+		older.Or(older, ancestors)
+	}
+	for i, layer := range h.layers {
+		if older.Bit(i) == 0 {
+			ids = append(ids, layer.Annotations[annotationID])
+		}
+	}
+	return ids
 }
 
 // parallel reports whether two layers differ and neither is an ancestor of the other.
@@ -68,13 +76,13 @@ type change struct {
 	layer   int
 	isDir   bool
 	touched bool
-	sum     [16]byte
+	sum     checksum
 }
 
 // newChange describes an entry. content has received the entry's content.
 func newChange(header *tar.Header, content hash.Hash) change {
 	_, _ = fmt.Fprintf(content, "\x00%d %o %d %d %s %s", header.Typeflag, header.Mode, header.Uid, header.Gid, header.PAXRecords[changeRecord], header.Linkname)
-	return change{isDir: header.Typeflag == tar.TypeDir, touched: header.PAXRecords[changeRecord] == touched, sum: [16]byte(content.Sum(nil))}
+	return change{isDir: header.Typeflag == tar.TypeDir, touched: header.PAXRecords[changeRecord] == touched, sum: checksumOf(content)}
 }
 
 func (c change) agreesWith(other change) bool {

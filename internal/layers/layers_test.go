@@ -223,8 +223,10 @@ func TestFileThatASidecarDeletesOrTruncatesIsWorthARetry(t *testing.T) {
 		dir := t.TempDir()
 		must(t, os.WriteFile(dir+"/lock", []byte("text"), 0o644))
 		files, err := takeSnapshot(dir)
-		must(t, errors.Join(err, change(dir+"/lock")))
-		if err := writeLayer(io.Discard, dir, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
+		root, openErr := openTree(dir)
+		must(t, errors.Join(err, openErr, change(dir+"/lock")))
+		t.Cleanup(func() { _ = root.Close() })
+		if err := writeLayer(io.Discard, root, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
 			t.Errorf("got %v, want lock: %v", err, errStillChanging)
 		}
 	}

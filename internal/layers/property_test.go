@@ -127,8 +127,12 @@ func touch(file string, nanoseconds int64) {
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
 	do := func(name string, op func(file string)) {
-		task.paths, task.ops = append(task.paths, name), append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
+		before := describe(t, dir, false)
 		op(filepath.Join(dir, name))
+		// An operation without effect is no change, so it must not undo a parallel task's in a replay.
+		if task.paths = append(task.paths, name); chain || !maps.Equal(before, describe(t, dir, false)) {
+			task.ops = append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
+		}
 	}
 	count := random.IntN(4)
 	if index == 0 || chain {

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -41,15 +42,20 @@ type Repository struct {
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
 	// The library does not retry a download that breaks, and remembers a failed login. So retry starts over instead.
-	opts = append(opts, remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes())
-	return &Repository{name: repository, opts: opts, logf: logf}
+	defaults := []remote.Option{
+		remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(),
+		remote.WithTransport(newTransport((&net.Dialer{Timeout: 30 * time.Second}).DialContext)),
+	}
+	return &Repository{name: repository, opts: append(defaults, opts...), logf: logf}
 }
 
 // State is what Push needs to know about an earlier Pull. It can be encoded with gob.
 type State struct {
-	Layers []v1.Descriptor
-	Heads  []string
-	Files  snapshot
+	Inputs    int // the number of manifests
+	Layers    []v1.Descriptor
+	Heads     []string
+	Files     snapshot
+	Checksums map[string]checksum
 }
 
 // A Workspace is the directory that Pull fills and Push reads.
@@ -98,7 +104,7 @@ func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*
 	}
 	files, err := takeSnapshot(w.Dir)
 	files.awaitNextTick()
-	return &State{Layers: h.layers, Heads: h.heads, Files: files}, err
+	return &State{Inputs: len(digests), Layers: h.layers, Heads: h.heads(), Files: files, Checksums: e.checksums}, err
 }
 
 func (w Workspace) withTempFile(use func(*os.File) error) error {
@@ -139,39 +145,53 @@ func (r *Repository) explain(err error, author, digest string) error {
 	return fmt.Errorf("get the files of %s: %w", author, err)
 }
 
-// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. If nothing
-// has changed, it returns "".
+// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. It returns ""
+// if the inputs still describe the workspace.
 func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
-	err := w.withTempFile(func(file *os.File) error {
+	err := w.withTempFile(func(file *os.File) (err error) {
 		var descriptor *v1.Descriptor
 		if err := r.retry(ctx, func() (err error) {
-			if descriptor, err = pack(state.Files, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
+			if descriptor, err = pack(state, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
 				return permanentError{err}
 			}
 			return err
-		}); err != nil || descriptor == nil {
+		}); err != nil {
+			return err
+		}
+		if descriptor == nil {
+			if state.Inputs > maxInputs {
+				digest, err = r.upload(ctx, state.Layers)
+			}
 			return err
 		}
 		descriptor.Annotations = map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")}
-		var err error
-		digest, err = r.upload(ctx, layerFile{*descriptor, file.Name()}, append(slices.Clip(state.Layers), *descriptor))
+		layer, err := partial.CompressedToLayer(layerFile{*descriptor, file.Name()})
+		if err == nil {
+			digest, err = r.upload(ctx, append(slices.Clip(state.Layers), *descriptor), layer)
+		}
 		return err
 	})
 	return digest, err
 }
 
 // pack replaces the content of file with the layer that turns before into dir. It returns nil if nothing has changed.
-func pack(before snapshot, dir string, file *os.File) (*v1.Descriptor, error) {
+func pack(before *State, dir string, file *os.File) (*v1.Descriptor, error) {
 	after, err := takeSnapshot(dir)
 	if err != nil {
 		return nil, err
 	}
-	entries := diff(before, after)
+	root, err := openTree(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	restoreUnchanged(root, before, after)
+	entries := diff(before.Files, after)
 	if len(entries) == 0 {
 		return nil, nil
 	}
 	out, hash := io.NewOffsetWriter(file, 0), sha256.New()
-	if err := writeLayer(io.MultiWriter(out, hash), dir, entries); err != nil {
+	if err := writeLayer(io.MultiWriter(out, hash), root, entries); err != nil {
 		return nil, err
 	}
 	size, err := out.Seek(0, io.SeekCurrent)
@@ -179,13 +199,10 @@ func pack(before snapshot, dir string, file *os.File) (*v1.Descriptor, error) {
 	return &v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
 }
 
-func (r *Repository) upload(ctx context.Context, file layerFile, all []v1.Descriptor) (string, error) {
+// upload stores the new layers, and then a manifest that lists all of them.
+func (r *Repository) upload(ctx context.Context, all []v1.Descriptor, added ...v1.Layer) (string, error) {
 	config := static.NewLayer([]byte("{}"), types.OCIConfigJSON)
 	configDescriptor, err := partial.Descriptor(config)
-	if err != nil {
-		return "", err
-	}
-	layer, err := partial.CompressedToLayer(file)
 	if err != nil {
 		return "", err
 	}
@@ -198,7 +215,7 @@ func (r *Repository) upload(ctx context.Context, file layerFile, all []v1.Descri
 	tag := r.name.Tag("workspace-" + hex.EncodeToString(sum[:16]))
 	err = r.retry(ctx, func() error {
 		pusher, err := remote.NewPusher(r.opts...)
-		for _, blob := range []v1.Layer{config, layer} {
+		for _, blob := range append([]v1.Layer{config}, added...) {
 			if err == nil {
 				err = pusher.Upload(ctx, r.name, blob)
 			}

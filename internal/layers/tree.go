@@ -2,6 +2,7 @@ package layers
 
 import (
 	"errors"
+	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -43,6 +44,19 @@ func (t *tree) parentOf(name string) (parent int, base string, err error) {
 		t.lastName = dir
 	}
 	return t.last, path.Base(name), nil
+}
+
+// open opens a file for reading. It does not block if the file has become a pipe.
+func (t *tree) open(name string) (*os.File, error) {
+	parent, base, err := t.parentOf(name)
+	if err != nil {
+		return nil, err
+	}
+	fd, err := unix.Openat(parent, base, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(fd), name), nil
 }
 
 func (t *tree) forget() {

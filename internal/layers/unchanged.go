@@ -1,0 +1,62 @@
+package layers
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"hash"
+	"io"
+	"path"
+	"strings"
+
+	"github.com/go-git/go-git/v5/plumbing/format/index"
+	"golang.org/x/sys/unix"
+)
+
+// A checksum identifies the content of a file.
+type checksum [16]byte
+
+func checksumOf(h hash.Hash) checksum { return checksum(h.Sum(nil)) }
+
+// restoreUnchanged gives the files that only look changed their earlier stat, so that they are not uploaded and cannot
+// conflict. A new hard link, or a chown to the same owner, changes nothing but the ctime.
+func restoreUnchanged(root *tree, before *State, after snapshot) {
+	for name, is := range after {
+		was := before.Files[name]
+		if was == is || is.Mode&unix.S_IFMT != unix.S_IFREG || !was.sameAccess(is) {
+			continue
+		}
+		if isGitIndex(name) || was.Size == is.Size && was.Modified == is.Modified {
+			if sum, err := readChecksum(root, name); err == nil && sum == before.Checksums[name] {
+				after[name] = was
+			}
+		}
+	}
+}
+
+// isGitIndex also matches the index of a submodule or worktree.
+func isGitIndex(name string) bool {
+	return path.Base(name) == "index" && strings.Contains("/"+name, "/.git/")
+}
+
+// readChecksum leaves out the inode numbers and times that a Git index caches. They differ in each pod, so git status
+// rewrites them, and go build runs git status. Every pair of parallel builds would otherwise conflict.
+func readChecksum(root *tree, name string) (checksum, error) {
+	file, err := root.open(name)
+	if err != nil {
+		return checksum{}, err
+	}
+	defer file.Close()
+	h := sha256.New()
+	if !isGitIndex(name) {
+		_, err := io.Copy(h, file)
+		return checksumOf(h), err
+	}
+	var staged index.Index
+	if err := index.NewDecoder(file).Decode(&staged); err != nil {
+		return checksum{}, err
+	}
+	for _, e := range staged.Entries {
+		_, _ = fmt.Fprintf(h, "%q %s %s %d %t %t\n", e.Name, e.Mode, e.Hash, e.Stage, e.SkipWorktree, e.IntentToAdd)
+	}
+	return checksumOf(h), nil
+}
