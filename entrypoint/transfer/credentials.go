@@ -13,10 +13,12 @@ import (
 	"millrace/internal/registry/logins"
 )
 
-// credentials holds the logins of the ServiceAccount's Secrets, by the key that a Docker config would have.
+// credentials finds a repository's login in the ServiceAccount's Secrets.
 type credentials struct {
-	dir     string
-	configs []map[string]authn.AuthConfig
+	dir        string
+	repository name.Repository
+	// Each reader returns the logins of a Secret, by the key that a Docker config would have.
+	readers []func() map[string]authn.AuthConfig
 }
 
 // addCredentialFlags accepts the entrypoint's flags for Secrets. A Secret that cannot be read is skipped, as it is there.
@@ -25,7 +27,7 @@ func addCredentialFlags(flags *flag.FlagSet) *credentials {
 	flags.StringVar(&c.dir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")
 	add := func(flagName, usage string, read func(value string) map[string]authn.AuthConfig) {
 		flags.Func(flagName, usage, func(value string) error {
-			c.configs = append(c.configs, read(value))
+			c.readers = append(c.readers, func() map[string]authn.AuthConfig { return read(value) })
 			return nil
 		})
 	}
@@ -55,9 +57,14 @@ func (c *credentials) read(secret, key string) []byte {
 	return content
 }
 
-func (c *credentials) authenticator(repository name.Repository) authn.Authenticator {
-	if matching := logins.For(repository, c.configs...); len(matching) > 0 {
-		return authn.FromConfig(matching[0])
+// Authorization implements authn.Authenticator. It reads the Secrets each time, because a token may be rotated while the steps run.
+func (c *credentials) Authorization() (*authn.AuthConfig, error) {
+	configs := make([]map[string]authn.AuthConfig, len(c.readers))
+	for i, read := range c.readers {
+		configs[i] = read()
 	}
-	return authn.Anonymous
+	if matching := logins.For(c.repository, configs...); len(matching) > 0 {
+		return &matching[0], nil
+	}
+	return authn.Anonymous.Authorization()
 }

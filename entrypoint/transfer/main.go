@@ -79,7 +79,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	if err != nil {
 		return "", err
 	}
-	t.repository = layers.NewRepository(repository, log.Printf, remote.WithAuth(logins.authenticator(repository)))
+	logins.repository = repository
+	t.repository = layers.NewRepository(repository, log.Printf, remote.WithAuth(logins))
 	switch flags.Arg(0) {
 	case "pull":
 		return "", t.pull(ctx)
@@ -119,6 +120,7 @@ func (t transfer) push(ctx context.Context) (string, error) {
 	if err := t.awaitLastStep(ctx); err != nil {
 		return "", err
 	}
+	ctx = context.WithoutCancel(ctx) // if the pod is evicted now, the grace period may be enough
 	start := time.Now()
 	var before pulled
 	file, err := os.Open(t.stateFile())

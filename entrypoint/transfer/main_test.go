@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -90,6 +91,33 @@ func TestPullAppliesTheFSGroupAsTheKubeletDoesToAPVC(t *testing.T) {
 		if changed := digestIn(must(run(t.Context(), second.args("push")))); changed != "" {
 			t.Errorf("%q: a task that changed nothing pushed %s", flags, changed)
 		}
+	}
+}
+
+func TestPushUsesARotatedLoginAndOutlastsASignal(t *testing.T) {
+	secrets := t.TempDir()
+	check(os.Mkdir(filepath.Join(secrets, "s"), 0o755))
+	setPassword := func(password string) {
+		check(os.WriteFile(filepath.Join(secrets, "s", "password"), []byte(password), 0o600))
+	}
+	check(os.WriteFile(filepath.Join(secrets, "s", "username"), []byte("ci"), 0o600))
+	setPassword("expired")
+	ctx, signal := context.WithCancel(t.Context())
+	defer signal()
+	repository := serveRegistry(t, func(r *http.Request) bool {
+		signal()
+		_, password, _ := r.BasicAuth()
+		if password == "" { // the first request only asks how to log in
+			setPassword("rotated")
+		}
+		return password == "rotated"
+	})
+	host, _, _ := strings.Cut(repository, "/")
+	p := newPod(t.TempDir(), repository, "", "-creds_secrets_dir", secrets, "-basic-docker=s=https://"+host)
+	must(run(ctx, p.args("pull")))
+	check(os.WriteFile(filepath.Join(p.files, "file"), nil, 0o600))
+	if message, err := run(ctx, p.args("push")); err != nil || digestIn(message) == "" {
+		t.Errorf("got %q and the error %v, want a digest", message, err)
 	}
 }
 

@@ -165,7 +165,7 @@ func (s registrySpace) rerunNeedsTheLayers(cli string) {
 
 func (s registrySpace) failedPushFailsTheTask(string) {
 	s.must("create", "serviceaccount", "anonymous")
-	s.create(s.pipelineRun("r", "", fileTask("a", "", "touch file"), "") + "  taskRunTemplate: {serviceAccountName: anonymous}\n")
+	s.create(s.pipelineRun("r", "", fileTask("a", "onError: continue", "touch file"), "") + "  taskRunTemplate: {serviceAccountName: anonymous}\n")
 	s.completes("pipelinerun/r", "", "Failed")
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed", "list a Secret that can push")
 }

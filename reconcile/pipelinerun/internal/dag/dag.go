@@ -52,7 +52,7 @@ func (d *DAG) Load(in Input) *failure.Failure {
 		if t.OnError != "" && d.Scope.OnError(t.Node) == crds.PipelineTaskContinue {
 			t.continueOnError = true
 			if t.State == Failed { // the Index computed this state before params were substituted into onError
-				t.State = Ignored
+				t.State = t.failedState()
 			}
 		}
 	}

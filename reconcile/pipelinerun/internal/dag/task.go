@@ -129,9 +129,12 @@ func (t *Task) Kind() string {
 	}
 }
 
-// IgnoresFailure reports whether the run continues if the task fails.
+// IgnoresFailure reports whether the run continues if the task fails. It cannot after a failed push, because later tasks
+// would run with older files.
 func (t *Task) IgnoresFailure() bool {
-	return t.OnError == crds.PipelineTaskContinue || t.continueOnError
+	return (t.OnError == crds.PipelineTaskContinue || t.continueOnError) && !slices.ContainsFunc(t.Runs, func(r Run) bool {
+		return r.Child != nil && r.Child.Reason == string(crds.TaskRunReasonWorkspacePushFailed)
+	})
 }
 
 // Reject records that the task's children cannot be created, and returns f. Only the task fails, so

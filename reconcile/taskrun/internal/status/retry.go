@@ -11,7 +11,7 @@ import (
 
 // CauseOf returns the cause of an attempt that failed with this reason. pod is nil if it has none.
 func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
-	if reason == crds.TaskRunReasonFailureIgnored && pod != nil {
+	if pod != nil && (reason == crds.TaskRunReasonFailureIgnored || reason == crds.TaskRunReasonWorkspacePushFailed && PodFailed(pod)) {
 		reason, _ = failureCause(pod)
 	}
 	cause := controls.Cause{Reason: reason}
@@ -23,6 +23,8 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
 		cause.Evicted = !IsComplete(pod) && wasDisrupted(pod)
 	case terminatedByKubelet(pod):
 		cause.Evicted = true
+	case reason == crds.TaskRunReasonWorkspacePushFailed:
+		cause.Evicted = pod.DeletionTimestamp != nil || wasDisrupted(pod)
 	default:
 		cause.Evicted = PodFailed(pod) && wasDisrupted(pod)
 		if step := firstFailedStep(pod); step != nil {

@@ -35,6 +35,9 @@ func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, lo
 		condition = Failed(failed.Reason, failed.Message)
 	} else if lostFiles != nil && allStepsTerminated(pod) && pushDone(pod) { // a retry or a later task would miss the files
 		condition.Message += "; its workspace files were not passed on: " + lostFiles.Message
+		if condition.Reason == string(crds.TaskRunReasonFailureIgnored) && !isPodBeingStopped(pod) && !wasDisrupted(pod) {
+			condition.Reason = string(lostFiles.Reason) // the parent must not continue
+		}
 	}
 	return status, condition
 }

@@ -4,38 +4,63 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-func TestConditionReportsAFailedPush(t *testing.T) {
-	const pushed, stepFailed = `{"outputs":{"w":"sha256:1"}}`, `"step-a" exited with code 7: Error`
+// podAfterPush returns a pod whose step and push have exited with the given codes.
+func podAfterPush(step, push int32, pushMessage string) *corev1.Pod {
 	exited := func(name string, code int32, message string) corev1.ContainerStatus {
 		state := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: "Error", Message: message}}
 		return corev1.ContainerStatus{Name: name, State: state}
 	}
+	return &corev1.Pod{
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.PushContainer}}},
+		Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{
+			exited("step-a", step, `[{"key":"StartedAt","value":"2000-01-01T00:00:01.000Z","type":3}]`), exited(layout.PushContainer, push, pushMessage),
+		}},
+	}
+}
+
+func TestConditionReportsAFailedPush(t *testing.T) {
+	const pushed, stepFailed = `{"outputs":{"w":"sha256:1"}}`, `"step-a" exited with code 7: Error`
+	const bothFailed, outputs = stepFailed + "; its workspace files were not passed on: 503", `{"w":["sha256:1"]}`
 	for _, test := range []struct {
-		step, push  int32
-		message     string
-		want        crds.Condition
-		wantOutputs string
+		step, push       int32
+		message, onError string
+		want             crds.Condition
+		wantOutputs      string
 	}{
-		{7, 0, pushed, Failed(crds.TaskRunReasonStepFailed, stepFailed), `{"w":["sha256:1"]}`},
-		{7, 1, "503", Failed(crds.TaskRunReasonStepFailed, stepFailed+"; its workspace files were not passed on: 503"), ""},
-		{0, 1, "503", Failed(crds.TaskRunReasonWorkspacePushFailed, "503"), ""},
-		{0, 0, pushed[1:], Failed(crds.TaskRunReasonWorkspacePushFailed, pushed[1:]), ""},
+		{7, 0, pushed, "", Failed(crds.TaskRunReasonStepFailed, stepFailed), outputs},
+		{7, 0, pushed, "continue", Failed(crds.TaskRunReasonFailureIgnored, stepFailed), outputs},
+		{7, 1, "503", "", Failed(crds.TaskRunReasonStepFailed, bothFailed), ""},
+		{7, 1, "503", "continue", Failed(crds.TaskRunReasonWorkspacePushFailed, bothFailed), ""},
+		{0, 1, "503", "continue", Failed(crds.TaskRunReasonWorkspacePushFailed, "503"), ""},
+		{0, 0, pushed[1:], "", Failed(crds.TaskRunReasonWorkspacePushFailed, pushed[1:]), ""},
 	} {
-		pod := &corev1.Pod{
-			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.PushContainer}}},
-			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{
-				exited("step-a", test.step, `[{"key":"StartedAt","value":"2000-01-01T00:00:01.000Z","type":3}]`),
-				exited(layout.PushContainer, test.push, test.message),
-			}},
-		}
-		status, got := Completed(&crds.TaskRun{}, crds.TaskRunStatus{}, pod, nil, nil)
+		run := &crds.TaskRun{}
+		run.Annotations = map[string]string{annotationOnError: test.onError}
+		status, got := Completed(run, crds.TaskRunStatus{}, podAfterPush(test.step, test.push, test.message), nil, nil)
 		if outputs := status.Annotations[crds.StatusWorkspaceOutputs]; got != test.want || outputs != test.wantOutputs {
 			t.Errorf("got %+v with the outputs %q, want %+v with %q", got, outputs, test.want, test.wantOutputs)
+		}
+	}
+}
+
+func TestCauseOfAFailedPush(t *testing.T) {
+	const reason = crds.TaskRunReasonWorkspacePushFailed
+	drained := podAfterPush(0, exitCodeKilled, "")
+	drained.DeletionTimestamp = new(metav1.Time)
+	for pod, want := range map[*corev1.Pod]controls.Cause{
+		podAfterPush(0, 1, "503"): {Reason: reason},
+		podAfterPush(7, 1, "503"): {Reason: crds.TaskRunReasonStepFailed, ExitCode: 7},
+		drained:                   {Reason: reason, Evicted: true},
+	} {
+		if got := CauseOf(reason, pod); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}
 }
