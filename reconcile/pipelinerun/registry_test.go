@@ -75,3 +75,41 @@ func TestNestedRunThatCannotContinuePassesOnItsFiles(t *testing.T) {
 		}
 	})
 }
+
+func TestFailedPushStopsTheRunDespiteOnErrorContinue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, runWithFiles(repositoryAnnotation,
+			"tasks: [{name: a, onError: continue, FILES}, {name: b, runAfter: [a], FILES}], finally: [{name: last, FILES}]"))
+		c.settleAll()
+		c.setCondition("run-a", corev1.ConditionFalse, string(crds.TaskRunReasonWorkspacePushFailed))
+		c.settleAll()
+		c.pushes("run-last")
+		c.settleAll()
+		if got, want := c.run().Succeeded().Message, "Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 1"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}
+
+func TestRerunPassesOnTheFilesOfAnIgnoredFailureThatRunsAgain(t *testing.T) {
+	c := newObjectCluster(t, "", strings.Replace(runWithFiles(repositoryAnnotation, `tasks: [{name: scan, onError: continue, FILES},
+  {name: publish, runAfter: [scan], FILES}, {name: tell, runAfter: [publish], FILES},
+  {name: gate, runAfter: [publish], params: [{name: p, value: $(tasks.scan.results.r)}], FILES}]`), "name: run,", "name: first,", 1))
+	c.step("first")
+	c.pushes("first-scan")
+	c.setCondition("first-scan", corev1.ConditionFalse, "FailureIgnored")
+	c.step("first")
+	c.pushes("first-publish")
+	c.step("first")
+	c.rerun("first", "run")
+	c.step("run")
+	c.pushes("run-scan")
+	c.succeeds("run-scan", "r")
+	c.step("run")
+	// The new scan follows the reused files, as on a PVC, and so replaces what the old one wrote.
+	for taskRun, want := range map[string]string{"run-scan": "first-publish", "run-tell": "first-publish run-scan", "run-gate": "first-publish run-scan"} {
+		if got := c.filesOf(taskRun); got != want {
+			t.Errorf("%s gets the files of %q, want %q", taskRun, got, want)
+		}
+	}
+}

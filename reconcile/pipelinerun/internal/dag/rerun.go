@@ -64,6 +64,24 @@ func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
 	return nil
 }
 
+// reusedDescendantOutputs returns the files of the reused tasks after t. They include those of t's earlier, ignored
+// failure. So t must start from them, or its two runs would conflict.
+func reusedDescendantOutputs(d *DAG, t *Task, workspace string) (digests []string) {
+	if t == nil || len(d.Rerun.Reused) == 0 {
+		return nil
+	}
+	follows := map[*Task]bool{}
+	for _, other := range d.Order {
+		if follows[other] = d.anyDependency(other, func(n *Task) bool { return n == t || follows[n] }); follows[other] {
+			for _, child := range d.Rerun.Reused[other.Name] {
+				outputs, _ := outputsIn(child.Results)
+				digests = append(digests, outputs[workspace]...)
+			}
+		}
+	}
+	return digests
+}
+
 // AffectedByReuse returns the reused tasks and all tasks downstream of them. It follows runAfter as
 // well as result references, because data also flows through workspaces.
 func (d *DAG) AffectedByReuse() map[*Task]bool {

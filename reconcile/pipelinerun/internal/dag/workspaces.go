@@ -37,8 +37,9 @@ func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) 
 	}
 	inputs := crds.WorkspaceDigests{}
 	for _, w := range registry.Workspaces {
-		// A task's outputs include its inputs, so the search ends at the nearest tasks that used the workspace.
-		var digests []string
+		// A task's outputs include its inputs, so the search ends at the nearest tasks that used the workspace. It goes
+		// past a reused task, which may follow an ignored failure that has run again.
+		digests := reusedDescendantOutputs(d, t, w.Name)
 		visited := map[*Task]bool{}
 		for pending := predecessors(d, t); len(pending) > 0; pending = pending[1:] {
 			if visited[pending[0]] {
@@ -49,7 +50,7 @@ func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) 
 			if f != nil {
 				return nil, f
 			}
-			if digests = append(digests, outputs...); !used && !pending[0].Final {
+			if digests = append(digests, outputs...); (!used || reuses(d, pending[0])) && !pending[0].Final {
 				pending = append(pending, predecessors(d, pending[0])...)
 			}
 		}
@@ -60,6 +61,14 @@ func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) 
 		inputs[w.Name] = slices.Compact(digests)
 	}
 	return inputs, nil
+}
+
+func outputsIn(results []crds.TaskRunResult) (_ crds.WorkspaceDigests, found bool) {
+	i := slices.IndexFunc(results, func(result crds.TaskRunResult) bool { return result.Name == workspacesResultName })
+	if i < 0 {
+		return nil, false
+	}
+	return crds.ParseWorkspaceDigests(results[i].Value.StringVal), true
 }
 
 // predecessors returns the tasks that come directly before t, or before the end of the run if t is nil.
@@ -95,9 +104,8 @@ func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used
 			d.neededResults[r.Name], used = true, true
 			continue
 		}
-		i := slices.IndexFunc(results, func(result crds.TaskRunResult) bool { return result.Name == workspacesResultName })
-		if i >= 0 {
-			outputs, ok := crds.ParseWorkspaceDigests(results[i].Value.StringVal)[workspace]
+		if all, found := outputsIn(results); found {
+			outputs, ok := all[workspace]
 			digests, used = append(digests, outputs...), used || ok
 		} else if r.Child.Status == corev1.ConditionTrue { // continuing would silently drop its files
 			return nil, false, failure.New(crds.PipelineRunReasonFailed,
