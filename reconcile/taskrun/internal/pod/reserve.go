@@ -34,12 +34,15 @@ func reservesLargestStep(in Input) bool {
 // shares of a LimitRange's default request, which they keep.
 func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRange) {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		if limitsPodRatio(ranges, name) { // it also depends on sidecars, which a webhook may inject
+			continue
+		}
 		type share struct {
 			resources     *corev1.ResourceRequirements
 			wanted, floor int64
 		}
 		var shares []share
-		var largest, floors, limits int64
+		var largest, floors int64
 		for i := range steps {
 			resources := &steps[i].container.Resources
 			limit, limited := resources.Limits[name]
@@ -55,9 +58,8 @@ func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRang
 				s.floor = s.wanted
 			}
 			shares, largest, floors = append(shares, s), max(largest, s.wanted), floors+s.floor
-			limits += cmp.Or(amount(name, limit), defaultLimit(ranges, name))
 		}
-		spare := max(largest, leastRequest(ranges, corev1.LimitTypePod, name, limits)) - floors
+		spare := max(largest, leastRequest(ranges, corev1.LimitTypePod, name, 0)) - floors
 		slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(b.wanted, a.wanted) })
 		for _, s := range shares {
 			extra := max(0, min(spare, s.wanted-s.floor))
@@ -66,6 +68,15 @@ func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRang
 			}
 		}
 	}
+}
+
+func limitsPodRatio(ranges []corev1.LimitRange, name corev1.ResourceName) bool {
+	return slices.ContainsFunc(ranges, func(r corev1.LimitRange) bool {
+		return slices.ContainsFunc(r.Spec.Limits, func(item corev1.LimitRangeItem) bool {
+			_, limited := item.MaxLimitRequestRatio[name]
+			return limited && item.Type == corev1.LimitTypePod
+		})
+	})
 }
 
 // readsRequest reports whether a step gets its request from the downward API, for example to size a heap.

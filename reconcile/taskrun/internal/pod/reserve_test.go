@@ -32,6 +32,7 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 		"a step reads its own":   {steps: []string{one, readsRequest, four}, want: "0/0 1Gi/0 3Gi/6Gi"},
 		"container minimum":      {steps: []string{one, four}, limitRange: "{type: Container, min: {memory: 512Mi}}", want: "512Mi/0 3584Mi/6Gi"},
 		"pod minimum":            {steps: []string{one, one}, limitRange: "{type: Pod, min: {memory: 1536Mi}}", want: "1Gi/0 512Mi/0"},
+		"pod ratio":              {steps: []string{one, four}, limitRange: "{type: Pod, maxLimitRequestRatio: {memory: 2}}", want: "1Gi/0 4Gi/6Gi"},
 		"limit ratio": {
 			steps: []string{"{limits: {memory: 2Gi}}", four}, limitRange: "{type: Container, maxLimitRequestRatio: {memory: 2}}", want: "1Gi/2Gi 3Gi/6Gi",
 		},
