@@ -42,8 +42,11 @@ const (
 const (
 	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces. A PipelineRun that starts also stores them under this key in its status.
 	AnnotationWorkspaceInputs = "millrace.dev/workspace-inputs"
-	StatusWorkspaceOutputs    = "millrace.dev/workspace-outputs" // the WorkspaceDigests after a run or its last failed attempt
-	StatusWorkspaceSeconds    = "millrace.dev/workspace-seconds" // how long a TaskRun's last pod moved files; read by describe
+	// AnnotationDefaultRepository is the cluster's default when a run was created. It has its own key, so that an
+	// AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task overrides it.
+	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
+	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs" // the WorkspaceDigests after a run or its last failed attempt
+	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds" // how long a TaskRun's last pod moved files; read by describe
 )
 
 // The command run writes these annotations on a run, and its children inherit them. See PreventSigning.

@@ -1,6 +1,7 @@
 package crds
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -41,7 +42,8 @@ func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBin
 		}
 		return r, nil
 	}
-	if repository := annotations[AnnotationWorkspaceRepository]; repository != "" && repository != NoWorkspaceRepository {
+	repository := cmp.Or(annotations[AnnotationWorkspaceRepository], annotations[AnnotationDefaultRepository])
+	if repository != "" && repository != NoWorkspaceRepository {
 		for _, b := range bindings {
 			if startsEmpty(b.VolumeClaimTemplate) {
 				r.Repository, r.Workspaces = repository, append(r.Workspaces, RegistryWorkspace{Name: b.Name, Bindings: []string{b.Name}})

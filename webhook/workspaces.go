@@ -19,8 +19,11 @@ func defaultWorkspaceRepository(repository string, object any) {
 	case *crds.PipelineRun:
 		meta, bindings = &run.ObjectMeta, run.Spec.Workspaces
 	}
-	if repository != "" && slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil }) &&
-		!metav1.HasAnnotation(*meta, crds.AnnotationWorkspaceRepository) {
-		metav1.SetMetaDataAnnotation(meta, crds.AnnotationWorkspaceRepository, repository)
+	if !slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil }) {
+		return
+	}
+	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a copy of a run has the default of its time
+	if repository != "" {
+		metav1.SetMetaDataAnnotation(meta, crds.AnnotationDefaultRepository, repository)
 	}
 }

@@ -79,7 +79,7 @@ func writtenByController(name string) bool {
 	return slices.Contains([]string{
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
 		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage,
-		crds.AnnotationDebug, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs,
+		crds.AnnotationDebug, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
 	}, name)
 }
 

@@ -139,9 +139,10 @@ func parseOutput(text string) (output, error) {
 func (p *Plan) Apply(run, written metav1.Object) error {
 	annotations := map[string]string{}
 	maps.Copy(annotations, run.GetAnnotations())
-	// An exported run may have these.
-	delete(annotations, crds.AnnotationDebug)
-	delete(annotations, crds.AnnotationWorkspaceInputs)
+	delete(annotations, crds.AnnotationDebug) // an exported run may have it
+	if !keepsInputs(run) {
+		delete(annotations, crds.AnnotationWorkspaceInputs)
+	}
 	if p.debug {
 		annotations[crds.AnnotationDebug] = "true"
 	}

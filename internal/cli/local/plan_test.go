@@ -209,3 +209,15 @@ spec:
 		t.Error(diff)
 	}
 }
+
+func TestExportedChildKeepsItsFilesUnlessItsWorkspaceIsRebound(t *testing.T) {
+	inputs := crds.RegistryWorkspaces{Repository: "r.example/files", Workspaces: []crds.RegistryWorkspace{{Name: "source", Bindings: []string{"w"}}}}.String()
+	for volume, want := range map[string]string{"emptyDir: {}": inputs, "volumeClaimTemplate: {}": "", "persistentVolumeClaim: {claimName: c}": ""} {
+		run := decode[crds.TaskRun](t, "spec: {workspaces: [{name: w, "+volume+"}]}")
+		run.Annotations = map[string]string{crds.AnnotationWorkspaceInputs: inputs}
+		must(t, new(Plan).Apply(run, run))
+		if got := run.Annotations[crds.AnnotationWorkspaceInputs]; got != want {
+			t.Errorf("%s: got the inputs %q, want %q", volume, got, want)
+		}
+	}
+}

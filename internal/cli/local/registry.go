@@ -16,6 +16,14 @@ import (
 // This file handles the workspaces that pass through a registry. Their helper is like any other task of the run: its pod
 // gets the files before its step, and pushes the changes afterwards.
 
+// keepsInputs reports whether an exported child run still binds its workspaces as its parent did. It then starts from the
+// same files, as it would on a PVC.
+func keepsInputs(run metav1.Object) bool {
+	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), nil)
+	return err == nil && len(registry.Workspaces) > 0 &&
+		!slices.ContainsFunc(bindingsOf(run), func(b crds.WorkspaceBinding) bool { return registry.Find(b.Name) != nil && b.EmptyDir == nil })
+}
+
 // registryOf returns the workspaces that will pass through a registry. A dry run shows the cluster's default.
 func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	body, err := json.Marshal(run)

@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/client-go/rest"
@@ -81,7 +82,9 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 		return err
 	}
 	for _, workspace := range slices.Concat(s.plan.uploaded(), s.plan.downloaded()) {
-		if b := binding(run, workspace); b.VolumeClaimTemplate != nil && registry.Find(workspace) == nil {
+		if registry.Find(workspace) != nil { // a Pipeline in the cluster must not move the files elsewhere
+			run.SetAnnotations(labels.Merge(run.GetAnnotations(), labels.Set{crds.AnnotationWorkspaceRepository: registry.Repository}))
+		} else if b := binding(run, workspace); b.VolumeClaimTemplate != nil {
 			template := b.VolumeClaimTemplate
 			name := run.GetGenerateName() + rand.String(10)
 			s.plan.claims = append(s.plan.claims, &corev1.PersistentVolumeClaim{
