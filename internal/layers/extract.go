@@ -181,7 +181,8 @@ func chown(parent int, name string, header *tar.Header) error {
 	case header.Uid == os.Geteuid(), header.Uid == 0 && header.Typeflag == tar.TypeDir:
 		return nil
 	default:
-		return fmt.Errorf("it belongs to user %d, and this container may not run as root; set runAsUser in the pod template to one non-root user for all tasks", header.Uid)
+		return fmt.Errorf("it belongs to user %d, and this container may not run as root; "+
+			"set runAsUser in the pod template to one non-root user for all tasks", header.Uid)
 	}
 }
 

@@ -42,11 +42,11 @@ type Repository struct {
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
 	// The library does not retry a download that breaks, and remembers a failed login. So retry starts over instead.
-	defaults := []remote.Option{
+	opts = append([]remote.Option{
 		remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(),
 		remote.WithTransport(newTransport((&net.Dialer{Timeout: 30 * time.Second}).DialContext)),
-	}
-	return &Repository{name: repository, opts: append(defaults, opts...), logf: logf}
+	}, opts...)
+	return &Repository{name: repository, opts: opts, logf: logf}
 }
 
 // State is what Push needs to know about an earlier Pull. It can be encoded with gob.
@@ -149,7 +149,7 @@ func (r *Repository) explain(err error, author, digest string) error {
 // if the inputs still describe the workspace.
 func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
 	err := w.withTempFile(func(file *os.File) (err error) {
-		var descriptor *v1.Descriptor
+		var descriptor v1.Descriptor
 		if err := r.retry(ctx, func() (err error) {
 			if descriptor, err = pack(state, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
 				return permanentError{err}
@@ -158,45 +158,45 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 		}); err != nil {
 			return err
 		}
-		if descriptor == nil {
+		if descriptor.Size == 0 {
 			if state.Inputs > maxInputs {
 				digest, err = r.upload(ctx, state.Layers)
 			}
 			return err
 		}
 		descriptor.Annotations = map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")}
-		layer, err := partial.CompressedToLayer(layerFile{*descriptor, file.Name()})
+		layer, err := partial.CompressedToLayer(layerFile{descriptor, file.Name()})
 		if err == nil {
-			digest, err = r.upload(ctx, append(slices.Clip(state.Layers), *descriptor), layer)
+			digest, err = r.upload(ctx, append(slices.Clip(state.Layers), descriptor), layer)
 		}
 		return err
 	})
 	return digest, err
 }
 
-// pack replaces the content of file with the layer that turns before into dir. It returns nil if nothing has changed.
-func pack(before *State, dir string, file *os.File) (*v1.Descriptor, error) {
+// pack replaces the content of file with the layer that turns before into dir. Its size is 0 if nothing has changed.
+func pack(before *State, dir string, file *os.File) (none v1.Descriptor, _ error) {
 	after, err := takeSnapshot(dir)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	root, err := openTree(dir)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	defer root.Close()
 	restoreUnchanged(root, before, after)
 	entries := diff(before.Files, after)
 	if len(entries) == 0 {
-		return nil, nil
+		return none, nil
 	}
 	out, hash := io.NewOffsetWriter(file, 0), sha256.New()
 	if err := writeLayer(io.MultiWriter(out, hash), root, entries); err != nil {
-		return nil, err
+		return none, err
 	}
 	size, err := out.Seek(0, io.SeekCurrent)
 	digest := v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(hash.Sum(nil))}
-	return &v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
+	return v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
 }
 
 // upload stores the new layers, and then a manifest that lists all of them.
