@@ -8,13 +8,13 @@
 // # Guarantees
 //
 //  1. After Pull, a directory has the contents, deletions, modes, owners, modification times and symlinks that the
-//     ancestors would have left on a shared volume. Hard links become copies, and special files and extended attributes
-//     are lost.
-//  2. Pull fails if two layers, of which neither is an ancestor of the other, change a path differently. The result does
-//     not depend on the order of the inputs.
+//     ancestors would have left on a shared volume, with the pod's FSGroup applied. Hard links become copies, and special
+//     files and extended attributes are lost.
+//  2. Pull fails if two layers, of which neither is an ancestor of the other, change a path differently. The order of the
+//     inputs decides only a time that both set, and the owner of a directory that both created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
-//  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it lists the same objects.
+//  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.
 //  5. Network errors, server errors and stalled connections are retried with backoff. A missing or forbidden object fails at once.
 package layers
 

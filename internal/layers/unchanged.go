@@ -1,6 +1,7 @@
 package layers
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"hash"
@@ -52,11 +53,15 @@ func readChecksum(root *tree, name string) (checksum, error) {
 		return checksumOf(h), err
 	}
 	var staged index.Index
-	if err := index.NewDecoder(file).Decode(&staged); err != nil {
+	var raw bytes.Buffer
+	if err := index.NewDecoder(io.TeeReader(file, &raw)).Decode(&staged); err != nil {
 		return checksum{}, err
 	}
+	rest := raw.Bytes()
 	for _, e := range staged.Entries {
-		_, _ = fmt.Fprintf(h, "%q %s %s %d %t %t\n", e.Name, e.Mode, e.Hash, e.Stage, e.SkipWorktree, e.IntentToAdd)
+		// The library omits the flag assume-unchanged. The byte that holds it and the stage follows the entry's hash.
+		_, rest, _ = bytes.Cut(rest, e.Hash[:])
+		_, _ = fmt.Fprintf(h, "%q %s %s %.1x %t %t\n", e.Name, e.Mode, e.Hash, rest, e.SkipWorktree, e.IntentToAdd)
 	}
 	return checksumOf(h), nil
 }

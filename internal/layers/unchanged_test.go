@@ -29,6 +29,8 @@ func TestJoinIgnoresWhatATaskDidNotChoose(t *testing.T) {
 	for _, test := range []struct{ left, right, join, want string }{
 		{"git status -s; touch a", "git status -s; touch b", "git status -s | xargs", "?? a ?? b"},
 		{"git status -s", "touch b; git add b", "git status -s", "A  b"},
+		{"git status -s", "git update-index --assume-unchanged file", "git ls-files -v", "h file"},
+		{"git status -s", "git update-index --split-index", "git rev-parse --shared-index-path | cut -c-16", ".git/sharedindex"},
 		{"touch a; git add a", "touch b; git add b", "", `changed ".git/index" differently`},
 		{`ln file link; chown "$(id -u)" file`, "echo 1 >file", "cat file link | xargs", "1 0"},
 		{"echo 2 >file; touch -d @1000 file", "echo 1 >file", "", `changed "file" differently`},
