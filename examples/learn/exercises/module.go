@@ -123,6 +123,12 @@ func (m module) buildChecks(ctx context.Context, temp string) (binary string, er
 
 // localize replaces paths in the folder program with the paths of the learner's files.
 func (m module) localize(text string) string {
+	// The go command prints a relative path if that is shorter, which depends on where the repository is.
+	if cwd, err := os.Getwd(); err == nil {
+		if relative, err := filepath.Rel(cwd, m.dir); err == nil && strings.HasPrefix(relative, "../") {
+			text = strings.ReplaceAll(text, relative+"/", m.dir+"/")
+		}
+	}
 	return regexp.MustCompile(`\S*`+home+`/program/\w+\.go`).ReplaceAllStringFunc(text, func(file string) string {
 		if strings.HasSuffix(file, "_test.go") {
 			return file
