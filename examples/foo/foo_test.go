@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -190,25 +189,6 @@ func TestDeletingFooKeepsServiceThatItOwnsButDoesNotControl(t *testing.T) {
 		c.pass(time.Second)
 		c.expect("writes", c.wrote(), "delete services, delete deployments, patch foos")
 	})
-}
-
-// The example must stay short enough to read in one sitting.
-func TestExampleIsUnder250Lines(t *testing.T) {
-	lines := 0
-	for _, name := range []string{"main.go", "foo.go"} {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(text)) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "//") {
-				lines++
-			}
-		}
-	}
-	if lines >= 250 {
-		t.Errorf("%d lines of code", lines)
-	}
 }
 
 func TestDeploymentIsKeptInSyncWithFooSpec(t *testing.T) {

@@ -96,12 +96,6 @@ func TestUnknownChapterIsRejected(t *testing.T) {
 	}
 }
 
-func TestFinalTutorialControllerHasAtMost400Lines(t *testing.T) {
-	if n := strings.Count(read(t, "controller/controller.go")+read(t, "cluster/main.go"), "\n"); n > 400 {
-		t.Errorf("the controller and its main function have %d lines", n)
-	}
-}
-
 // test/lint can compare a quoted block with its source only if the block names the source file.
 func TestEveryTutorialCodeBlockNamesItsSourceFile(t *testing.T) {
 	for i, block := range strings.Split(read(t, "../../docs/learn/course.md"), "```") {

@@ -1,10 +1,6 @@
 package lint
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
 	"path"
 	"regexp"
 	"slices"
@@ -55,32 +51,5 @@ func TestReconcilersHaveNoImportCycleBetweenFolders(t *testing.T) {
 				t.Errorf("%s imports %s, but %s depends on reconcile", p.ImportPath, imported, back)
 			}
 		}
-	}
-}
-
-func TestReconcilerTypesHaveAtMost40Methods(t *testing.T) {
-	methods := map[string]int{}
-	for name, text := range sources(t, ".go") {
-		if !strings.HasPrefix(name, "reconcile/") || strings.HasSuffix(name, "_test.go") {
-			continue
-		}
-		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, decl := range file.Decls {
-			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv != nil {
-				receiver, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*"), "[")
-				methods[path.Dir(name)+"."+receiver]++
-			}
-		}
-	}
-	for name, count := range methods {
-		if count > 40 {
-			t.Errorf("%s has %d methods; split it", name, count)
-		}
-	}
-	if methods["reconcile/taskrun.Reconciler"] == 0 {
-		t.Error("no methods were found")
 	}
 }

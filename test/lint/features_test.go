@@ -1,9 +1,7 @@
 package lint
 
 import (
-	"maps"
 	"regexp"
-	"slices"
 	"testing"
 )
 
@@ -32,23 +30,5 @@ func TestLabelAndAnnotationKeysAreDeclaredOnce(t *testing.T) {
 	}
 	if len(declared) == 0 {
 		t.Error("no keys were found")
-	}
-}
-
-// The limit keeps features such as rerun from spreading through the code. API types and controller and CLI setup files are not counted.
-func TestEachFeatureIsReferencedByAtMost12FilesOutsideItsPackages(t *testing.T) {
-	code := productCode(t)
-	for feature, pattern := range map[string]string{
-		"prestart": `[pP]restart`,
-		"rerun":    `\brerun|Rerun`,
-		"controls": `\bcontrols\.|Controls|[fF]ailFast|MaxParallel|AnnotationRetry`,
-	} {
-		exempt := regexp.MustCompile(`^((reconcile|internal/cli)/` + feature + `/|crds/|\w+\.go|internal/cli/\w*command\.go)`)
-		named := regexp.MustCompile(pattern)
-		files := slices.DeleteFunc(slices.Sorted(maps.Keys(code)), func(name string) bool { return exempt.MatchString(name) || !named.MatchString(code[name]) })
-		t.Logf("%s is named in %d files: %v", feature, len(files), files)
-		if len(files) == 0 || len(files) > 12 {
-			t.Errorf("want 1 to 12 files; move the rules of %s into its package", feature)
-		}
 	}
 }

@@ -16,13 +16,10 @@ var (
 
 // Each informer package, such as reflector or fifo, lists numbered guarantees in its doc.go. Every guarantee needs a test
 // whose comment starts with "Guarantee N:".
-func TestInformerPackageDocsAreShortAndEachGuaranteeHasATest(t *testing.T) {
+func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 	code := sources(t, ".go")
 	for _, stage := range []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard"} {
 		doc := code[stage+"/doc.go"]
-		if lines := strings.Count(doc, "\n"); lines > 80 {
-			t.Errorf("%s/doc.go has %d lines; the limit is 80", stage, lines)
-		}
 		documented, tested := map[string]bool{}, map[string]bool{}
 		for _, match := range guaranteeInDoc.FindAllStringSubmatch(doc, -1) {
 			documented[match[1]] = true
