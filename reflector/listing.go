@@ -26,9 +26,6 @@ type listProgress struct {
 	checkPending  bool
 	wrongKindErrs []error
 	deliveredItem bool // true once Sink.Item has been called
-
-	deadlineTimer *time.Timer // cancels a streaming list; nil for a paged list
-	deadline      time.Time   // when deadlineTimer fires
 }
 
 func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (wire.ListMeta, error) {
@@ -69,24 +66,11 @@ func (l *listProgress) handleItem(ctx context.Context, o *wire.Object, err error
 }
 
 func (l *listProgress) deliverItem(ctx context.Context, event wire.EventType, o *wire.Object) {
-	l.waitForSink(ctx)
+	if room := l.reflector.cfg.Room; room != nil {
+		room(ctx)
+	}
 	l.deliveredItem = true
 	l.needsRelist = l.reflector.updateQuarantine(event, o, l.reflector.sink.Item(o)) || l.needsRelist
-}
-
-// waitForSink blocks in Config.Room until the sink can take another object. It pauses the list's
-// deadline meanwhile, because the server did not cause the delay.
-func (l *listProgress) waitForSink(ctx context.Context) {
-	if l.reflector.cfg.Room == nil {
-		return
-	}
-	waitStart := time.Now()
-	running := l.deadlineTimer != nil && l.deadlineTimer.Stop()
-	l.reflector.cfg.Room(ctx)
-	if running {
-		l.deadline = l.deadline.Add(time.Since(waitStart))
-		l.deadlineTimer.Reset(time.Until(l.deadline))
-	}
 }
 
 func (l *listProgress) skipItem(err error) {

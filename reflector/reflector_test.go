@@ -168,6 +168,47 @@ func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	})
 }
 
+// A slow transfer must not end a streaming list. A paged list would lack an object that was deleted in the meantime, so the
+// sink would never see that object's last state.
+func TestWatchListDeadlineExcludesTheTransferOfAnEvent(t *testing.T) {
+	var slow response
+	for _, name := range []string{"x", "y"} { // each event takes 135 s
+		head, tail, _ := strings.Cut(`{"type":"ADDED","object":`+pod(name, "5")+"}\n", name+`"`)
+		slow = append(slow, send(head))
+		for range 14 {
+			slow = append(slow, pause(9*time.Second), send(name))
+		}
+		slow = append(slow, pause(9*time.Second), send(`"`+tail))
+	}
+	runScenario(t, Config{}, []response{append(slow, endOfInitial("9"), open)}, func(s *scenario) {
+		s.after(5*time.Minute, `
+			0s WATCHLIST
+			0s begin
+			2m15s item xxxxxxxxxxxxxx@5
+			4m30s item yyyyyyyyyyyyyy@5
+			4m30s commit 9
+		`)
+	})
+}
+
+func TestKeepAliveWhitespaceDoesNotExtendTheWatchListDeadline(t *testing.T) {
+	idle := response{event("ADDED", pod("a", "6"))}
+	for range 60 {
+		idle = append(idle, pause(7*time.Second), send("\n"))
+	}
+	runScenario(t, Config{}, []response{idle, {list("10", "", pod("a", "6"))}}, func(s *scenario) {
+		s.pass(118 * time.Second)
+		s.after(3*time.Second, `
+			2m0s abort
+			2m0s LIST
+			2m0s begin
+			2m0s item a@6
+			2m0s commit 10
+			2m0s WATCH rv=10
+		`)
+	})
+}
+
 // A streaming list's two-minute deadline starts when the server responds. If it expires, the reflector falls back
 // to a paginated list, which has no overall deadline.
 func TestWatchListDeadlineStartsWhenServerResponds(t *testing.T) {

@@ -1,6 +1,7 @@
 package reflector
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -36,6 +37,8 @@ type responseStream struct {
 	// readErr is the error that ended the body, if any.
 	readErr error
 	onRead  func()
+	// onData, if set, is called after a read that returns more than keep-alive whitespace.
+	onData func()
 }
 
 // openStream sends a request and returns the response, which the caller must close. An HTTP error status
@@ -68,16 +71,24 @@ func (s *responseStream) Read(p []byte) (int, error) {
 	if len(s.peekedBytes) > 0 {
 		n := copy(p, s.peekedBytes)
 		s.peekedBytes = s.peekedBytes[n:]
+		s.reportData(p[:n])
 		return n, nil
 	}
 	s.idleTimer.Reset(s.idleTimeout)
 	n, err := s.body.Read(p)
 	s.idleTimer.Stop()
 	s.onRead()
+	s.reportData(p[:n])
 	if err != nil {
 		s.readErr = err
 	}
 	return n, err
+}
+
+func (s *responseStream) reportData(read []byte) {
+	if s.onData != nil && len(bytes.TrimSpace(read)) > 0 {
+		s.onData()
+	}
 }
 
 // cancelCauseOr returns the reflector's reason for canceling the request, or err if there is none.

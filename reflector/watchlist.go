@@ -13,11 +13,39 @@ const (
 	// API may never send the bookmark that ends the list. The timeout can be short, because the API
 	// server waits at most 3 s for its watch cache to catch up, and then streams from memory.
 	watchListIdleTimeout = 10 * time.Second
-	// watchListDeadline limits the duration of a streaming list, excluding backpressure. Without
+	// watchListDeadline limits the total time that a streaming list waits between events. Without
 	// it, a server that keeps sending events but never the end-of-list bookmark would block the
 	// sync forever. After the deadline the reflector uses a paged list, which has no deadline.
+	//
+	// The time to receive and deliver an event does not count. A paged list would be just as slow,
+	// and would lack the last state of each object that was deleted in the meantime.
 	watchListDeadline = 2 * time.Minute
 )
+
+// A countdown is a timer that can be paused. It is not safe for concurrent use.
+type countdown struct {
+	timer     *time.Timer
+	left      time.Duration // as of resumedAt
+	resumedAt time.Time
+	paused    bool
+}
+
+func startCountdown(d time.Duration, expire func()) *countdown {
+	return &countdown{timer: time.AfterFunc(d, expire), left: d, resumedAt: time.Now()}
+}
+
+func (c *countdown) pause() {
+	if c.timer.Stop() {
+		c.left, c.paused = c.left-time.Since(c.resumedAt), true
+	}
+}
+
+func (c *countdown) resume() {
+	if c.paused {
+		c.resumedAt, c.paused = time.Now(), false
+		c.timer.Reset(c.left)
+	}
+}
 
 // watchList performs a streaming list (KEP-3157): one watch request returns the existing objects, a
 // bookmark, and then all later changes. It returns at the bookmark and leaves the stream open.
@@ -27,10 +55,6 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 	if err != nil {
 		return r.withRequestError(ctx, requestResult{}, "watch-list", err)
 	}
-	l.deadline = s.openedAt.Add(watchListDeadline)
-	cancel := s.cancel // the runtime may keep a stopped timer, and s refers to the whole cache
-	l.deadlineTimer = time.AfterFunc(watchListDeadline, func() { cancel(errWatchListDeadline) })
-	defer l.deadlineTimer.Stop()
 	s.idleTimeout = watchListIdleTimeout
 	l.begin()
 	resourceVersion, err := l.readInitialEvents(ctx, s)
@@ -46,11 +70,18 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 
 // readInitialEvents reads up to the bookmark that ends the list, and returns its resourceVersion.
 func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream) (string, error) {
+	cancel := s.cancel // the runtime may keep a stopped timer, and s refers to the whole cache
+	deadline := startCountdown(watchListDeadline, func() { cancel(errWatchListDeadline) })
+	defer deadline.pause()
 	if err := l.reflector.initEventReader(s); err != nil {
 		return "", err
 	}
+	s.onData = deadline.pause
+	defer func() { s.onData = nil }()
 	for {
+		deadline.resume()
 		event, err := s.events.Next()
+		deadline.pause()
 		if l.checkPending && !l.deliveredItem && errors.Is(err, wire.ErrWrongKind) {
 			return "", errKindUnconfirmed
 		}
