@@ -346,6 +346,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
 		// Watch events for a pod's start and deletion arrive during a reconcile. The controller must not recreate the pod.
 		`seed=6352222 workload="storm" chaos=1`,
+		// A started pod is deleted, and its run is deleted during the next reconcile. The controller must not recreate the pod.
+		`seed=900095 workload="storm" chaos=1`,
+		// A started pod is deleted while a slow streaming list that contains it is arriving. The controller must not recreate the pod.
+		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.
 		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,
 		// A conflict on the patch that stops sidecars must not count as success.

@@ -87,7 +87,15 @@ func (o *observation) recordRejectedCreate(name string, err error) {
 func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error),
 ) (replan bool, _ error) {
 	// Record the attempt first, because the watch event can arrive before the response.
-	r.runStates.with(key, func(record *runRecord) { record.addChild(o.Run.UID, c) })
+	var existed bool
+	r.runStates.with(key, func(record *runRecord) { existed = record.addChild(o.Run.UID, c) })
+	if err := r.inFlight.Check(key, o.Run.UID); err != nil {
+		return false, err
+	}
+	// Do not run the task twice: a watch event may have shown the child during this reconcile.
+	if existed && !o.hasChild(c.ID()) {
+		return true, r.observeUnrecordedChildren(ctx, key, o)
+	}
 	version, err := create()
 	if err != nil && !call.InDoubt(err) {
 		rejected := func(attempt createdChild) bool { return !attempt.createConfirmed && attempt.ID() == c.ID() }

@@ -250,6 +250,10 @@ func (r *Reconciler) listChildrenOfKinds(ctx context.Context, key types.Namespac
 	return nil
 }
 
+func (o *observation) hasChild(id dag.ChildID) bool {
+	return slices.ContainsFunc(o.Children, func(c *dag.Child) bool { return c.ID() == id })
+}
+
 func (o *observation) childKind(name string) string {
 	for _, c := range o.Children {
 		if c.Name == name {

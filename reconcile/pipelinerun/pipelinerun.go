@@ -97,6 +97,7 @@ type Reconciler struct {
 	definitions       definitionLoader
 	pvcsAndAssistants pvcAndAssistantManager
 	runStates         runStore
+	inFlight          shell.InFlight
 }
 
 // New returns a Reconciler. It starts no goroutines.
@@ -131,6 +132,8 @@ const maxPlansPerReconcile = 10
 // Reconcile advances one run as far as it can. It is safe for concurrent use with different keys.
 // An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
+	r.inFlight.Begin(key)
+	defer r.inFlight.End(key)
 	uid, version, _ := r.parts.Caches.Known(key)
 	if r.runStates.completedAt(key, version) && !r.HasUnended(uid) && !r.hasWaitingPods(uid) {
 		return result, nil

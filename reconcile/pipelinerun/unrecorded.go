@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/shell"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/wire"
 )
@@ -22,10 +23,13 @@ type createdChild struct {
 	createConfirmed bool
 }
 
-func (r *runRecord) addChild(parent types.UID, child dag.Child) {
-	if !slices.ContainsFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }) {
-		r.unrecorded = append(r.unrecorded, createdChild{Child: child, parentUID: parent})
+// addChild records a child, and reports whether an earlier creation of it is already confirmed.
+func (r *runRecord) addChild(parent types.UID, child dag.Child) (confirmed bool) {
+	if i := slices.IndexFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }); i >= 0 {
+		return r.unrecorded[i].createConfirmed
 	}
+	r.unrecorded = append(r.unrecorded, createdChild{Child: child, parentUID: parent})
+	return false
 }
 
 func (r *runRecord) confirmChild(parent types.UID, id dag.ChildID) {
@@ -69,13 +73,14 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 // DeletedChildren tells a Reconciler about deleted children, in case their creator stopped before it
 // wrote the reference. Its methods are safe for concurrent use and do not block.
 type DeletedChildren struct {
-	records *runStore
-	kinds   []Children
+	records  *runStore
+	inFlight *shell.InFlight
+	kinds    []Children
 }
 
 // NewDeletedChildren returns the DeletedChildren of r.
 func NewDeletedChildren(r *Reconciler) DeletedChildren {
-	return DeletedChildren{&r.runStates, r.parts.Caches.Children}
+	return DeletedChildren{&r.runStates, &r.inFlight, r.parts.Caches.Children}
 }
 
 // Record records a child's deletion. It ignores a child that cannot be decoded.
@@ -94,8 +99,9 @@ func (d DeletedChildren) Record(kind string, run *wire.Object) {
 }
 
 // Forget frees the records of a run that has completed or is deleted. A reconcile frees them too,
-// but a standby does not reconcile.
+// but a standby does not reconcile. A reconcile of the run that is in progress then creates no child.
 func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
+	d.inFlight.Invalidate(key, run)
 	d.records.with(key, func(record *runRecord) { record.dropChildren(func(c createdChild) bool { return c.parentUID == run }) })
 }
 
@@ -108,7 +114,7 @@ func (r *Reconciler) observeUnrecordedChildren(ctx context.Context, key types.Na
 		unrecorded = slices.Clone(record.unrecorded)
 	})
 	for _, c := range unrecorded {
-		if !c.createConfirmed || slices.ContainsFunc(o.Children, func(known *dag.Child) bool { return known.ID() == c.ID() }) {
+		if !c.createConfirmed || o.hasChild(c.ID()) {
 			continue
 		}
 		if err := r.readChild(ctx, key, o, c.Kind, c.Name); err != nil {

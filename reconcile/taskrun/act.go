@@ -53,6 +53,15 @@ func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o
 	return true, result, nil
 }
 
+// rereadPod reads the pod from the API server after a failed write, and records whether it has started.
+func (r *Reconciler) rereadPod(ctx context.Context, key types.NamespacedName, o *observation) error {
+	if err := r.readPod(ctx, key, o); err != nil {
+		return err
+	}
+	r.runStates.syncObservation(key, o)
+	return nil
+}
+
 // readPodEvents reads the pod's latest warning event. Events are polled, so a failed request keeps
 // the previous warning until the next read is due, and does not fail the reconcile.
 func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) {
@@ -182,6 +191,9 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	if r.runStates.syncObservation(key, o); o.StartObserved {
 		return true, nil
 	}
+	if err := r.inFlight.Check(key, o.Run.UID); err != nil {
+		return false, err
+	}
 	created, err := submitPod(ctx, &r.deps, pod)
 	switch {
 	case err == nil:
@@ -195,9 +207,9 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 		}
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
-		return true, r.readPod(ctx, key, o)
+		return true, r.rereadPod(ctx, key, o)
 	case call.IsAnswer(err), call.WebhookAway(err):
-		if readErr := r.readPod(ctx, key, o); readErr != nil {
+		if readErr := r.rereadPod(ctx, key, o); readErr != nil {
 			return false, readErr
 		}
 		switch {

@@ -533,6 +533,64 @@ func TestPodDeletedBetweenReconcilesIsNotRecreated(t *testing.T) {
 	})
 }
 
+// The watch handler frees the record of the pod's start after the reconcile has read the run, and before it plans.
+func TestStartedPodIsNotRecreatedIfItsRunIsDeletedDuringAReconcile(t *testing.T) {
+	for name, forget := range map[string]func(*cluster, types.NamespacedName, types.UID){
+		"Forget":   func(c *cluster, key types.NamespacedName, uid types.UID) { c.rec.Forget(key, uid) },
+		"RunEnded": func(c *cluster, key types.NamespacedName, _ types.UID) { c.rec.RunEnded(key) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, oneStep)
+			c.settle(nil)
+			c.kubelet(running())
+			c.rec.PodGone(deletePod(c), true)
+			key, uid := c.key(), c.server.run.UID
+			c.rec.deps.Gate.Doubt(key)
+			c.server.Calls = nil
+			c.server.Faults[1] = fakeapi.Delayed
+			c.server.OnFault = func() {
+				c.server.removeRun()
+				forget(c, key, uid)
+			}
+			must(c.rec.Reconcile(t.Context(), key))
+			must(c.rec.Reconcile(t.Context(), key))
+			if want := []string{"get taskrun", "get pod"}; !slices.Equal(c.server.Calls, want) {
+				t.Errorf("calls = %q, want %q", c.server.Calls, want)
+			}
+			if n := len(c.rec.runStates.records); n != 0 {
+				t.Errorf("%d deleted runs are still tracked, want 0", n)
+			}
+		})
+	}
+}
+
+// The pod cache is stalled, so only the read after a rejected create shows that the pod has started.
+func TestPodSeenRunningAfterARejectedCreateIsNotRecreated(t *testing.T) {
+	for name, rejection := range map[string]error{"already exists": nil, "over quota": statusError(0, metav1.StatusReasonForbidden, "exceeded quota")} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, oneStep)
+			c.settle(nil)
+			c.kubelet(running())
+			pod := deletePod(c)
+			c.restart()
+			c.server.freeze()
+			c.server.setPod(pod)
+			c.server.Calls, c.server.createErr = nil, rejection
+			c.server.Faults[3] = fakeapi.LostRequest
+			_, err := c.rec.Reconcile(t.Context(), c.key())
+			if want := []string{"get taskrun", "create pod", "get pod", "patch taskrun/status"}; err == nil || !slices.Equal(c.server.Calls, want) {
+				t.Fatalf("calls = %q, want %q with the last one lost: %v", c.server.Calls, want, err)
+			}
+			deletePod(c)
+			c.server.frozen, c.server.createErr = nil, nil
+			c.settle(nil)
+			if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonPodDeleted) || len(c.server.pods) != 0 {
+				t.Errorf("%s, with %d pods", reason, len(c.server.pods))
+			}
+		})
+	}
+}
+
 // A deleted run with the same name left a ResolutionRequest behind. The new run reports the name conflict until the old request is deleted.
 func TestRunWaitsWhileADeletedRunsResolutionRequestHasTheSameName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -404,11 +404,6 @@ func TestRetryOfAPrestartedTaskRunGetsAnOrdinaryPod(t *testing.T) {
 
 // Guarantees 6 and 11: a stale pod cache neither runs the steps twice nor fails a run whose steps never ran.
 func TestAdoptionWithStaleCachesNeverRunsStepsTwice(t *testing.T) {
-	deletePod := func(c *cluster) *corev1.Pod {
-		pod := c.pod()
-		delete(c.server.pods, pod.Name)
-		return pod
-	}
 	for name, test := range map[string]struct {
 		play   func(c *cluster)
 		writes string
@@ -464,6 +459,24 @@ func TestAdoptionWithStaleCachesNeverRunsStepsTwice(t *testing.T) {
 			c.wantReason(test.reason)
 		})
 	}
+}
+
+// deletePod removes the run's pod from the server, and returns its last state.
+func deletePod(c *cluster) *corev1.Pod {
+	pod := c.pod()
+	delete(c.server.pods, pod.Name)
+	return pod
+}
+
+func TestRunDeletedDuringAReconcileAdoptsNoPod(t *testing.T) {
+	c := prestartedCluster(t, resultInArgsAndEnv, "value")
+	key, uid := c.key(), c.server.run.UID
+	c.rec.runClient.Started = func(types.NamespacedName) { // called between the first status write and the adoption
+		c.server.removeRun()
+		c.rec.Forget(key, uid)
+	}
+	must(c.rec.Reconcile(t.Context(), key))
+	c.wantPodWrites("")
 }
 
 func TestRunPollsWhileAFinalizerBlocksDeletionOfItsPrestartedPod(t *testing.T) {

@@ -108,6 +108,9 @@ func adoptPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *o
 	if !ok {
 		return false, errNoAdopter
 	}
+	if err := r.inFlight.Check(key, o.Run.UID); err != nil {
+		return false, err
+	}
 	patch, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{
 			"uid": a.UID, "resourceVersion": a.Version, "ownerReferences": a.Owners,
@@ -131,7 +134,7 @@ func adoptPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *o
 	default:
 		return false, err
 	}
-	return true, rereadWaitingPod(ctx, r, key, o)
+	return true, r.rereadPod(ctx, key, o)
 }
 
 func discardPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *observation, a plan.DiscardPod) (replan bool, err error) {
@@ -145,16 +148,8 @@ func discardPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o 
 		o.Waiting = nil
 		return false, nil
 	case apierrors.IsNotFound(err), apierrors.IsConflict(err):
-		return true, rereadWaitingPod(ctx, r, key, o)
+		return true, r.rereadPod(ctx, key, o)
 	default:
 		return false, err
 	}
-}
-
-func rereadWaitingPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *observation) error {
-	if err := r.readPod(ctx, key, o); err != nil {
-		return err
-	}
-	r.runStates.syncObservation(key, o)
-	return nil
 }

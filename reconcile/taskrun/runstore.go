@@ -253,14 +253,17 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 }
 
 // Forget frees the in-memory state of a completed or deleted run. Standby replicas must call it
-// too. It is safe for concurrent use.
+// too. A reconcile of the run that is in progress then starts no pod. Forget is safe for concurrent
+// use.
 func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) {
+	r.inFlight.Invalidate(key, uid)
 	r.runStates.freeActiveState(key, uid)
 }
 
 // RunEnded frees the in-memory state of every run with this name. Prefer [Reconciler.Forget], which
 // leaves the state of a recreated run intact.
 func (r *Reconciler) RunEnded(key types.NamespacedName) {
+	r.inFlight.Invalidate(key, shell.AnyRun)
 	r.runStates.updateActiveState(key, func(a *activeRun) { a.startedAttempts = nil })
 	r.runStates.freeActiveState(key, "")
 }

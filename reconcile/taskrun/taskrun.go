@@ -109,6 +109,7 @@ type Reconciler struct {
 	deps         Parts
 	runClient    shell.Runs[crds.TaskRun, *crds.TaskRun]
 	runStates    runStore
+	inFlight     shell.InFlight
 	modeSelector modeSelector
 }
 
@@ -134,6 +135,8 @@ const maxPlansPerReconcile = 6
 // An error means that an API call failed and the key should be retried; an invalid run is reported
 // in the run's condition instead.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
+	r.inFlight.Begin(key)
+	defer r.inFlight.End(key)
 	uid, version, _ := r.deps.Caches.Known(key)
 	if r.needsNoMoreWork(key, uid, version) {
 		return result, nil

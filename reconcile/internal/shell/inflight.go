@@ -1,0 +1,65 @@
+package shell
+
+import (
+	"errors"
+	"slices"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+)
+
+// AnyRun matches every run with a given name in [InFlight.Invalidate].
+const AnyRun types.UID = ""
+
+// InFlight tracks the reconciles in progress. When a run completes or is deleted, a watch handler
+// frees the record of the work that the run has started. A reconcile that read the run earlier would
+// then start that work again, so it must call Check after it reads the record and before it starts
+// any work.
+//
+// The zero value is ready to use. InFlight is safe for concurrent use.
+type InFlight struct {
+	mu          sync.Mutex
+	invalidated map[types.NamespacedName][]types.UID // has a key for each reconcile in progress
+}
+
+// Begin records the start of a reconcile. Call it before reading the run.
+func (f *InFlight) Begin(key types.NamespacedName) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.invalidated == nil {
+		f.invalidated = map[types.NamespacedName][]types.UID{}
+	}
+	f.invalidated[key] = nil
+}
+
+// End records the end of a reconcile.
+func (f *InFlight) End(key types.NamespacedName) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.invalidated, key)
+}
+
+// Invalidate makes Check fail for the rest of the run's current reconcile, if there is one. Call it
+// before freeing the run's record.
+func (f *InFlight) Invalidate(key types.NamespacedName, run types.UID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if runs, ok := f.invalidated[key]; ok && !slices.Contains(runs, run) {
+		f.invalidated[key] = append(runs, run)
+	}
+}
+
+// Check returns a Conflict if the run has completed or was deleted since Begin.
+func (f *InFlight) Check(key types.NamespacedName, run types.UID) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if runs := f.invalidated[key]; !slices.Contains(runs, run) && !slices.Contains(runs, AnyRun) {
+		return nil
+	}
+	return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: "runs"}, key.Name,
+		errors.New("the run completed or was deleted after this reconcile read it"))
+}
