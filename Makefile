@@ -15,9 +15,9 @@ DIR      ?= examples
 FUZZTIME ?= 20s
 REPLAYS  ?= 20
 SEEDS    ?= 100
-# The first seed. make test uses 1; the other targets pick a random seed and print it.
+# The first seed. The quick tests use fixed seeds. The long runs draw one of a billion and print it; set FROM only to repeat a run.
 FROM     ?= $(NEW_SEED)
-NEW_SEED := $(shell echo $$((RANDOM * 1000 + 1)))
+NEW_SEED := $(shell echo $$((1000000 + RANDOM * 32768 + RANDOM)))
 # 0.3.0+abcdef1 for a release, otherwise 0.3.0-dev.gabcdef1.
 VERSION ?= $(shell hack/version.sh)
 # Image tags and label values cannot contain a plus sign, so a release's tag omits the commit.
