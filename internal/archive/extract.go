@@ -36,6 +36,12 @@ type Extracted struct {
 // Extract writes a stream's files into dir, which it creates if necessary. It replaces files of the same name, and
 // deletes nothing else.
 func Extract(r io.Reader, dir string, trust Trust) (Extracted, error) {
+	return ExtractExcept(r, dir, trust, func(string, string) bool { return false })
+}
+
+// ExtractExcept is Extract without the entries for which skip returns true. skip receives each name, and the target of a
+// symlink. If it skips a directory, it must also skip the contents.
+func ExtractExcept(r io.Reader, dir string, trust Trust, skip func(name, link string) bool) (Extracted, error) {
 	buffered := bufio.NewReader(r)
 	if _, err := buffered.Peek(1); errors.Is(err, io.EOF) { // the decoders would take this for an empty archive
 		return Extracted{}, io.ErrUnexpectedEOF
@@ -55,7 +61,7 @@ func Extract(r io.Reader, dir string, trust Trust) (Extracted, error) {
 		return Extracted{}, err
 	}
 	defer root.Close()
-	e := &extractor{root: root, trust: trust, buffer: make([]byte, 128<<10)}
+	e := &extractor{root: root, trust: trust, skip: skip, buffer: make([]byte, 128<<10)}
 	defer e.closeParent()
 	if err := e.extractAll(tar.NewReader(decompressor)); err != nil {
 		return e.Extracted, err
@@ -69,6 +75,7 @@ type extractor struct {
 
 	root   *os.Root
 	trust  Trust
+	skip   func(name, link string) bool
 	buffer []byte
 	dirs   []*tar.Header // the directories that were created
 
@@ -101,6 +108,9 @@ func (e *extractor) extractAll(archive *tar.Reader) error {
 func (e *extractor) extract(header *tar.Header, content io.Reader) error {
 	if header.Name == "." || path.Clean(header.Name) != header.Name || !filepath.IsLocal(header.Name) {
 		return errors.New("the name is not inside the directory")
+	}
+	if e.skip(header.Name, header.Linkname) {
+		return nil
 	}
 	if err := e.openParent(path.Dir(header.Name)); err != nil {
 		return err

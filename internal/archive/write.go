@@ -6,16 +6,17 @@
 //     seconds. Owners, setuid bits and the identity of hard links are not kept.
 //  2. Extract never writes outside its directory, whatever the stream holds.
 //  3. Extract fails if the stream is empty, truncated or corrupt. Write does not complete the stream after an error.
+//  4. WriteSnapshot completes a stream only if it holds the tree as it was at one moment.
 package archive
 
 import (
 	"archive/tar"
-	"errors"
-	"fmt"
+	"crypto/sha256"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -24,92 +25,43 @@ import (
 // windowSize limits the memory of both ends, because a step's memory limit also applies to the transfer.
 const windowSize = 1 << 20
 
-// A Tree lists the files to copy.
-type Tree struct {
-	Files   int      // regular files and symlinks
-	Bytes   int64    // the size of the regular files
-	Omitted []string // sockets, devices and named pipes
+// A ChangedError names a file that changed after it was listed.
+type ChangedError struct{ File string }
 
-	dir     string
-	headers []*tar.Header
-}
-
-// Scan lists a directory's contents, or a single file. A symlink is followed only if it is the path itself.
-// skip receives each slash-separated name relative to the directory, and may be nil.
-func Scan(path string, skip func(name string, entry fs.DirEntry) (bool, error)) (*Tree, error) {
-	resolved, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return nil, err
-	}
-	t := &Tree{dir: resolved}
-	return t, filepath.WalkDir(resolved, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || file == resolved && entry.IsDir() {
-			return err
-		}
-		if file == resolved {
-			t.dir = filepath.Dir(resolved)
-		}
-		name, err := filepath.Rel(t.dir, file)
-		if err != nil {
-			return err
-		}
-		name = filepath.ToSlash(name)
-		if skip != nil {
-			if skipped, err := skip(name, entry); err != nil || skipped && !entry.IsDir() {
-				return err
-			} else if skipped {
-				return fs.SkipDir
-			}
-		}
-		return t.add(name, file, entry)
-	})
-}
-
-func (t *Tree) add(name, file string, entry fs.DirEntry) error {
-	info, err := entry.Info()
-	if err != nil {
-		return err
-	}
-	header := &tar.Header{Name: name, Mode: int64(info.Mode().Perm()), ModTime: info.ModTime().Truncate(time.Second)}
-	switch {
-	case info.IsDir():
-		header.Typeflag = tar.TypeDir
-	case info.Mode().IsRegular():
-		header.Typeflag, header.Size = tar.TypeReg, info.Size()
-		t.Files, t.Bytes = t.Files+1, t.Bytes+info.Size()
-	case info.Mode()&fs.ModeSymlink != 0:
-		target, err := os.Readlink(file)
-		if err != nil {
-			return err
-		}
-		header.Typeflag, header.Linkname = tar.TypeSymlink, filepath.ToSlash(target)
-		t.Files++
-	default:
-		t.Omitted = append(t.Omitted, name)
-		return nil
-	}
-	t.headers = append(t.headers, header)
-	return nil
-}
+func (e *ChangedError) Error() string { return e.File + " changed while it was being copied" }
 
 // Write streams the tree. progress receives the number of bytes read so far, and may be nil.
 func (t *Tree) Write(w io.Writer, progress func(bytes int64)) error {
+	return t.write(w, progress, func(content io.Writer, e *Entry, buffer []byte) error {
+		grown, err := t.copyFile(content, e, buffer)
+		if grown {
+			return &ChangedError{t.file(e)}
+		}
+		return err
+	}, func() error { return nil })
+}
+
+// write completes the stream only if verify succeeds after the last file.
+func (t *Tree) write(w io.Writer, progress func(int64), copyFile func(io.Writer, *Entry, []byte) error, verify func() error) error {
 	compressor, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(windowSize), zstd.WithEncoderConcurrency(1))
 	if err != nil {
 		return err
 	}
 	archive, buffer := tar.NewWriter(compressor), make([]byte, 128<<10)
 	content := &countingWriter{w: archive, report: progress}
-	for _, header := range t.headers {
-		if err := archive.WriteHeader(header); err != nil {
+	for i := range t.Entries {
+		e := &t.Entries[i]
+		if err := archive.WriteHeader(e.header()); err != nil {
 			return err
 		}
-		if header.Typeflag == tar.TypeReg {
-			file := filepath.Join(t.dir, header.Name) //nolint:gosec // the name comes from a scan of this directory
-			if err := copyFile(content, file, header.Size, buffer); err != nil {
+		if e.Mode.IsRegular() {
+			if err := copyFile(content, e, buffer); err != nil {
 				return err
 			}
 		}
+	}
+	if err := verify(); err != nil {
+		return err
 	}
 	if err := archive.Close(); err != nil {
 		return err
@@ -117,17 +69,39 @@ func (t *Tree) Write(w io.Writer, progress func(bytes int64)) error {
 	return compressor.Close()
 }
 
-func copyFile(w io.Writer, name string, size int64, buffer []byte) error {
-	file, err := os.Open(name)
-	if err != nil {
-		return err
+func (e *Entry) header() *tar.Header {
+	types := map[fs.FileMode]byte{0: tar.TypeReg, fs.ModeDir: tar.TypeDir, fs.ModeSymlink: tar.TypeSymlink}
+	return &tar.Header{
+		Typeflag: types[e.Mode.Type()], Name: e.Name, Linkname: e.Link, Size: e.Size,
+		Mode: int64(e.Mode.Perm()), ModTime: e.ModTime().Truncate(time.Second),
 	}
-	defer file.Close()
-	n, err := io.CopyBuffer(w, struct{ io.Reader }{file}, buffer) // the wrapper hides WriteTo, which would allocate a buffer
-	if errors.Is(err, tar.ErrWriteTooLong) || err == nil && n != size {
-		return fmt.Errorf("%s changed while it was being copied; try again", name)
+}
+
+func (t *Tree) file(e *Entry) string { return filepath.Join(t.dir, e.Name) }
+
+// copyFile copies as many bytes as the file had when it was listed, and reports whether it now has more.
+func (t *Tree) copyFile(w io.Writer, e *Entry, buffer []byte) (grown bool, err error) {
+	// The file may have been replaced by a symlink or a named pipe.
+	file, err := os.OpenFile(t.file(e), os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
+	var n int64
+	if err == nil {
+		defer file.Close()
+		n, err = io.CopyBuffer(w, io.LimitReader(file, e.Size), buffer)
 	}
-	return err
+	if vanished(err) || err == nil && n != e.Size {
+		return false, &ChangedError{t.file(e)}
+	} else if err != nil {
+		return false, err
+	}
+	more, _ := file.Read(buffer[:1])
+	return more > 0, nil
+}
+
+// hashFile is copyFile that returns the hash of the copied bytes.
+func (t *Tree) hashFile(w io.Writer, e *Entry, buffer []byte) ([sha256.Size]byte, error) {
+	hash := sha256.New()
+	_, err := t.copyFile(io.MultiWriter(w, hash), e, buffer)
+	return [sha256.Size]byte(hash.Sum(nil)), err
 }
 
 type countingWriter struct {
