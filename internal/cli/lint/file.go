@@ -85,7 +85,7 @@ func walkManifests(root string, found func(name string)) error {
 				return err
 			case entry.IsDir():
 				resolved := realPath(name)
-				if visited[resolved] || entry.Name() == ".git" || entry.Name() == "node_modules" {
+				if visited[resolved] || entry.Name() == ".git" || entry.Name() == "node_modules" || entry.Name() == ".millrace-backup" {
 					return fs.SkipDir
 				}
 				visited[resolved] = true

@@ -1,14 +1,10 @@
 package local
 
 import (
-	"bytes"
-	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,87 +12,120 @@ import (
 	"millrace/internal/archive"
 )
 
-// scan lists a directory's files, without .git and without what git ignores. It asks git, because only git applies all of
-// its rules: those of parent directories, the user's global excludes, and the exception for tracked files.
-func scan(dir string) (*archive.Tree, error) {
-	_, missingGit := exec.LookPath("git")
-	ignored := map[string]bool{}
-	addIgnored := func(prefix string) error {
-		if missingGit != nil {
-			return nil //nolint:nilerr // without git, no file counts as ignored
-		}
-		names, err := ignoredNames(filepath.Join(dir, prefix))
-		for _, name := range names {
-			ignored[path.Join(prefix, name)] = true
-		}
-		return err
+// scan lists the files to upload: those of dir, without .git, the copies that downloads kept, and what git ignores. It asks
+// git, because only git applies all of its rules: those of parent directories, the user's global excludes, and the exception
+// for tracked files. The warnings name the rules that the user may expect to apply, but that do not.
+func scan(dir string) (tree *archive.Tree, warnings []string, err error) {
+	root, err := resolve(dir)
+	if err != nil {
+		return nil, nil, err
 	}
-	if err := addIgnored("."); err != nil {
-		return nil, err
+	if _, missing := exec.LookPath("git"); missing != nil {
+		tree, err := scanWithoutGit(dir, root, missing)
+		return tree, nil, err
+	}
+	top, err := listWorkTree(root)
+	if err != nil {
+		return nil, nil, err
+	}
+	f := &filter{root: root, scopes: []scope{{workTree: top}}}
+	if tree, err = archive.Scan(dir, f.skip); err != nil {
+		return nil, nil, err
+	}
+	switch outer := outerGitignore(root); {
+	case len(f.exposed) > 0:
+		warnings = append(warnings, fmt.Sprintf("git ignores %s itself, so no ignore rules from outside it apply, and these ignored files are uploaded: %s; "+
+			"to keep them local, list them in %s", dir, summarize(f.exposed), filepath.Join(dir, ".gitignore")))
+	case top.standalone && top.unignored == nil && outer != "":
+		warnings = append(warnings, fmt.Sprintf("the ignore rules in %s do not apply, because git finds no repository that contains %s; "+
+			"to keep files local, list them in %s", outer, dir, filepath.Join(dir, ".gitignore")))
+	}
+	return tree, warnings, nil
+}
+
+// scanWithoutGit fails if any ignore rule could apply.
+func scanWithoutGit(dir, root string, missing error) (*archive.Tree, error) {
+	needsGit := func(name string) error {
+		return fmt.Errorf("%s needs git to find the ignored files; install git: %w", name, missing)
+	}
+	for parent := range ancestors(root) {
+		if name := filepath.Join(parent, ".git"); exists(name) {
+			return nil, needsGit(name)
+		}
+	}
+	if name := outerGitignore(root); name != "" {
+		return nil, needsGit(name)
 	}
 	return archive.Scan(dir, func(name string, entry fs.DirEntry) (bool, error) {
-		switch {
-		case missingGit != nil && (entry.Name() == ".gitignore" || entry.Name() == ".git"):
-			return false, fmt.Errorf("%s needs git to find the ignored files: %w", name, missingGit)
-		case entry.Name() == ".git" || ignored[name] || ignored[path.Dir(name)]: // git lists "." if it ignores every file
-			return true, nil
-		case entry.IsDir() && exists(filepath.Join(dir, name, ".git")): // a submodule has its own rules
-			return false, addIgnored(name)
-		default:
-			return false, nil
+		if entry.Name() == ".gitignore" || entry.Name() == ".git" {
+			return false, needsGit(name)
 		}
+		return entry.Name() == backupName, nil
 	})
+}
+
+// outerGitignore returns a .gitignore above root that belongs to the same project, or "". The project starts at the nearest
+// .git, or else at the working directory.
+func outerGitignore(root string) (found string) {
+	workingDir, _ := resolve(".")
+	inProject := ""
+	for parent := range ancestors(root) {
+		if name := filepath.Join(parent, ".gitignore"); found == "" && parent != root && exists(name) {
+			found = name
+		}
+		if exists(filepath.Join(parent, ".git")) {
+			return found
+		} else if parent == workingDir {
+			inProject = found
+		}
+	}
+	return inProject
+}
+
+// A filter decides about each file of one walk.
+type filter struct {
+	root    string
+	scopes  []scope  // the work trees around the current file, outermost first
+	exposed []string // the files that are uploaded although a rule outside the ignored root matches them
+}
+
+type scope struct {
+	*workTree
+
+	prefix string // the work tree's name in the walk, with a final slash
+	sealed bool   // the enclosing work tree does not look inside this one
+}
+
+func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
+	if entry.Name() == ".git" || entry.Name() == backupName {
+		return true, nil
+	}
+	f.scopes = slices.DeleteFunc(f.scopes, func(s scope) bool { return !strings.HasPrefix(name, s.prefix) })
+	sealed := false
+	for _, s := range slices.Backward(f.scopes) {
+		inner := strings.TrimPrefix(name, s.prefix)
+		if included, err := s.includes(inner, entry); err != nil || !included {
+			return true, err
+		}
+		if s.unignored != nil && !entry.IsDir() && s.unignored.files[fold(inner)] == nil {
+			f.exposed = append(f.exposed, name)
+		}
+		if sealed = sealed || s.repositories[fold(inner)]; s.sealed {
+			break
+		}
+	}
+	// A submodule or a nested repository has its own rules.
+	if dir := filepath.Join(f.root, name); entry.IsDir() && (sealed || exists(filepath.Join(dir, ".git"))) {
+		nested, err := listWorkTree(dir)
+		if err != nil {
+			return true, err
+		}
+		f.scopes = append(f.scopes, scope{nested, name + "/", sealed})
+	}
+	return false, nil
 }
 
 func exists(name string) bool {
 	_, err := os.Lstat(name)
 	return err == nil
-}
-
-// ignoredNames returns the ignored files and directories below dir. If dir is in no repository, or is itself ignored,
-// only the .gitignore files inside it apply.
-func ignoredNames(dir string) ([]string, error) {
-	list := []string{"ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"}
-	out, err := git(dir, "rev-parse", "--is-inside-work-tree")
-	switch {
-	case err != nil && !strings.Contains(err.Error(), "not a git repository"):
-		return nil, err // uploading anyway could send files that the user has excluded
-	case out == "true\n":
-		if _, notIgnored := git(dir, "check-ignore", "--quiet", "."); notIgnored != nil {
-			out, err := git(dir, list...)
-			return splitNames(out), err
-		}
-	}
-	empty, err := os.MkdirTemp("", "millrace-git")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = os.RemoveAll(empty) }()
-	if _, err := git(empty, "init", "--quiet", "--bare", "--template="); err != nil {
-		return nil, err
-	}
-	out, err = git(dir, append([]string{"--git-dir", empty, "--work-tree", "."}, list...)...)
-	return splitNames(out), err
-}
-
-func splitNames(out string) (names []string) {
-	for name := range strings.SplitSeq(out, "\x00") {
-		if name != "" {
-			names = append(names, path.Clean(name))
-		}
-	}
-	return names
-}
-
-func git(dir string, args ...string) (string, error) {
-	cmd := exec.CommandContext(context.Background(), "git", args...)
-	// A git hook sets these variables for its own repository.
-	cmd.Dir, cmd.Env = dir, append(slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "GIT_DIR=") || strings.HasPrefix(v, "GIT_WORK_TREE=") || strings.HasPrefix(v, "GIT_INDEX_FILE=")
-	}), "LC_ALL=C")
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		err = fmt.Errorf("git %s in %s: %w: %s", args[0], dir, err, bytes.TrimSpace(exit.Stderr))
-	}
-	return string(out), err
 }

@@ -11,7 +11,8 @@
 //  1. The run owns every PVC and helper from its creation.
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
-//  4. A download writes only inside its directory.
+//  4. An upload is the tree as it was at one moment (snapshot.go), without the ignored files (ignore.go).
+//  5. A download writes only inside its directory, and destroys nothing that exists only there (merge.go).
 package local
 
 import (
@@ -23,6 +24,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -34,9 +36,10 @@ import (
 
 // A Plan holds what one run needs from the user's machine. The zero value needs nothing.
 type Plan struct {
-	// Warnings lists the files that cannot be uploaded.
+	// Warnings lists the files that cannot be uploaded, and the ignore rules that do not apply.
 	Warnings []string
 
+	created time.Time // a download keeps the files that changed later
 	sources []source
 	outputs []output
 	debug   bool
@@ -46,7 +49,11 @@ type Plan struct {
 // A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE].
 type source struct {
 	workspace, dir, into, size string
-	tree                       *archive.Tree
+
+	root     string        // dir as an absolute path without symlinks
+	tree     *archive.Tree // the files when the plan was created
+	warnings []string
+	sent     *archive.Tree // the files that were uploaded, with their hashes
 }
 
 // An output is the value of --out WORKSPACE:PATH=DIR.
@@ -57,7 +64,7 @@ func (o output) String() string { return o.workspace + ":" + o.path }
 // NewPlan parses the values of -w and --out, and lists the files to upload. It returns the values of -w with a new PVC
 // in place of each directory.
 func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) {
-	p, bindings := &Plan{debug: debug}, slices.Clone(workspaces)
+	p, bindings := &Plan{created: time.Now(), debug: debug}, slices.Clone(workspaces)
 	for i, assignment := range workspaces {
 		name, value, _ := strings.Cut(assignment, "=")
 		if !strings.HasPrefix(value, ".") && !filepath.IsAbs(value) {
@@ -67,6 +74,7 @@ func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) 
 		if err != nil {
 			return nil, nil, fmt.Errorf("-w %s: %w", assignment, err)
 		}
+		p.Warnings = append(p.Warnings, s.warnings...)
 		for _, omitted := range s.tree.Omitted {
 			p.Warnings = append(p.Warnings, filepath.Join(s.dir, omitted)+" is not uploaded, because it is not a file, directory or symlink")
 		}
@@ -115,7 +123,9 @@ func newSource(workspace, value string) (source, error) {
 		return s, errors.New("into must be a relative path inside the workspace")
 	}
 	var err error
-	s.tree, err = scan(s.dir)
+	if s.root, err = resolve(s.dir); err == nil {
+		s.tree, s.warnings, err = scan(s.dir)
+	}
 	return s, err
 }
 
@@ -132,7 +142,8 @@ func parseOutput(text string) (output, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return o, fmt.Errorf("%s is a file; name the directory to copy into", dir)
 	}
-	return o, nil
+	_, err := destination(dir)
+	return o, err
 }
 
 // Apply marks run, and checks that the plan's workspaces keep their files. written is the object in the user's files.

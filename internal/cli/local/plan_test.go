@@ -28,7 +28,7 @@ func inNewDir(t *testing.T, files ...string) {
 	t.Helper()
 	dir := t.TempDir()
 	t.Chdir(dir)
-	for _, name := range []string{"HOME", "XDG_CONFIG_HOME"} {
+	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {
 		t.Setenv(name, t.TempDir())
 	}
 	t.Setenv("GIT_CEILING_DIRECTORIES", filepath.Dir(dir))
@@ -52,7 +52,7 @@ func filesIn(t *testing.T, dir string) (names []string) {
 
 func uploadedFiles(t *testing.T, dir string) string {
 	t.Helper()
-	tree, err := scan(dir)
+	tree, _, err := scan(dir)
 	must(t, err)
 	var stream bytes.Buffer
 	must(t, tree.Write(&stream, nil))
@@ -101,7 +101,7 @@ func TestWithoutGitAGitignoreIsAnError(t *testing.T) {
 	if got := uploadedFiles(t, "plain"); got != "a" {
 		t.Errorf("uploaded %s", got)
 	}
-	if _, err := scan("ignoring"); err == nil || !strings.Contains(err.Error(), ".gitignore needs git") {
+	if _, _, err := scan("ignoring"); err == nil || !strings.Contains(err.Error(), ".gitignore needs git") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -122,8 +122,8 @@ func TestFailedUploadDeletesTheRunWithoutStartingIt(t *testing.T) {
 				return ctx.Err()
 			}
 		},
-		"src/main.go changed while it was being copied": func(*Session, *fakeCluster, *crds.PipelineRun, context.CancelFunc) {
-			must(t, os.WriteFile("src/main.go", nil, 0o644))
+		"src: no such file or directory": func(*Session, *fakeCluster, *crds.PipelineRun, context.CancelFunc) {
+			must(t, os.RemoveAll("src"))
 		},
 		"did not start: no such image": func(_ *Session, f *fakeCluster, _ *crds.PipelineRun, _ context.CancelFunc) {
 			f.helperStatus = `{"conditions":[{"type":"Succeeded","status":"False","message":"no such image"}]}`

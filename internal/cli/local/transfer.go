@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/internal/archive"
@@ -29,12 +30,26 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object) (inputs stri
 		return "", err
 	}
 	helper := newHelper(run, s.plan.uploaded(), false)
+	snapshots := make([]*snapshot, len(s.plan.sources))
+	for i, source := range s.plan.sources {
+		snapshots[i] = startSnapshot(ctx, source.dir) // reads the files while the helper's pod starts
+		defer snapshots[i].close()
+	}
 	upload := func(c container) error {
-		for _, source := range s.plan.sources {
-			if err := s.upload(ctx, c, source); err != nil {
+		// A message can change a log file in a directory that is still being read.
+		for _, snapshot := range snapshots {
+			<-snapshot.done
+		}
+		for i, snapshot := range snapshots {
+			source := &s.plan.sources[i]
+			if err := s.upload(ctx, c, source, snapshot); err != nil {
 				return fmt.Errorf("upload %s: %w", source.dir, err)
 			}
-			s.printf("Uploaded %s from %s to workspace %s\n", count(source.tree.Files, source.tree.Bytes), source.dir, source.workspace)
+			source.sent = snapshot.tree
+			for _, file := range snapshot.grown {
+				s.printf("millrace: warning: %s keeps growing, so only its start is uploaded; add it to .gitignore if no task needs it\n", file)
+			}
+			s.printf("Uploaded %s from %s to workspace %s\n", count(source.sent.Files, source.sent.Bytes), source.dir, source.workspace)
 		}
 		return nil
 	}
@@ -62,46 +77,57 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object) (inputs stri
 	return "", s.withHelper(ctx, helper, upload)
 }
 
-func (s *Session) upload(ctx context.Context, c container, source source) error {
+func (s *Session) upload(ctx context.Context, c container, source *source, snapshot *snapshot) error {
+	if snapshot.err != nil {
+		return snapshot.err
+	}
 	bar := s.newProgressBar("Uploading "+source.workspace, source.tree.Bytes)
 	defer bar.clear()
 	stream, sink := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		err := source.tree.Write(sink, bar.update)
+		err := snapshot.send(sink, bar.update)
 		_ = sink.Close() // after an error, the other end finds the stream incomplete
 		written <- err
 	}()
 	confirmed := &limitedBuffer{}
-	err := s.call(ctx, c, stream, confirmed, "unpack", path.Join(crds.PathWorkspaces, source.workspace, source.into))
+	err := s.call(withoutLog(ctx), c, stream, confirmed, "unpack", path.Join(crds.PathWorkspaces, source.workspace, source.into))
 	_ = stream.Close()
 	if readErr := <-written; readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
 		return readErr
 	}
 	// A dropped connection can look like a successful command.
-	if err == nil && confirmed.String() != strconv.Itoa(source.tree.Files) {
+	if err == nil && confirmed.String() != strconv.Itoa(snapshot.tree.Files) {
 		return errors.New("the connection closed before the pod confirmed the files")
 	}
 	return err
 }
 
 // Download copies the outputs of a completed run. One failed output does not stop the others.
-func (s *Session) Download(ctx context.Context, run metav1.Object) error {
+func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 	if len(s.plan.outputs) == 0 {
 		return nil
 	}
 	errs := make([]error, 0, len(s.plan.outputs)+1)
 	helper, outputs := newHelper(run, s.plan.downloaded(), true), s.plan.outputs
+	defer func() {
+		if ctx.Err() != nil && err != nil { // the caller prints no error after an interrupt
+			for _, o := range outputs {
+				s.printf("The download of %s to %s is incomplete, because it was interrupted\n", o, o.dir)
+			}
+		}
+	}()
 	registry, err := s.finalFiles(ctx, run)
 	if err != nil {
 		return err
 	}
 	useRegistry(helper, registry)
+	history := s.plan.newHistory()
 	downloadAll := func(c container) error {
 		var failed []output
 		errs = errs[:0]
 		for _, o := range outputs {
-			if err := s.download(ctx, c, o); err != nil {
+			if err := s.download(ctx, c, o, history); err != nil {
 				failed, errs = append(failed, o), append(errs, fmt.Errorf("--out %s: %w", o, err))
 			}
 		}
@@ -116,28 +142,52 @@ func (s *Session) Download(ctx context.Context, run metav1.Object) error {
 	return errors.Join(append(errs, err)...)
 }
 
-func (s *Session) download(ctx context.Context, c container, o output) error {
+// download receives a whole output into a staging directory, and only then changes the user's files.
+func (s *Session) download(ctx context.Context, c container, o output, history *history) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	m, err := newMerge(o.dir, history)
+	if err != nil {
+		return err
+	}
+	defer m.close()
+	extracted, err := s.receive(ctx, c, o, m)
+	if _, inPod := errors.AsType[podError](err); inPod {
+		return err
+	} else if err != nil {
+		return fmt.Errorf("the download is incomplete, so %s is unchanged: %w", o.dir, err)
+	}
+	err = m.apply(ctx)
+	for _, name := range extracted.Omitted {
+		s.printf("millrace: warning: the symlink %s is not copied, because it points outside %s\n", name, o)
+	}
+	s.printf("%s", m.report())
+	if err != nil {
+		return fmt.Errorf("the download is incomplete, so %s has only some of the new files: %w", o.dir, err)
+	}
+	s.printf("Downloaded %s from %s to %s\n", count(extracted.Files, extracted.Bytes), o, o.dir)
+	return nil
+}
+
+func (s *Session) receive(ctx context.Context, c container, o output, m *merge) (archive.Extracted, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, sink := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := s.call(ctx, c, nil, sink, "pack", path.Join(crds.PathWorkspaces, o.workspace, o.path))
+		err := s.call(withoutLog(ctx), c, nil, sink, "pack", path.Join(crds.PathWorkspaces, o.workspace, o.path))
 		_ = sink.CloseWithError(err)
 		sent <- err
 	}()
-	extracted, err := archive.Extract(stream, o.dir, archive.Untrusted)
+	extracted, err := archive.ExtractExcept(stream, m.backup.incoming, archive.Untrusted, m.skip)
 	cancel()
 	_ = stream.Close()
-	if sendErr := <-sent; cmp.Or(err, sendErr) != nil {
-		return cmp.Or(err, sendErr)
-	}
-	for _, name := range extracted.Omitted {
-		s.printf("millrace: warning: the symlink %s is not copied, because it points outside %s\n", name, o)
-	}
-	s.printf("Downloaded %s from %s to %s\n", count(extracted.Files, extracted.Bytes), o, o.dir)
-	return nil
+	return extracted, cmp.Or(err, <-sent)
 }
+
+// withoutLog silences client-go, which logs each stream that breaks. The caller finds and reports an incomplete stream itself.
+func withoutLog(ctx context.Context) context.Context { return klog.NewContext(ctx, klog.Logger{}) }
 
 // A limitedBuffer keeps the start of a pod's message. It is safe for concurrent use, because exec may write after it is cancelled.
 type limitedBuffer struct {

@@ -1,0 +1,117 @@
+package local
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// destination resolves the directory of an output, and rejects one that no download may write to.
+func destination(dir string) (string, error) {
+	root, err := resolve(dir)
+	if err != nil {
+		return "", err
+	}
+	protected := gitDirsAround(root)
+	for parent := range ancestors(root) {
+		if reserved(filepath.Base(parent)) || protected.contains(parent) {
+			return "", fmt.Errorf("a download never writes inside %s; name another directory", parent)
+		}
+	}
+	return root, nil
+}
+
+// resolve returns an absolute path without symlinks. Its last elements need not exist.
+func resolve(name string) (string, error) {
+	if !filepath.IsAbs(name) {
+		workingDir, err := os.Getwd()
+		if err != nil {
+			return "", err
+		}
+		name = workingDir + "/" + name // filepath.Join would drop "link/..", which need not lead back
+	}
+	resolved := "/"
+	for element := range strings.SplitSeq(name, "/") {
+		resolved = filepath.Join(resolved, element)
+		if target, err := filepath.EvalSymlinks(resolved); err == nil {
+			resolved = target
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return "", err
+		}
+	}
+	return resolved, nil
+}
+
+// ancestors yields an absolute path, and then each of its parents.
+func ancestors(dir string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for yield(dir) && dir != filepath.Dir(dir) {
+			dir = filepath.Dir(dir)
+		}
+	}
+}
+
+// reserved reports whether some file system takes a file name for .git or for the backup directory. HFS+ ignores certain
+// invisible characters. NTFS ignores final dots and spaces and the name of a stream, splits at backslashes, and has short names.
+func reserved(name string) bool {
+	name = strings.Map(func(r rune) rune {
+		if r >= 0x200c && r <= 0x200f || r >= 0x202a && r <= 0x202e || r >= 0x206a && r <= 0x206f || r == 0xfeff {
+			return -1
+		}
+		return r
+	}, name)
+	for part := range strings.SplitSeq(name, `\`) {
+		part, _, _ = strings.Cut(part, ":")
+		if part = strings.TrimRight(part, ". "); strings.EqualFold(part, ".git") || strings.EqualFold(part, "git~1") || strings.EqualFold(part, backupName) {
+			return true
+		}
+	}
+	return false
+}
+
+// gitDirs holds the git directories that have another name, because .git is a symlink or a file that leads to them.
+type gitDirs []string
+
+func gitDirsAround(dir string) (dirs gitDirs) {
+	for parent := range ancestors(dir) {
+		dirs.add(parent)
+	}
+	return dirs
+}
+
+// add follows the .git of a work tree, if it has one.
+func (g *gitDirs) add(workTree string) {
+	dir := filepath.Join(workTree, ".git")
+	if !exists(dir) {
+		return
+	}
+	dir = follow(dir, "gitdir: ", dir)
+	for _, name := range []string{dir, follow(dir+"/commondir", "", dir)} { // a linked work tree shares most of another's files
+		if resolved, err := resolve(name); err == nil && !strings.Contains(resolved+"/", "/.git/") {
+			*g = append(*g, resolved)
+		}
+	}
+}
+
+// follow returns the path that a file holds after prefix, or else fallback.
+func follow(file, prefix, fallback string) string {
+	text, err := os.ReadFile(file)
+	target, ok := strings.CutPrefix(strings.TrimSpace(string(text)), prefix)
+	switch {
+	case err != nil || !ok:
+		return fallback
+	case filepath.IsAbs(target):
+		return target
+	default:
+		return filepath.Dir(file) + "/" + target
+	}
+}
+
+func (g *gitDirs) contains(dir string) bool {
+	return slices.ContainsFunc(*g, func(gitDir string) bool { return gitDir == dir || sameFile(gitDir, dir) })
+}

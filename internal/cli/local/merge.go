@@ -1,0 +1,306 @@
+package local
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"millrace/internal/archive"
+)
+
+// This file holds the only code that changes the user's files. For each received file, it compares three versions: the one
+// that was uploaded from the same place, the one that is there now, and the run's.
+//
+//	the run's version is the uploaded one, or the local one    nothing happens
+//	the local one was edited, created or deleted since         the local one stays, and the run's goes to the backup
+//	otherwise                                                  the local one goes to the backup, and the run's replaces it
+//
+// It never follows a symlink, removes a directory that holds files, or writes into an existing file.
+
+// A history holds what this command knows about local files, by absolute path.
+type history struct {
+	start      time.Time
+	uploaded   map[string]*archive.Entry
+	downloaded map[string]*archive.Entry // by an earlier output, whose changes are no local edits
+	// moved holds the hashes of the replaced files. Moving one also changes the ctime of its other hard links.
+	moved map[[sha256.Size]byte]bool
+}
+
+func (p *Plan) newHistory() *history {
+	h := &history{
+		start: p.created, uploaded: map[string]*archive.Entry{}, downloaded: map[string]*archive.Entry{}, moved: map[[sha256.Size]byte]bool{},
+	}
+	for _, s := range p.sources {
+		if s.sent != nil {
+			for i, entry := range s.sent.Entries {
+				h.uploaded[filepath.Join(s.root, entry.Name)] = &s.sent.Entries[i]
+			}
+		}
+	}
+	return h
+}
+
+// edited reports whether the user changed a file during the command. local is nil if the file does not exist.
+func (h *history) edited(file string, local *archive.Entry) bool {
+	if known := h.downloaded[file]; known != nil {
+		return !sameContent(known, local)
+	} else if known := h.uploaded[file]; known != nil {
+		return !sameContent(known, local)
+	}
+	return local != nil && local.ChangedAfter(h.start) && (!local.Mode.IsRegular() || !h.moved[local.Sum])
+}
+
+// A merge moves the files of one output from the backup's incoming directory to their destination.
+type merge struct {
+	*history
+
+	dir, root string   // the destination as the user wrote it, and resolved
+	created   []string // the destination and its parents, if they did not exist
+	backup    *backup
+	gitDirs   gitDirs
+	buffer    []byte
+
+	protected, replaced, conflicts []string
+}
+
+func newMerge(dir string, h *history) (*merge, error) {
+	root, err := destination(dir) // a symlink may have changed since the flag was parsed
+	if err != nil {
+		return nil, err
+	}
+	m := &merge{history: h, dir: dir, root: root, gitDirs: gitDirsAround(root), buffer: make([]byte, 128<<10)}
+	for parent := range ancestors(root) {
+		if !exists(parent) {
+			m.created = append(m.created, parent)
+		}
+	}
+	if err = os.MkdirAll(root, 0o755); err == nil {
+		m.backup, err = openBackup(root)
+	}
+	return m, err
+}
+
+func (m *merge) close() {
+	m.backup.close()
+	for _, dir := range m.created {
+		_ = syscall.Rmdir(dir) // fails if the directory is in use
+	}
+}
+
+// skip keeps a reserved name from reaching the disk. It also skips an unchanged symlink, which may point anywhere.
+func (m *merge) skip(name, link string) bool {
+	elements := strings.Split(name, "/")
+	if i := slices.IndexFunc(elements, reserved); i >= 0 {
+		if i == len(elements)-1 {
+			m.protected = append(m.protected, name)
+		}
+		return true
+	}
+	base := m.uploaded[filepath.Join(m.root, name)]
+	return link != "" && base != nil && base.Link == link
+}
+
+func (m *merge) apply(ctx context.Context) error {
+	m.created = nil
+	return m.mergeDir(ctx, ".", false)
+}
+
+// mergeDir merges a directory's contents. blocked means that the user's own file has the name of the directory or a parent.
+func (m *merge) mergeDir(ctx context.Context, dir string, blocked bool) error {
+	entries, err := os.ReadDir(filepath.Join(m.backup.incoming, dir))
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		name := path.Join(dir, entry.Name())
+		remote, err := m.read(filepath.Join(m.backup.incoming, name))
+		var local *archive.Entry
+		if err == nil && !blocked {
+			local, err = m.read(filepath.Join(m.root, name))
+		}
+		switch {
+		case err != nil:
+		case remote == nil:
+			err = fmt.Errorf("%s was deleted during the download", filepath.Join(m.backup.incoming, name))
+		case local != nil && local.Mode.IsDir() && m.gitDirs.contains(filepath.Join(m.root, name)):
+			m.protected = append(m.protected, name)
+		case entry.IsDir():
+			err = m.enterDir(ctx, name, local, remote, blocked)
+		default:
+			err = m.mergeFile(name, local, remote, blocked)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *merge) enterDir(ctx context.Context, name string, local, remote *archive.Entry, blocked bool) error {
+	file := filepath.Join(m.root, name)
+	base := m.uploaded[file]
+	switch {
+	case blocked:
+		return m.mergeDir(ctx, name, true)
+	case local != nil && local.Mode.IsDir():
+		m.gitDirs.add(file)
+		return m.mergeDir(ctx, name, false)
+	case local == nil && sameContent(base, remote): // the user deleted it, so only a new file brings it back
+		return m.mergeDir(ctx, name, false)
+	case m.edited(file, local) || local != nil && local.Mode&fs.ModeIrregular != 0:
+		return m.mergeDir(ctx, name, true)
+	}
+	if err := m.replace(name, local, func() error { return os.Mkdir(file, remote.Mode.Perm()) }); err != nil {
+		return err
+	}
+	m.downloaded[file] = remote
+	if err := m.mergeDir(ctx, name, false); err != nil {
+		return err
+	}
+	return os.Chtimes(file, remote.ModTime(), remote.ModTime())
+}
+
+func (m *merge) mergeFile(name string, local, remote *archive.Entry, blocked bool) error {
+	file, received := filepath.Join(m.root, name), filepath.Join(m.backup.incoming, name)
+	base := m.uploaded[file]
+	if sameContent(base, remote) && mergeMode(base, base, remote) == base.Mode {
+		return nil
+	}
+	if mode := mergeMode(base, local, remote); mode != remote.Mode {
+		if err := os.Chmod(received, mode); err != nil {
+			return err
+		}
+		remote.Mode = mode
+	}
+	edited := blocked || m.edited(file, local)
+	var err error
+	switch same := sameContent(local, remote); {
+	case same && (edited || local.Mode == remote.Mode):
+		return nil
+	case same: // a chmod would also change the file's other hard links
+		err = move(received, file, os.Rename)
+	case edited || local != nil && !replaceable(file, local):
+		if _, err = m.backup.keep(received, "downloaded", name); err == nil {
+			m.conflicts = append(m.conflicts, name)
+		}
+		return err
+	default:
+		err = m.replace(name, local, func() error { return move(received, file, renameIfAbsent) })
+	}
+	if err == nil {
+		m.downloaded[file] = remote
+	}
+	if local != nil && local.Mode.IsRegular() {
+		m.moved[local.Sum] = true
+	}
+	return err
+}
+
+func replaceable(file string, local *archive.Entry) bool {
+	if local.Mode.IsDir() {
+		entries, err := os.ReadDir(file)
+		return err == nil && len(entries) == 0
+	}
+	return local.Mode&fs.ModeIrregular == 0
+}
+
+// replace moves the local file to the backup, and calls create. Moving also keeps a save that came after the comparison.
+func (m *merge) replace(name string, local *archive.Entry, create func() error) error {
+	file := filepath.Join(m.root, name)
+	if local == nil || local.Mode.IsDir() {
+		_ = syscall.Rmdir(file) // create reports a directory that remains
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		return create()
+	}
+	kept, err := m.backup.keep(file, "replaced", name)
+	if err != nil {
+		return err
+	}
+	if err = create(); err == nil || move(kept, file, renameIfAbsent) != nil {
+		m.replaced = append(m.replaced, name)
+	}
+	return err
+}
+
+// read describes a file, with its hash. It returns nil if the file does not exist.
+func (m *merge) read(name string) (*archive.Entry, error) {
+	entry, err := archive.Stat(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil //nolint:nilnil // absence is one of the versions
+	} else if err != nil || !entry.Mode.IsRegular() {
+		return &entry, err
+	}
+	file, err := os.Open(name)
+	if errors.Is(err, fs.ErrPermission) {
+		return &entry, nil // without a hash it equals no file, but it can still be moved
+	} else if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	hash := sha256.New()
+	_, err = io.CopyBuffer(hash, struct{ io.Reader }{file}, m.buffer) // the wrapper hides WriteTo, which would allocate a buffer
+	entry.Sum = [sha256.Size]byte(hash.Sum(nil))
+	return &entry, err
+}
+
+func sameContent(a, b *archive.Entry) bool {
+	return a != nil && b != nil && a.Mode.Type() == b.Mode.Type() && a.Link == b.Link &&
+		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
+}
+
+// mergeMode applies to the local mode what the steps changed, except that it lets no more users read or write. A volume with
+// an fsGroup adds such permissions to every file.
+func mergeMode(base, local, remote *archive.Entry) fs.FileMode {
+	if local == nil || !local.Mode.IsRegular() || !remote.Mode.IsRegular() {
+		return remote.Mode
+	}
+	before := local.Mode
+	if base != nil && base.Mode.IsRegular() {
+		before = base.Mode
+	}
+	removed := before & 0o755 &^ remote.Mode
+	removed |= removed & 0o044 >> 1 // a received mode never has the write bits of group and others, so they follow the read bits
+	kept := local.Mode &^ removed
+	return kept | remote.Mode&^before&(kept&0o444>>2)
+}
+
+// report returns the lines that tell the user which files were left alone, and where the other versions are.
+func (m *merge) report() string {
+	var lines strings.Builder
+	kept := filepath.Join(m.dir, backupName, filepath.Base(m.backup.kept))
+	if len(m.protected) > 0 {
+		fmt.Fprintf(&lines, "Left out %s, because a download never writes inside .git or %s\n", summarize(m.protected), backupName)
+	}
+	if len(m.replaced) > 0 {
+		fmt.Fprintf(&lines, "Replaced %s; a copy of each previous version is in %s\n", summarize(m.replaced), filepath.Join(kept, "replaced"))
+	}
+	if len(m.conflicts) > 0 {
+		fmt.Fprintf(&lines, "millrace: warning: did not replace %s, because that would undo a local change; the run's version is in %s\n",
+			summarize(m.conflicts), filepath.Join(kept, "downloaded"))
+	}
+	return lines.String()
+}
+
+// summarize lists the first few names.
+func summarize(names []string) string {
+	const limit = 10
+	if len(names) > limit {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,149 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"millrace/internal/archive"
+)
+
+const (
+	// snapshotAttempts, with a pause that doubles from firstPause, waits about three seconds for the files to stop changing.
+	snapshotAttempts = 7
+	firstPause       = 50 * time.Millisecond
+	// strictAttempts take a file that grows for one that is being saved. Later attempts take it for a log.
+	strictAttempts = 4
+)
+
+// A snapshot holds a directory as it was at one moment, so that saving a file during the upload changes nothing.
+type snapshot struct {
+	dir    string
+	cancel context.CancelFunc
+	done   chan struct{} // closed when the other fields may be used
+
+	// spool holds the compressed stream. It has no name, so it disappears with the process. If it is nil, there was no room
+	// for it, and send reads the directory itself.
+	spool *os.File
+	tree  *archive.Tree
+	grown []string
+	err   error
+}
+
+// startSnapshot reads dir in the background.
+func startSnapshot(ctx context.Context, dir string) *snapshot {
+	ctx, cancel := context.WithCancel(ctx)
+	s := &snapshot{dir: dir, cancel: cancel, done: make(chan struct{})}
+	go func() {
+		defer close(s.done)
+		s.err = s.take(ctx)
+	}()
+	return s
+}
+
+func (s *snapshot) take(ctx context.Context) error {
+	for attempt := 1; ; attempt++ {
+		s.closeSpool()
+		if s.spool = newSpool(); s.spool == nil {
+			return nil
+		}
+		w := &spoolWriter{file: s.spool, cancelled: ctx.Err}
+		err := s.read(w, attempt > strictAttempts)
+		if w.failed {
+			s.closeSpool()
+			return nil
+		}
+		if _, changed := errors.AsType[*archive.ChangedError](err); !changed {
+			return err
+		} else if attempt == snapshotAttempts {
+			return fmt.Errorf("%w, in each of %d attempts; stop the program that writes it, or add it to .gitignore", err, attempt)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(firstPause << (attempt - 1)):
+		}
+	}
+}
+
+func (s *snapshot) read(w io.Writer, allowGrowth bool) (err error) {
+	list := func() (*archive.Tree, error) {
+		tree, _, err := scan(s.dir)
+		return tree, err
+	}
+	if s.tree, err = list(); err == nil {
+		s.grown, err = s.tree.WriteSnapshot(w, list, allowGrowth)
+	}
+	return err
+}
+
+// send writes the stream. progress receives the approximate number of uncompressed bytes.
+func (s *snapshot) send(w io.Writer, progress func(bytes int64)) error {
+	if s.spool == nil {
+		err := s.read(w, true)
+		if _, changed := errors.AsType[*archive.ChangedError](err); changed {
+			return fmt.Errorf("%w; try again, or make room for a compressed copy in %s", err, cacheDir())
+		}
+		return err
+	}
+	size, err := s.spool.Seek(0, io.SeekEnd)
+	const chunk = 256 << 10
+	buffer := make([]byte, chunk)
+	for sent := int64(0); sent < size && err == nil; sent += chunk {
+		progress(int64(float64(sent) / float64(size) * float64(s.tree.Bytes)))
+		_, err = io.CopyBuffer(w, io.NewSectionReader(s.spool, sent, chunk), buffer)
+	}
+	return err
+}
+
+func (s *snapshot) close() {
+	s.cancel()
+	<-s.done
+	s.closeSpool()
+}
+
+func (s *snapshot) closeSpool() {
+	if s.spool != nil {
+		_ = s.spool.Close() // its content is no longer needed
+		s.spool = nil
+	}
+}
+
+// newSpool returns a file without a name, or nil.
+func newSpool() *os.File {
+	file, err := os.CreateTemp(cacheDir(), "millrace-upload")
+	if err != nil {
+		return nil
+	}
+	_ = os.Remove(file.Name()) // the file is usable either way
+	return file
+}
+
+// cacheDir prefers the user's cache to the temporary directory, which is often in memory.
+func cacheDir() string {
+	dir, err := os.UserCacheDir()
+	if dir = filepath.Join(dir, "millrace"); err != nil || os.MkdirAll(dir, 0o700) != nil {
+		return os.TempDir()
+	}
+	return dir
+}
+
+// A spoolWriter ends the reading after a cancellation, and distinguishes its own errors from those of the source.
+type spoolWriter struct {
+	file      *os.File
+	cancelled func() error
+	failed    bool
+}
+
+func (w *spoolWriter) Write(p []byte) (int, error) {
+	if err := w.cancelled(); err != nil {
+		return 0, err
+	}
+	n, err := w.file.Write(p)
+	w.failed = w.failed || err != nil
+	return n, err
+}

@@ -1,0 +1,191 @@
+package local
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// A workTree lists the files below a directory that git does not ignore. A list of the ignored files would leak each one
+// that it lacks: Git before 2.32 omits those inside untracked directories, and Git on macOS respells names in NFC.
+type workTree struct {
+	dir string
+	// standalone means that dir is in no repository, or is itself ignored. Only the .gitignore files inside it then apply.
+	standalone bool
+	// unignored is set if dir is ignored. It lists what git would include otherwise.
+	unignored *workTree
+
+	// The keys are folded names.
+	files        map[string][]string // git's spellings
+	parents      map[string]bool     // the directories that hold listed files
+	repositories map[string]bool     // submodules and nested repositories, whose files are not listed
+}
+
+func listWorkTree(dir string) (*workTree, error) {
+	out, err := git(dir, "rev-parse", "--is-inside-work-tree", "--show-prefix")
+	if err != nil && !strings.Contains(strings.ToLower(err.Error()), "not a git repository") {
+		return nil, fmt.Errorf("cannot find the ignored files: %w", err) // uploading anyway could send files that the user has excluded
+	}
+	w := &workTree{dir: dir}
+	if prefix, inside := strings.CutPrefix(out, "true\n"); inside {
+		prefix = strings.TrimSuffix(prefix, "\n")
+		ignored := false
+		if prefix != "" { // a rule such as * also matches the repository's root
+			if ignored, err = w.ignores("."); err != nil {
+				return nil, err
+			}
+		}
+		if ignored {
+			w.unignored = &workTree{dir: dir}
+			err = w.unignored.list(unignore(prefix)...)
+		} else {
+			err = w.list()
+		}
+		if err != nil || !ignored && !w.repositories["."] { // "." is a submodule without .git
+			return w, err
+		}
+	}
+	w.standalone = true
+	return w, w.list()
+}
+
+// unignore returns the flags that include a directory and its parents, whatever the other rules say.
+func unignore(prefix string) (flags []string) {
+	special := regexp.MustCompile(`[\\*?[ ]`)
+	for dir := path.Clean(prefix); dir != "."; dir = path.Dir(dir) {
+		flags = append(flags, "--exclude=!/"+special.ReplaceAllString(dir, `\$0`))
+	}
+	return flags
+}
+
+func (w *workTree) list(flags ...string) error {
+	w.files, w.parents, w.repositories = map[string][]string{}, map[string]bool{}, map[string]bool{}
+	add := func(name string, isRepository bool) {
+		key := fold(path.Clean(name))
+		w.files[key] = append(w.files[key], path.Clean(name))
+		if isRepository {
+			w.repositories[key] = true
+		}
+		for dir := path.Dir(key); !w.parents[dir]; dir = path.Dir(dir) {
+			w.parents[dir] = true
+		}
+	}
+	tracked, err := w.git("ls-files", "-z", "--stage")
+	if err != nil {
+		return err
+	}
+	for line := range strings.SplitSeq(tracked, "\x00") {
+		if _, name, ok := strings.Cut(line, "\t"); ok {
+			add(strings.Clone(name), strings.HasPrefix(line, "160000 "))
+		}
+	}
+	untracked, err := w.git(append([]string{"ls-files", "-z", "--others", "--exclude-standard"}, flags...)...)
+	for name := range strings.SplitSeq(untracked, "\x00") {
+		if name != "" {
+			add(name, strings.HasSuffix(name, "/"))
+		}
+	}
+	return err
+}
+
+// fold gives one key to the names that macOS takes for the same file.
+func fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
+
+// includes reports whether a file is not ignored.
+func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
+	key := fold(name)
+	spellings := w.files[key]
+	switch {
+	case entry.IsDir():
+		if w.parents[key] || w.repositories[key] {
+			return true, nil
+		} else if holdsFiles(filepath.Join(w.dir, name)) {
+			return false, nil // all of them are ignored
+		}
+	case slices.Contains(spellings, name), slices.ContainsFunc(spellings, func(listed string) bool {
+		return sameFile(filepath.Join(w.dir, name), filepath.Join(w.dir, listed))
+	}):
+		return true, nil
+	case spellings == nil && entry.Type()&^fs.ModeSymlink == 0:
+		return false, nil
+	}
+	// The list says nothing about an empty directory, a socket, or a name that only resembles a listed one.
+	ignored, err := w.ignores(name)
+	return !ignored, err
+}
+
+func holdsFiles(dir string) (found bool) {
+	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error { // the upload's own walk reports errors
+		if found = err == nil && entry.Type()&^fs.ModeSymlink == 0; found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
+}
+
+func sameFile(a, b string) bool {
+	first, errA := os.Lstat(a)
+	second, errB := os.Lstat(b)
+	return errA == nil && errB == nil && os.SameFile(first, second)
+}
+
+func (w *workTree) ignores(name string) (bool, error) {
+	_, err := w.git("check-ignore", "--quiet", "./"+name) // the prefix keeps a leading colon literal
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && (exit.ExitCode() == 1 || bytes.Contains(exit.Stderr, []byte("is in submodule"))) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// git runs a command for this work tree. A standalone one borrows an empty repository from the cache, where a killed process
+// leaves nothing new behind.
+func (w *workTree) git(args ...string) (string, error) {
+	if !w.standalone {
+		return git(w.dir, args...)
+	}
+	cache := cacheDir()
+	empty := filepath.Join(cache, "empty.git")
+	if shared := cache == os.TempDir(); shared || !exists(empty+"/HEAD") || !exists(empty+"/objects") || !exists(empty+"/refs") {
+		fresh, err := os.MkdirTemp(cache, "millrace-git")
+		if err != nil {
+			fresh, err = os.MkdirTemp("", "millrace-git")
+		}
+		if err != nil {
+			return "", err
+		}
+		defer func() { _ = os.RemoveAll(fresh) }()
+		if _, err := git(fresh, "init", "--quiet", "--bare", "--template="); err != nil {
+			return "", err
+		}
+		if shared || os.Rename(fresh, empty) != nil {
+			empty = fresh
+		}
+	}
+	return git(w.dir, append([]string{"--git-dir", empty, "--work-tree", "."}, args...)...)
+}
+
+func git(dir string, args ...string) (string, error) {
+	cmd := exec.CommandContext(context.Background(), "git", args...)
+	// A git hook sets these variables for its own repository, and an editor may set those for pathspecs.
+	cmd.Dir, cmd.Env = dir, append(slices.DeleteFunc(os.Environ(), func(v string) bool {
+		name, _, _ := strings.Cut(v, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}, name) || strings.HasSuffix(name, "_PATHSPECS")
+	}), "LC_ALL=C")
+	out, err := cmd.Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("git %s in %s: %w: %s", args[0], dir, err, bytes.TrimSpace(exit.Stderr))
+	}
+	return string(out), err
+}
