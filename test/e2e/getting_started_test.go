@@ -22,21 +22,26 @@ func TestGettingStartedTutorialWorks(t *testing.T) {
 	if os.Getenv("KUBECONFIG") == "" {
 		t.Fatal("KUBECONFIG is not set: this test needs a cluster with Millrace (make test starts one)")
 	}
-	shell := pageShell{t, t.TempDir(), filepath.Dir(program(t))}
+	pageShell{t, t.TempDir(), filepath.Dir(program(t))}.follow("use/getting-started.md", "tutorial")
+}
+
+// follow plays the code blocks of a page, which creates the given namespace.
+func (s pageShell) follow(page, namespace string) {
+	t := s.t
 	t.Cleanup(func() {
-		space{t: t}.kubectl("delete", "namespace", "tutorial", "--ignore-not-found", "--wait=false")
+		space{t: t}.kubectl("delete", "namespace", namespace, "--ignore-not-found", "--wait=false")
 	})
 
-	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "use/getting-started.md"), -1) {
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, page), -1) {
 		switch file, language, text := block[1], block[2], block[3]; language {
 		case "yaml", "text":
-			if err := os.WriteFile(filepath.Join(shell.dir, file), []byte(text), 0o644); err != nil {
+			if err := os.WriteFile(filepath.Join(s.dir, file), []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		case "sh":
-			shell.run(text)
+			s.run(text)
 		case "console":
-			shell.compare(text)
+			s.compare(text)
 		default:
 			t.Fatalf("a block has the language %q, want yaml, text, sh or console", language)
 		}

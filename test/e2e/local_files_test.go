@@ -1,0 +1,66 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestLocalFiles(t *testing.T) {
+	t.Parallel()
+	cli := program(t)
+	for name, test := range map[string]func(space, string){
+		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
+		"Manual": func(s space, cli string) {
+			pageShell{s.t, s.t.TempDir(), filepath.Dir(cli)}.follow("use/local-files.md", "local-files")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newSpace(t), cli)
+		})
+	}
+}
+
+func sourceTask(script string) string {
+	return runYAML("TaskRun", "files", `taskSpec: {workspaces: [{name: source}],
+		steps: [{name: s, image: busybox, workingDir: $(workspaces.source.path), script: "`+script+`"}]}`)
+}
+
+func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
+	dir, _ := s.project(cli, sourceTask("find . -type f | sort | xargs echo; mkdir .git; echo CI | tee .git/HEAD .git/config .env both"),
+		`git init -q; git remote add origin https://git.example.com/a.git; echo .env >.gitignore
+		mkdir svc; echo MINE | tee .env svc/.env svc/main.c both edited deleted`)
+	shell := pageShell{s.t, filepath.Join(dir, "src"), filepath.Dir(cli)}
+	// The edits follow the upload, and the download's pod has yet to start.
+	out := shell.run(`millrace run -n ` + s.ns + ` -f ../run.yaml -w source=. --out source:.=. 2>&1 | tee ci.log |
+		while IFS= read -r line; do echo "$line"; case $line in Uploaded*) echo EDIT | tee both >edited; rm deleted; esac; done`)
+	s.expectParts(out, "./deleted ./edited ./svc/main.c\n", "Left out .git, because", "Replaced .env; a copy", "warning: did not replace both,")
+	s.expectOutput(shell.run(`git remote; git add .; git ls-files | xargs; cat .env both edited .millrace-backup/*/{replaced/.env,downloaded/both} | xargs`),
+		"origin\n.gitignore both ci.log edited svc/main.c\nCI EDIT EDIT MINE CI")
+	s.expectOutput(shell.run("cat ci.log"), strings.ReplaceAll(out, s.ns, "NS"))
+}
+
+func (s space) interruptedDownloadChangesNothing(cli string) {
+	// The file is sparse, and so large that its download is still running when the test interrupts it.
+	dir, command := s.project(cli, sourceTask("echo new >a; truncate -s 4G big"), "echo precious | tee a big")
+	term := startInTerminal(s.t, command("-w", "source=new-pvc:1Gi", "--out", "source:.=src"))
+	term.answer("succeeded", "")
+	eventually(s.t, "the start of the download", func() bool {
+		found, _ := filepath.Glob(dir + "/src/.millrace-backup/incoming-*/big")
+		return len(found) > 0
+	})
+	if err := term.cmd.Process.Signal(os.Interrupt); err != nil {
+		s.t.Fatal(err)
+	}
+	code, screen := term.exit()
+	if code != 130 || !strings.Contains(screen, "The download of source:. to src is incomplete") || strings.Contains(screen, ".go:") {
+		s.t.Errorf("exit code %d:\n%s", code, screen)
+	}
+	s.expectOutput(s.expectExit(exec.CommandContext(s.t.Context(), "bash", "-c", `cd "$0"/src; ls -A; head -c 99 a; head -c 99 big`, dir), 0),
+		"a\nbig\nprecious\nprecious")
+}
