@@ -18,6 +18,7 @@ type converter struct {
 	linesBefore int   // the number of lines before this document in its file
 	path        []any // the keys and indexes that lead to the current node
 	warnings    []*Error
+	respelt     []*Error
 	lostLists   map[string]int
 }
 
@@ -39,7 +40,7 @@ func (c *converter) convert(parsed syntaxTree, t reflect.Type) (Document, error)
 		return Document{}, err
 	}
 	raw, err := json.Marshal(value)
-	return Document{JSON: raw, Ignored: c.warnings, LostLists: c.lostLists}, wrapJSONError(err)
+	return Document{JSON: raw, Ignored: c.warnings, LostLists: c.lostLists, Respelt: c.respelt}, wrapJSONError(err)
 }
 
 func (c *converter) convertValue(n *yaml.Node, t reflect.Type) (any, error) {

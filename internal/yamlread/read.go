@@ -24,6 +24,9 @@ type Document struct {
 	Ignored []*Error
 	// LostLists has the line of each key whose non-empty list a different duplicate overrides.
 	LostLists map[string]int
+	// Respelt lists the first numbers and booleans that JSON spells differently, such as 1.20 and no.
+	// They matter where the reader takes any scalar for a string.
+	Respelt []*Error
 }
 
 // Read is like ToJSON, but reports duplicate keys and extra documents in Ignored instead of

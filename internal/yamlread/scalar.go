@@ -1,6 +1,7 @@
 package yamlread
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"strconv"
@@ -30,6 +31,7 @@ var yaml11Booleans = map[string]bool{ //nolint:gochecknoglobals // a constant ta
 // convertScalar returns nil, a boolean, a number or a string.
 func (c *converter) convertScalar(n *yaml.Node) (any, error) {
 	if value, ok := yaml11Booleans[n.Value]; ok && (n.Style == 0 || n.Tag == boolTag) {
+		c.checkSpelling(n, value)
 		return value, nil
 	}
 	switch n.Tag {
@@ -41,9 +43,26 @@ func (c *converter) convertScalar(n *yaml.Node) (any, error) {
 		if f, ok := value.(float64); ok && (math.IsInf(f, 0) || math.IsNaN(f)) {
 			return nil, c.errorAt(n, "the number is not finite: put the value in quotes")
 		}
+		c.checkSpelling(n, value)
 		return value, nil
 	default:
 		return n.Value, nil
+	}
+}
+
+// maxRespelt limits Document.Respelt, which aliases could otherwise multiply.
+const maxRespelt = 1000
+
+// checkSpelling records a number or boolean whose JSON text differs from what is written.
+func (c *converter) checkSpelling(n *yaml.Node, value any) {
+	switch v := value.(type) {
+	case nil, string:
+		return
+	case uint64: // Kubernetes decodes a number beyond int64 as a float
+		value = float64(v)
+	}
+	if text, err := json.Marshal(value); err == nil && string(text) != n.Value && len(c.respelt) < maxRespelt {
+		c.respelt = append(c.respelt, c.errorAt(n, fmt.Sprintf("%.63s is read as %q: put it in quotes", n.Value, text)))
 	}
 }
 

@@ -119,7 +119,17 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 	for _, ignored := range content.Ignored {
 		d.addFinding(d.file.objects[before], &yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, ruleDuplicateKey, Warning, "", ignored.Message)
 	}
+	for _, respelt := range content.Respelt {
+		for _, o := range d.file.objects[before:] {
+			if field, ok := strings.CutPrefix(respelt.Field, o.pathPrefix); ok && paramValuePath.MatchString(field) {
+				o.report(ruleUnquotedValue, Warning, field, respelt.Message)
+			}
+		}
+	}
 }
+
+// paramValuePath matches the fields that turn a number or boolean into a string. Other string fields reject one.
+var paramValuePath = regexp.MustCompile(`^spec\.(.*\.)?params\[\d+\]\.(default|value)\b`)
 
 func (d *document) reportParseError(err error, cfg Config) {
 	if !d.file.shouldReportParseError(d.text) || len(d.text) <= yamlread.MaxBytes && onlyDirectivesAndComments.Match(d.text) {

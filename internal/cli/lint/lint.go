@@ -69,6 +69,17 @@ func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) 
 	}
 }
 
+// Rivals returns the other definitions that have o's kind and name, could be in its namespace, and differ from it.
+// It returns nil if the rule ambiguous-definition is disabled.
+func (in *Inputs) Rivals(o *Object) []*Object {
+	if o.document.file.disabled[ruleAmbiguousDefinition] {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(in.index.byName[nameKey{o.Kind, o.Name}]), func(other *Object) bool {
+		return other.digest == o.digest || other.Namespace != o.Namespace && other.Namespace != "" && o.Namespace != ""
+	})
+}
+
 // Check is Load for callers that need only the report.
 func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 	in, err := Load(paths, stdin, cfg)

@@ -13,6 +13,7 @@ type Rule string
 const (
 	ruleSyntax              Rule = "syntax"
 	ruleDuplicateKey        Rule = "duplicate-key"
+	ruleUnquotedValue       Rule = "unquoted-value"
 	ruleUnknownField        Rule = "unknown-field"
 	ruleAdmission           Rule = "admission"
 	ruleScriptInjection     Rule = "script-injection"
@@ -35,7 +36,7 @@ const (
 
 func allRules() []Rule {
 	return []Rule{
-		ruleSyntax, ruleDuplicateKey, ruleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
+		ruleSyntax, ruleDuplicateKey, ruleUnquotedValue, ruleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
 		ruleUnknownVariable, ruleResolverParam, ruleMissingParam, ruleUnknownParam, ruleParamType, ruleWorkspace,
 		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
 	}
