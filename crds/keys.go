@@ -55,6 +55,9 @@ const (
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by taskrun
 )
 
+// LabelUploading is on a pending run until the command run has uploaded its files. Such a run never starts.
+const LabelUploading = "millrace.dev/uploading"
+
 // Package concurrency writes and reads these keys on runs.
 const (
 	LabelQueue             = "millrace.dev/queue"         // a hash of the name of the run's concurrency group

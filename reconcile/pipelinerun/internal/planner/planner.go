@@ -108,9 +108,10 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
 		return p.storeRerunSnapshot()
+	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():
+		return p.awaitUpload()
 	case run.IsPending() && !run.HasStarted():
-		pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", run.Name))
-		return p.withMetadataPatch(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
+		return p.stayPending()
 	case run.Status.PipelineSpec == nil && o.Wait != nil:
 		return p.waitInQueue()
 	case run.Status.PipelineSpec == nil:
@@ -120,6 +121,22 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	default:
 		return p.withCleanup(p.withSigningDisabled(p.advanceRun()))
 	}
+}
+
+func (p *planner) stayPending() Plan {
+	pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", p.Run.Name))
+	return p.withMetadataPatch(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
+}
+
+// awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it.
+func (p *planner) awaitUpload() Plan {
+	left := pure.UploadTimeLeft(p.Run.CreationTimestamp.Time, p.now)
+	if left <= 0 || !p.Run.IsPending() {
+		return p.withMetadataPatch(p.failUnstartedRun(failure.New(crds.PipelineRunReasonFailed, pure.UploadUnfinished)))
+	}
+	plan := p.stayPending()
+	plan.Requeue = left
+	return plan
 }
 
 func (p *planner) loadPipeline(spec *crds.PipelineSpec) *failure.Failure {

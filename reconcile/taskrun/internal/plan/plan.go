@@ -79,9 +79,10 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case pl.clock.timedOut(o.Pod):
 		message := fmt.Sprintf("TaskRun %q failed to finish within %q", run.Name, pl.clock.timeout)
 		return pl.stopAttempt(crds.TaskRunReasonTimedOut, message)
+	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():
+		return pl.awaitUpload()
 	case run.IsPending() && !run.HasStarted():
-		pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", run.Name))
-		return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(run.Status, pending))
+		return pl.stayPending()
 	case retryPolicyOf(&pl.Observation).inBackoff(now):
 		return pl.awaitRetry(run.Status, run.Status.RetriesStatus)
 	case o.GroupWait != nil:
