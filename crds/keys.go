@@ -55,8 +55,11 @@ const (
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by taskrun
 )
 
-// LabelUploading is on a pending run until the command run has uploaded its files. Such a run never starts.
-const LabelUploading = "millrace.dev/uploading"
+// The command run writes these labels.
+const (
+	LabelUploading = "millrace.dev/uploading" // on a pending run until its files have arrived; such a run never starts
+	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later upload may delete
+)
 
 // Package concurrency writes and reads these keys on runs.
 const (

@@ -85,6 +85,7 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	root.PersistentPreRun = func(*cobra.Command, []string) { started = true }
 	err := root.ExecuteContext(ctx)
 	var usage *usageError
+	var interrupted interruptedError
 	switch {
 	case err == nil:
 		return 0
@@ -92,8 +93,8 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 		return exitFailed
 	case errors.Is(err, errInvalidInput):
 		return exitUsage
-	case errors.Is(err, errInterrupted):
-		return exitSignalBase + int(syscall.SIGINT)
+	case errors.As(err, &interrupted):
+		return exitSignalBase + int(interrupted.signal)
 	case started && !errors.As(err, &usage):
 		root.PrintErrln("millrace:", err)
 		return exitFailed
@@ -111,11 +112,8 @@ func (e *usageError) Unwrap() error { return e.error }
 // errAlreadyReported means that the command has already printed or logged its error.
 var errAlreadyReported = errors.New("told")
 
-// These errors have also been reported already, and select other exit codes.
-var (
-	errInvalidInput = errors.New("invalid input")
-	errInterrupted  = errors.New("interrupted")
-)
+// errInvalidInput has also been reported already, and selects another exit code.
+var errInvalidInput = errors.New("invalid input")
 
 func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 	var showVersion bool

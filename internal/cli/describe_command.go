@@ -54,7 +54,7 @@ func describeCommand(getenv func(string) string) *cobra.Command {
 			}
 			err = describe.Watch(ctx, rc, run, opts, screen, out, c.ErrOrStderr())
 			if err != nil && ctx.Err() != nil {
-				return errInterrupted
+				return interruption(ctx)
 			}
 			return err
 		},

@@ -36,7 +36,8 @@ func manPage(root *cobra.Command) string {
 		}},
 		{Title: "EXIT STATUS", Paragraphs: []string{
 			"0 on success, 1 on failure, 2 for an invalid flag, environment variable or config file, and 130 or 143 after a second SIGINT or SIGTERM.",
-			"millrace run exits with 1 if the run fails, 2 if its input is invalid, and 130 after the first SIGINT.",
+			"millrace run exits with 1 if the run fails, 2 if its input is invalid, 130 after the first SIGINT or SIGTERM, " +
+				"129 after SIGHUP, and 141 if its output is a closed pipe.",
 		}},
 		{Title: "SHELL COMPLETION", Paragraphs: []string{
 			"millrace completion bash (or zsh, fish, powershell) prints a script that completes commands, flags, run names and namespaces: " +

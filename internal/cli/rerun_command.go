@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/rerun"
+	"millrace/internal/cli/terminal"
 )
 
 func rerunCommand(getenv func(string) string) *cobra.Command {
@@ -61,6 +62,9 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			}
 			c.Println(key)
 			if follow {
+				if warning := rerun.UploadWarning(source); warning != "" { // a long log hides the one above
+					defer c.PrintErrln("Warning:", terminal.Plain(warning, ""))
+				}
 				cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, Colour: useColour(getenv, c.OutOrStdout()), Progress: c.ErrOrStderr()}
 				if err := logs.Print(c.Context(), api, key, cfg, c.OutOrStdout()); err != nil {
 					return err

@@ -56,6 +56,8 @@ func runCommand(getenv func(string) string) *cobra.Command {
 	c.Flags().StringArrayVar(&o.args.Skip, "skip", nil,
 		"leave out a pipeline task; the others keep their order, and what only this task uses is not required; repeatable")
 	c.Flags().StringArrayVar(&o.args.Only, "only", nil, "run this pipeline task and leave out the others, including finally; repeatable")
+	c.Flags().BoolVar(&o.args.AllowClone, "allow-clone", false,
+		"run a task that looks like a clone on an uploaded workspace, without an error or a warning")
 	c.Flags().StringArrayVar(&o.args.Results, "result", nil,
 		"supply a result of a task that is left out as TASK.NAME=VALUE, with arrays and objects as for -p; "+
 			"TASK.status and TASK.reason supply those variables; repeatable")
@@ -98,9 +100,7 @@ func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
 		c.PrintErrln("millrace:", terminal.Plain(err.Error(), "\n"))
 		return nil, errInvalidInput
 	}
-	for _, warning := range r.Warnings {
-		c.PrintErrln("millrace: warning:", terminal.Plain(warning, ""))
-	}
+	printWarnings(c, r.Warnings)
 	if len(loaded.FromCheckout) > 0 {
 		c.PrintErrln("Placeholders from the git checkout:", terminal.Plain(strings.Join(loaded.FromCheckout, ", "), ""))
 	}
@@ -110,4 +110,10 @@ func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
 	o.namespace = cmp.Or(o.namespace, r.Object.GetNamespace())
 	r.Object.SetNamespace(o.namespace)
 	return r, nil
+}
+
+func printWarnings(c *cobra.Command, warnings []string) {
+	for _, warning := range warnings {
+		c.PrintErrln("millrace: warning:", terminal.Plain(warning, ""))
+	}
 }

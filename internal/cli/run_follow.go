@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,14 +25,22 @@ import (
 
 // start creates the run and follows it until it completes or the user interrupts.
 func (o *runOptions) start(c *cobra.Command, r *run.Run) error {
+	ctx, stop := interruptContext(c)
+	defer stop()
+	err := o.execute(ctx, c, r)
+	if err != nil && ctx.Err() != nil && !errors.Is(err, errAlreadyReported) {
+		return interruption(ctx)
+	}
+	return err
+}
+
+func (o *runOptions) execute(ctx context.Context, c *cobra.Command, r *run.Run) error {
 	session, err := o.newSession(c)
 	if err != nil {
 		return err
 	}
 	r.Object.SetNamespace(session.Namespace)
-	ctx, stop := signalContext(c.Context())
-	defer stop()
-	if err := session.Prepare(ctx, r.Object); err != nil {
+	if err := cmp.Or(session.Prepare(ctx, r.Object), ctx.Err()); err != nil {
 		return err
 	}
 	key, err := r.Create(c.Context(), session.API) // the first signal does not cancel the request, so that the user learns the name
@@ -39,25 +48,21 @@ func (o *runOptions) start(c *cobra.Command, r *run.Run) error {
 		return plainError(err)
 	}
 	c.PrintErrf("Created %s %s\n", r.Kind, key)
-	if err := session.Start(ctx, r.Object); err != nil && ctx.Err() != nil {
-		return errInterrupted
-	} else if err != nil {
+	if err := session.Start(ctx, r.Object); err != nil {
 		return plainError(err)
 	}
 
 	condition, err := o.follow(ctx, c, session, r, key)
-	switch {
-	case ctx.Err() != nil && condition.Status == "":
-		o.detach(c, session, r, key)
-		return errInterrupted
-	case apierrors.IsNotFound(err):
-		return fmt.Errorf("%s %s was deleted before its result could be read", r.Kind, key)
-	case err != nil:
-		return fmt.Errorf("read the result of %s %s, which may still be running: %w\n%s", r.Kind, key, err, strings.TrimSuffix(o.detachHelp(r.Kind, key), "\n"))
+	if err != nil {
+		return o.leave(ctx, c, session, r, err)
 	}
-	switch err := session.Download(ctx, r.Object); {
-	case err != nil && ctx.Err() != nil:
-		return errInterrupted
+	downloadErr := session.Download(ctx, r.Object)
+	if downloadErr == nil { // otherwise the PVC has the only copy of the files
+		session.Release(ctx, r.Completed())
+	}
+	warnings, err := r.VerifyCompleted(c.Context(), session.API)
+	printWarnings(c, warnings) // a long log hides those before the run
+	switch err = errors.Join(downloadErr, err); {
 	case err != nil:
 		return plainError(err)
 	case condition.Status != corev1.ConditionTrue:
@@ -93,13 +98,24 @@ func (o *runOptions) newSession(c *cobra.Command) (*local.Session, error) {
 	}), nil
 }
 
-// detach reports an interrupt. It cancels a debugged run, whose failed steps would otherwise pause until it times out.
-func (o *runOptions) detach(c *cobra.Command, session *local.Session, r *run.Run, key types.NamespacedName) {
-	if o.local.debug && r.Cancel(c.Context(), session.API) == nil {
-		c.PrintErrf("\n%s %s is cancelled.\n", r.Kind, key)
-		return
+// leave handles every way in which the command stops following an unfinished run. It cancels a run that would otherwise
+// wait until it times out: for storage that does not exist, or for a shell. Any other run completes by itself.
+func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local.Session, r *run.Run, cause error) error {
+	key := types.NamespacedName{Namespace: r.Object.GetNamespace(), Name: r.Object.GetName()}
+	if apierrors.IsNotFound(cause) {
+		return fmt.Errorf("%s %s was deleted before its result could be read", r.Kind, key)
 	}
-	c.PrintErrf("\n%s %s keeps running.\n%s", r.Kind, key, o.detachHelp(r.Kind, key))
+	defer session.Release(ctx, r.Object)
+	stalled := errors.As(cause, new(local.StorageError))
+	switch {
+	case (o.local.debug || stalled) && r.Cancel(c.Context(), session.API) == nil:
+		c.PrintErrf("\n%s %s is cancelled.\n", r.Kind, key)
+	case ctx.Err() != nil || stalled:
+		c.PrintErrf("\n%s %s keeps running.\n%s", r.Kind, key, o.detachHelp(r.Kind, key))
+	default:
+		return fmt.Errorf("read the result of %s %s, which may still be running: %w\n%s", r.Kind, key, cause, strings.TrimSuffix(o.detachHelp(r.Kind, key), "\n"))
+	}
+	return plainError(cause)
 }
 
 // follow prints the run's logs and summary, and returns its final condition. Failing to print either
@@ -114,7 +130,12 @@ func (o *runOptions) follow(ctx context.Context, c *cobra.Command, session *loca
 	api, err := logs.NewAPI(session.REST)
 	if err == nil {
 		config := logs.Config{Kind: r.Kind, Follow: true, Progress: session.Share(c.ErrOrStderr()), Colour: useColour(o.getenv, out)}
+		config.Explain = session.ExplainWaits(r.Object)
 		err = logs.Print(ctx, session.WatchLogs(api), key, config, session.Share(out))
+	}
+	// Without the logs, a paused step would get no shell.
+	if errors.As(err, new(local.StorageError)) || err != nil && o.local.debug && !r.IsDone(ctx, session.API) {
+		return crds.Condition{}, err
 	}
 	warn(err)
 	condition, err := r.Wait(ctx, session.API, key.Name)

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"os"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -14,7 +15,8 @@ import (
 // localHelp is the part of the help of millrace run that describes localFlags.
 const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE] uploads a directory to a new PVC before the tasks start,\n" +
 	"without .git and the files that git ignores. The PVC follows the run's own volumeClaimTemplate, or\n" +
-	"has 1Gi plus about four times the upload. An upload or download may take up to an hour."
+	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
+	"A later upload deletes the PVC, unless the run is one of the two latest failures of its name."
 
 // localFlags holds the flags of millrace run that connect a run to the user's machine.
 type localFlags struct {
@@ -39,8 +41,12 @@ func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Argum
 	if r, err = run.New(in, target, args); err != nil {
 		return nil, err
 	}
-	r.Warnings = append(r.Warnings, f.plan.Warnings...)
-	return r, f.plan.Apply(r.Object, target.Typed)
+	if err := f.plan.Apply(r.Object, target.Typed); err != nil {
+		return nil, err
+	}
+	doubts, err := r.Verify(f.plan.Uploads())
+	r.Warnings = slices.Concat(r.Warnings, f.plan.Warnings, doubts)
+	return r, err
 }
 
 // terminalInput returns the terminal for --debug, or nil without that flag.

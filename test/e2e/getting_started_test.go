@@ -10,6 +10,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"millrace/internal/cli/logs"
 )
 
 // pageBlock matches a fenced Markdown code block, optionally preceded by a file name such as `task.yaml`:.
@@ -74,11 +77,33 @@ func (s pageShell) command(script string) *exec.Cmd {
 // run returns stdout and stderr as a terminal shows them. Every command must succeed.
 func (s pageShell) run(script string) string {
 	s.t.Helper()
+	start := time.Now()
 	out, err := s.command(script).CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("%s: %v\n%s", script, err, out)
 	}
+	s.expectNoWarning(script, string(out), time.Since(start))
 	return string(out)
+}
+
+var (
+	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // the second is a line of client-go's log
+	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
+)
+
+// expectNoWarning checks all output, including what a transcript leaves out. A slow machine justifies two reports: that the
+// controller has not answered, and any wait that is longer than routine.
+func (s pageShell) expectNoWarning(command, output string, took time.Duration) {
+	s.t.Helper()
+	stray := warningLine.FindAllString(output, -1)
+	for _, line := range waitingLine.FindAllString(output, -1) {
+		if took < logs.RoutineWait && !strings.HasSuffix(line, "no controller has reported a status") {
+			stray = append(stray, line)
+		}
+	}
+	if len(stray) > 0 {
+		s.t.Errorf("%s printed:\n%s", command, strings.Join(stray, "\n"))
+	}
 }
 
 // typedLine matches a prompt in a transcript, and what the user types there.
@@ -91,11 +116,12 @@ func (s pageShell) compare(session string) {
 	s.t.Helper()
 	for entry := range strings.SplitSeq(strings.TrimPrefix(session, "$ "), "\n$ ") {
 		command, want, _ := strings.Cut(strings.TrimSpace(entry), "\n")
-		term := startInTerminal(s.t, s.command(command))
+		start, term := time.Now(), startInTerminal(s.t, s.command(command))
 		for _, line := range typedLine.FindAllStringSubmatch(want, -1) {
 			term.answer(line[1], line[2])
 		}
 		code, got := term.exit()
+		s.expectNoWarning(command, got, time.Since(start))
 		pattern := "(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(stableOutput(want)+"\n"), "…\n", `(.*\n)?`) + "$"
 		if !regexp.MustCompile(pattern).MatchString(stableOutput(got)+"\n") || code != min(strings.Count(want, "✗"), 1) {
 			s.t.Errorf("%s exited with %d and printed:\n%s\nthe page shows:\n%s", command, code, got, want)

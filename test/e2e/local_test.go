@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"millrace/crds"
@@ -129,30 +130,37 @@ func (s space) remoteTaskWorksOnARootOnlyVolume(cli string) {
 }
 
 func (s space) interruptedUploadLeavesNothingWithoutAnOwner(cli string) {
-	// The upload cannot start, because the PVC never gets a volume.
+	// The upload cannot start, because nothing provisions the PVC.
+	s.create(`{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: ` + s.ns + `}, provisioner: example.test/absent}`)
+	s.t.Cleanup(func() { s.kubectl("delete", "storageclass", s.ns) })
 	_, command := s.project(cli, runYAML("TaskRun", "stuck", `taskSpec: {workspaces: [{name: source}], steps: [{image: busybox, script: "true"}]},
-		workspaces: [{name: source, volumeClaimTemplate: {spec: {storageClassName: missing, accessModes: [ReadWriteOnce],
+		workspaces: [{name: source, volumeClaimTemplate: {spec: {storageClassName: `+s.ns+`, accessModes: [ReadWriteOnce],
 			resources: {requests: {storage: 1Gi}}}}}]`), "")
 	const everything = "taskruns,pods,pvc"
 	awaitNothing := func() {
 		eventually(s.t, "an empty namespace", func() bool { return s.must("get", everything, "-o", "name") == "" })
 	}
-
-	term := startInTerminal(s.t, command("-w", "source=./src"))
-	term.answer("The pod that copies the files is waiting", "\x03")
-	if code, screen := term.exit(); code != 130 || !strings.Contains(screen, "which had not started") {
-		s.t.Errorf("exit code %d:\n%s", code, screen)
+	stopUpload := func(signal syscall.Signal) (code int, screen string) {
+		term := startInTerminal(s.t, command("-w", "source=./src"))
+		eventually(s.t, "the helper's pod", func() bool { return s.must("get", "pods", "-o", "name") != "" })
+		_ = term.cmd.Process.Signal(signal)
+		return term.exit()
 	}
-	awaitNothing()
+	for signal, want := range map[syscall.Signal]int{syscall.SIGINT: 130, syscall.SIGTERM: 130, syscall.SIGHUP: 129} {
+		if code, screen := stopUpload(signal); code != want || !strings.Contains(screen, "which had not started") {
+			s.t.Errorf("%s: exit code %d:\n%s", signal, code, screen)
+		}
+		awaitNothing()
+	}
 
-	term = startInTerminal(s.t, command("-w", "source=./src"))
-	term.answer("The pod that copies the files is waiting", "")
-	eventually(s.t, "the helper's pod", func() bool { return s.must("get", "pods", "-o", "name") != "" })
-	_ = term.cmd.Process.Kill()
-	term.exit()
+	stopUpload(syscall.SIGKILL)
 	s.expectOutput(s.must("get", everything, "-o", "jsonpath={range .items[*]}{.kind}:{.metadata.ownerReferences[*].kind} {end}"),
 		"TaskRun: TaskRun:TaskRun Pod:TaskRun PersistentVolumeClaim:TaskRun")
-	s.must("delete", "taskrun", s.must("get", "taskruns", "-o", "jsonpath={.items[0].metadata.name}"))
+	name := s.must("get", "taskruns", "-o", "jsonpath={.items[0].metadata.name}")
+	s.expectParts(s.cliOutput(cli, 0, "describe", name), "waiting for millrace run to upload its files")
+	s.must("patch", "taskrun", name, "--type=merge", "-p", `{"spec":{"status":null}}`)
+	s.completes("taskrun/"+name, "", "the upload of this run's files did not complete")
+	s.must("delete", "taskrun", name)
 	awaitNothing()
 }
 
@@ -174,7 +182,8 @@ func (s space) shellHasTheStepsEnvironment(cli string) {
 	term.answer("/> ", "true\n\x04")
 	term.answer("[y/N] ", "\n")
 	code, screen := term.exit()
-	if code != 1 || strings.Contains(screen, "not skipped") || strings.Count(screen, "Opening a shell") != 2 {
+	if code != 1 || strings.Contains(screen, "not skipped") || strings.Contains(screen, "still be paused") ||
+		strings.Count(screen, "Opening a shell") != 2 {
 		s.t.Errorf("exit code %d:\n%s", code, screen)
 	}
 	s.expectParts(screen, "b failed in step fails with exit code 4")

@@ -139,6 +139,17 @@ var scenarios = map[string]func(c *cluster){
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
 	},
+	"uploading": func(c *cluster) {
+		p := c.pipelineRun("run", "null")
+		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
+		p.Annotations = map[string]string{crds.AnnotationLocalSource: "source"}
+	},
+	"paused": func(c *cluster) {
+		c.log = "entrypoint: paused for debugging after exit code 1\n"
+		p := c.pipelineRun("run", `{tasks: [{name: debugged}, {name: other}]}`)
+		p.task("debugged", 0).scheduled(0).running(1).Annotations = map[string]string{crds.AnnotationDebug: "true"}
+		p.task("other", 0).scheduled(0).running(1)
+	},
 	"resolving": func(c *cluster) {
 		c.pipelineRun("run", "null").Status.Conditions = condition("Unknown", "ResolvingPipelineRef", "awaiting remote resource")
 	},
@@ -424,7 +435,7 @@ func TestOutputFitsTheTerminalWithAndWithoutColour(t *testing.T) {
 				t.Errorf("%s: the coloured output differs:\n%s", name, coloured)
 			}
 			for _, line := range bare {
-				if columns(line) > width && !strings.Contains(line, "Full log") {
+				if columns(line) > width && !strings.Contains(line, "Full log") && !strings.Contains(line, " kubectl exec ") { // commands are copied
 					t.Errorf("%s: %q is wider than %d columns", name, line, width)
 				}
 			}

@@ -37,7 +37,7 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 		if lines, ok := c.logs[logKey{f.Pod, f.Container}]; ok {
 			f.Log, f.LogError = lines, ""
 		} else if f.Container != "" && f.LogError == "" {
-			wg.Go(func() { f.Log, f.LogError = c.tail(ctx, s.Namespace, f) })
+			wg.Go(func() { f.Log, f.LogError = c.tail(ctx, s.Namespace, logKey{f.Pod, f.Container}, c.logLines) })
 		}
 	}
 	wg.Wait()
@@ -76,9 +76,9 @@ func lostLogHints(s *Summary, snap *snapshot) []string {
 		`. To keep them in later runs, set keep-pod-on-cancel: "true" in the feature-flags ConfigMap.`}
 }
 
-func (c *client) tail(ctx context.Context, namespace string, f *Failure) (lines []string, problem string) {
-	options := &corev1.PodLogOptions{Container: f.Container, TailLines: new(int64(c.logLines)), LimitBytes: new(int64(maxLogBytes))}
-	stream, err := c.core.Pods(namespace).GetLogs(f.Pod, options).Stream(ctx)
+func (c *client) tail(ctx context.Context, namespace string, of logKey, count int) (lines []string, problem string) {
+	options := &corev1.PodLogOptions{Container: of.container, TailLines: new(int64(count)), LimitBytes: new(int64(maxLogBytes))}
+	stream, err := c.core.Pods(namespace).GetLogs(of.pod, options).Stream(ctx)
 	switch {
 	case apierrors.IsForbidden(err):
 		return nil, "you need the permission to get pods/log"
@@ -96,7 +96,7 @@ func (c *client) tail(ctx context.Context, namespace string, f *Failure) (lines 
 		return nil, ""
 	}
 	lines = strings.Split(strings.TrimSuffix(string(raw), "\n"), "\n")
-	lines = lines[max(0, len(lines)-c.logLines):]
+	lines = lines[max(0, len(lines)-count):]
 	if len(raw) == maxLogBytes {
 		lines = append(lines, fmt.Sprintf("[truncated after %d KiB; the log continues]", maxLogBytes>>10))
 	}

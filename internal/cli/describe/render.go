@@ -69,7 +69,7 @@ func render(s *Summary, opts Options, height int) []string {
 	rows := tableRows(s)
 	r.layOut(rows)
 	heading, table := r.heading(), r.table(rows)
-	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.resultList(), r.failures(),
+	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.resultList(), r.failures(), r.pausedSteps(),
 		r.notes(dim, r.Hints), r.notes(yellow, r.Warnings))
 	if height == 0 || len(lines) <= height {
 		return lines

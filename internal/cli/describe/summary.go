@@ -27,6 +27,8 @@ type Summary struct {
 	Failures []*Failure `json:"failures,omitempty"`
 	// Results holds the results of the run itself, not those of its tasks.
 	Results []Result `json:"results,omitempty"`
+	// Paused lists the failed steps that wait for the user of millrace run --debug.
+	Paused []*PausedStep `json:"paused,omitempty"`
 	// Hints holds advice, such as how to keep a log that was lost.
 	Hints    []string `json:"hints,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
@@ -77,6 +79,7 @@ type Task struct {
 	failedFirst string // the value of crds.StatusFailedFirst
 	results     []crds.TaskRunResult
 	stoppedPods []string // the pods that a timeout or cancellation stopped after a step had started
+	debuggedPod string   // the pod of an unfinished TaskRun whose failed steps pause
 }
 
 const kindMatrix = "Matrix"

@@ -66,6 +66,9 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	switch t.State {
 	case Running:
 		t.State, t.Detail = progress(t, tr, pod)
+		if tr.Annotations[crds.AnnotationDebug] == "true" && !tr.IsCancelled() {
+			t.debuggedPod = tr.Status.PodName
+		}
 	case Failed, Ignored:
 		t.failure = b.taskRunFailure(t, tr, pod)
 	case Cancelled:
@@ -258,7 +261,7 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
 	case pod != nil:
 		return Queued, joinNonEmpty(": ", "waiting for a node", podScheduled(pod).Message)
 	default:
-		return Queued, queueDetail(t, tr.IsPending())
+		return Queued, queueDetail(t, tr, tr.IsPending())
 	}
 }
 
@@ -276,8 +279,10 @@ func startDetail(t *Task, tr *crds.TaskRun) string {
 }
 
 // queueDetail explains why a run has not started.
-func queueDetail(t *Task, pending bool) string {
+func queueDetail(t *Task, run metav1.Object, pending bool) string {
 	switch {
+	case pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
+		return "waiting for millrace run to upload its files; if that command has ended, delete this run and use millrace run again"
 	case pending:
 		return "pending: clear spec.status to start it"
 	case t.Reason == "":

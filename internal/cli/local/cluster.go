@@ -20,6 +20,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 
 	"millrace/crds"
+	"millrace/internal/cli/logs"
 	"millrace/reconcile/call"
 )
 
@@ -96,6 +97,26 @@ func create[T any](ctx context.Context, request *rest.Request, object *T, kind s
 	return call.Get[T](ctx, request.SetHeader("Content-Type", "application/json").Body(body), kind)
 }
 
+// get reads an object of the core API group.
+func get[T any](ctx context.Context, s *Session, resource, name string) (*T, error) {
+	return readJSON[T](ctx, s.API.Get().Namespace(s.Namespace).Resource(resource).Name(name))
+}
+
+// list returns the items that a request lists.
+func list[T any](ctx context.Context, request *rest.Request) ([]*T, error) {
+	response, err := readJSON[struct{ Items []*T }](ctx, request)
+	return response.Items, err
+}
+
+func readJSON[T any](ctx context.Context, request *rest.Request) (*T, error) {
+	object := new(T)
+	raw, err := call.Body(request.SetHeader("Accept", "application/json").Timeout(time.Minute).Do(ctx))
+	if err != nil {
+		return object, err
+	}
+	return object, json.Unmarshal(raw, object)
+}
+
 func (s *Session) runRequest(request *rest.Request, kind string) *rest.Request {
 	return request.AbsPath("/apis", crds.APIVersion).Namespace(s.Namespace).Resource(strings.ToLower(kind) + "s")
 }
@@ -128,17 +149,26 @@ func (s *Session) withHelper(ctx context.Context, helper *crds.TaskRun, use func
 
 // awaitHelper waits until the helper's step runs, and reports why if that takes long.
 func (s *Session) awaitHelper(ctx context.Context, name string) (c container, err error) {
-	const quiet = 5 * time.Second
-	start, reported := time.Now(), ""
+	start, checked, reported := time.Now(), time.Now(), ""
 	err = s.poll(ctx, name, func(helper *crds.TaskRun) (bool, error) {
-		message := helper.Succeeded().Message
 		switch steps := helper.Status.Steps; {
 		case helper.IsDone():
-			return false, fmt.Errorf("the pod that copies the files did not start: %s", message)
+			return false, fmt.Errorf("the pod that copies the files did not start: %s", helper.Succeeded().Message)
 		case len(steps) > 0 && steps[0].Running != nil:
 			c = container{helper.Status.PodName, steps[0].Container, name}
 			return true, nil
-		case message != reported && time.Since(start) > quiet:
+		case time.Since(checked) < time.Second:
+			return false, nil
+		}
+		checked = time.Now()
+		message, err := s.explainStorage(ctx, helper, time.Since(start))
+		if err != nil {
+			return false, err
+		}
+		if condition := helper.Succeeded(); message == "" && time.Since(start) > logs.QuietPeriod(condition) {
+			message = condition.Message
+		}
+		if message != "" && message != reported {
 			reported = message
 			s.printf("-- The pod that copies the files is waiting: %s\n", message)
 		}

@@ -5,20 +5,20 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/pure"
 	"millrace/reconcile/variables"
 )
 
 const (
 	helperStep = "copy"
 	// helperTimeout limits a transfer, and ends a helper that the command line could not delete.
-	helperTimeout = time.Hour
+	helperTimeout = pure.TransferTimeout
 )
 
 // An identity is what decides a step's user, its node and its admission.

@@ -44,11 +44,12 @@ type Session struct {
 
 	screen sync.Mutex // held by an open shell, and for each write of the logs
 	keys   *keyboard
+	paused map[container]bool // the steps that have had their shell; guarded by screen
 }
 
 // NewSession returns a session for one run.
 func NewSession(plan *Plan, cfg Config) *Session {
-	s := &Session{plan: plan, Config: cfg, keys: &keyboard{in: cfg.Stdin}}
+	s := &Session{plan: plan, Config: cfg, keys: &keyboard{in: cfg.Stdin}, paused: map[container]bool{}}
 	s.exec = s.execOverNetwork
 	return s
 }
@@ -77,6 +78,9 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 	case *crds.TaskRun:
 		run.Spec.Status = crds.TaskRunSpecStatusPending
 	}
+	if len(s.plan.sources) > 0 {
+		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUploading: "true"}))
+	}
 	registry, err := s.registryOf(ctx, run)
 	if err != nil {
 		return err
@@ -88,7 +92,7 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 			template := b.VolumeClaimTemplate
 			name := run.GetGenerateName() + rand.String(10)
 			s.plan.claims = append(s.plan.claims, &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: template.Labels, Annotations: template.Annotations}, Spec: template.Spec,
+				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: s.claimLabels(run, workspace, template), Annotations: template.Annotations}, Spec: template.Spec,
 			})
 			b.VolumeClaimTemplate, b.PersistentVolumeClaim = nil, &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}
 		}
@@ -118,11 +122,8 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	if (len(s.plan.sources) > 0 || s.plan.debug) && run.GetAnnotations()[crds.AnnotationChainsSigned] == "" {
 		return errors.New("the cluster's controller does not support -w ./DIR and --debug; upgrade it to this command's version")
 	}
-	for _, claim := range s.plan.claims {
-		claim.OwnerReferences = ownedBy(run)
-		if err := s.API.Post().Namespace(s.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error(); err != nil {
-			return fmt.Errorf("create a PVC: %w", err)
-		}
+	if err := s.createClaims(ctx, run); err != nil {
+		return err
 	}
 	uploaded, err := s.uploadAll(ctx, run)
 	if err != nil {
@@ -130,6 +131,9 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	}
 	// The test keeps a cancellation that arrived during the upload.
 	operations := []map[string]string{{"op": "test", "path": "/spec/status", "value": kindOf(run) + "Pending"}, {"op": "remove", "path": "/spec/status"}}
+	if len(s.plan.sources) > 0 {
+		operations = append(operations, map[string]string{"op": "remove", "path": "/metadata/labels/" + strings.ReplaceAll(crds.LabelUploading, "/", "~1")})
+	}
 	if uploaded != "" {
 		path := "/metadata/annotations/" + strings.ReplaceAll(crds.AnnotationWorkspaceInputs, "/", "~1")
 		operations = append(operations, map[string]string{"op": "add", "path": path, "value": uploaded})
@@ -142,4 +146,13 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 		return fmt.Errorf("start the run, unless it was cancelled: %w", err)
 	}
 	return nil
+}
+
+// Uploads maps each uploaded workspace to the upload's directory in it.
+func (p *Plan) Uploads() map[string]string {
+	uploads := map[string]string{}
+	for _, s := range p.sources {
+		uploads[s.workspace] = s.into
+	}
+	return uploads
 }

@@ -6,12 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/term"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/client-go/util/exec"
 
@@ -19,8 +24,7 @@ import (
 	"millrace/internal/cli/logs"
 )
 
-// pauseMessage starts the line that the entrypoint logs when a failed step pauses.
-const pauseMessage = "entrypoint: paused for debugging"
+const pauseMessage = logs.PauseMessage
 
 // WatchLogs returns a source of logs that opens a shell in each step that pauses.
 func (s *Session) WatchLogs(cluster logs.Cluster) logs.Cluster {
@@ -90,23 +94,47 @@ func (s *Session) debug(ctx context.Context, c container) {
 	defer s.screen.Unlock()
 	kubectl := c.pod + " " + s.scopeFlags()
 	// The step itself may have printed the message, and a resumed log can repeat it.
-	err := s.call(ctx, c, nil, nil, "paused")
-	if err != nil && strings.Contains(err.Error(), "not paused") {
+	if s.paused[c] {
 		return
 	}
-	if err == nil {
+	paused, err := s.callIfPaused(ctx, c, "paused")
+	if paused {
+		s.paused[c] = true
 		s.printf("-- Opening a shell in step %s of pod %s. Other logs resume when you leave it.\n", strings.TrimPrefix(c.name, "step-"), c.pod)
 		advice := fmt.Sprintf("This image has no shell. While the step is paused, run this in another terminal:\n"+
 			"  kubectl debug -it %s --target=%s --image=busybox\nThe step's files are then under /proc/1/root.", kubectl, c.name)
 		if err := s.openShell(ctx, c, advice); err != nil && !errors.As(err, new(exec.ExitError)) && ctx.Err() == nil {
 			s.printf("millrace: warning: the shell failed: %v\n", err)
 		}
-		err = s.call(ctx, c, nil, nil, s.askToContinue(ctx))
+		_, err = s.callIfPaused(ctx, c, s.askToContinue(ctx))
 	}
 	if err != nil && ctx.Err() == nil {
 		s.printf("millrace: warning: the step may still be paused: %v\nTo let it fail:\n  kubectl exec %s -c %s -- %s fail\n",
 			err, kubectl, c.name, crds.PathLocalHelper)
 	}
+}
+
+// callIfPaused runs a command for a paused step, and reports whether it did. A container that has ended is not paused. It can
+// end while the command runs, and the pod's status shows that only later, so a failed command is repeated for a while.
+func (s *Session) callIfPaused(ctx context.Context, c container, command string) (paused bool, err error) {
+	_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, 15*time.Second, true, func(context.Context) (bool, error) {
+		err = s.call(ctx, c, nil, nil, command)
+		if paused = err == nil; err != nil && (notPaused.MatchString(err.Error()) || s.hasEnded(ctx, c)) {
+			err = nil
+		}
+		return err == nil || apierrors.IsForbidden(err), nil
+	})
+	return paused, err
+}
+
+// notPaused matches the errors of entrypoint/local, the kubelet and the API server for a step that has resumed or ended.
+var notPaused = regexp.MustCompile(`not paused|container not found|in a completed pod`)
+
+func (s *Session) hasEnded(ctx context.Context, c container) bool {
+	pod, err := get[corev1.Pod](ctx, s, "pods", c.pod)
+	return apierrors.IsNotFound(err) || err == nil && slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+		return status.Name == c.name && status.State.Terminated != nil
+	})
 }
 
 func (s *Session) openShell(ctx context.Context, c container, advice string) error {

@@ -3,6 +3,7 @@ package logs
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -13,8 +14,19 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// reportWaitAfter is how long a run must wait unchanged before Config.Progress gets its condition.
-const reportWaitAfter = 5 * time.Second
+// RoutineWait is how long a healthy run may wait for its volumes and its pod without a report.
+const RoutineWait = 30 * time.Second
+
+// routineMessage matches the messages that a healthy run also has while its volumes are provisioned and its pod starts.
+var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"|^pod status "(Initialized|Ready|PodReadyToStart)`)
+
+// QuietPeriod returns how long a run waits with a condition before the user is told about it.
+func QuietPeriod(c crds.Condition) time.Duration {
+	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && routineMessage.MatchString(c.Message) {
+		return RoutineWait
+	}
+	return 5 * time.Second
+}
 
 // anyRun is *crds.TaskRun or *crds.PipelineRun.
 type anyRun interface {
@@ -28,16 +40,49 @@ func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, ke
 	read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	resource := strings.ToLower(kind) + "s"
 	if c := run.Succeeded(); p.Progress != nil && c.Reason != string(crds.TaskRunReasonRunning) { // both kinds use this reason
-		quiet, cancel := context.WithTimeout(ctx, reportWaitAfter)
+		quiet, cancel := context.WithTimeout(ctx, QuietPeriod(c))
 		defer cancel()
 		if changed, err := waitForChange(quiet, p, resource, key, run, read); err == nil || quiet.Err() == nil || ctx.Err() != nil {
 			return changed, err
 		}
-		p.mu.Lock()
-		fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, conditionText(c)), "")) //nolint:errcheck // best effort
-		p.mu.Unlock()
+		p.reportWait(kind, key, conditionText(c))
 	}
 	return waitForChange(ctx, p, resource, key, run, read)
+}
+
+func (p *logPrinter) reportWait(kind string, key types.NamespacedName, text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, text), "")) //nolint:errcheck // best effort
+}
+
+// A schedulingWait reports why a pod has no node. The API server returns an empty log for such a pod, not an error.
+type schedulingWait struct {
+	since    time.Time
+	reported string
+}
+
+func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.NamespacedName, run *crds.TaskRun) {
+	c := run.Succeeded()
+	if p.Progress == nil || run.IsDone() || c.Reason == string(crds.TaskRunReasonRunning) {
+		w.since = time.Now()
+		return
+	}
+	text, waited := "", time.Since(w.since)
+	if p.Explain != nil {
+		var err error
+		if text, err = p.Explain(ctx, run, waited); err != nil {
+			p.cancel(err)
+			return
+		}
+	}
+	if text == "" && waited >= QuietPeriod(c) {
+		text = conditionText(c)
+	}
+	if text != "" && text != w.reported {
+		w.reported = text
+		p.reportWait(crds.KindTaskRun, key, text)
+	}
 }
 
 func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {

@@ -16,6 +16,9 @@ import (
 	"millrace/reconcile/retrywait"
 )
 
+// PauseMessage starts the line that the entrypoint logs when a failed step pauses for millrace run --debug.
+const PauseMessage = "entrypoint: paused for debugging"
+
 // printAttempt prints the step logs of one attempt of a TaskRun, and continues after a log fails.
 // It returns the latest version of the TaskRun.
 func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
@@ -69,7 +72,7 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun,
 	attempt int, label string, c container) (*crds.TaskRun, error) {
 	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
-	rechecking, complete := false, false
+	rechecking, complete, scheduling := false, false, schedulingWait{since: time.Now()}
 	label += c.logPrefix
 	defer p.flushPartialLine(label, &position)
 	for {
@@ -92,6 +95,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			rechecking = true
 		case err == nil:
 			rechecking, complete = false, !progressed
+			if !position.hasOutput() {
+				scheduling.report(ctx, p, key, run)
+			}
 			run, err = p.pollRun(ctx, key, run, pollDelay.next(maxPollDelay))
 		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil

@@ -33,6 +33,9 @@ type Preview struct {
 // cannot be completed adds a warning.
 func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, onlyFailed bool) *Preview {
 	p := &Preview{}
+	if warning := UploadWarning(source); warning != "" {
+		p.warnf("%s", warning)
+	}
 	if !onlyFailed {
 		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))
 		return p

@@ -35,6 +35,9 @@ func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, o
 	if parent := metav1.GetControllerOf(source); parent != nil && parent.Kind == crds.KindPipelineRun {
 		return nil, fmt.Errorf("PipelineRun %s is nested in %q; rerun the parent instead", key, parent.Name)
 	}
+	if err := checkUpload(ctx, api, source); err != nil {
+		return nil, fmt.Errorf("PipelineRun %s cannot be rerun: %w; use millrace run to upload your files again", key, err)
+	}
 	if onlyFailed && !source.IsDone() {
 		return nil, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)
 	}

@@ -43,7 +43,7 @@ func (r *Run) Wait(ctx context.Context, api rest.Interface, name string) (condit
 		run, err := r.send(ctx, r.request(api.Get()).Name(name).Timeout(time.Minute))
 		switch {
 		case err == nil:
-			lastRead, condition = time.Now(), run.Succeeded()
+			lastRead, condition, r.completed = time.Now(), run.Succeeded(), run
 			return run.IsDone(), nil
 		case apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || time.Since(lastRead) > maxOutage:
 			return false, err
@@ -53,6 +53,15 @@ func (r *Run) Wait(ctx context.Context, api rest.Interface, name string) (condit
 	})
 	return condition, err
 }
+
+// IsDone reports whether the created run is known to have completed.
+func (r *Run) IsDone(ctx context.Context, api rest.Interface) bool {
+	run, err := r.send(ctx, r.request(api.Get()).Name(r.Object.GetName()).Timeout(10*time.Second))
+	return err == nil && run.IsDone()
+}
+
+// Completed returns the run as Wait last read it.
+func (r *Run) Completed() metav1.Object { return r.completed }
 
 // Cancel cancels the created run.
 func (r *Run) Cancel(ctx context.Context, api rest.Interface) error {

@@ -34,6 +34,7 @@ type embedder struct {
 	propagates       bool                  // Tasks see the pipeline's params and workspaces, as when Pipelines-as-Code embeds them
 	unresolved       []nameRef             // the references by name that have no local definition
 	missing          []error               // what the user must still supply, reported together
+	rivalsNoted      map[*lint.Object]bool
 }
 
 type nameRef struct{ kind, name string }
@@ -72,9 +73,12 @@ func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.Re
 	if local == nil {
 		appendOnce(&e.run.External, fmt.Sprintf("%s %q", kind, name))
 		e.unresolved = append(e.unresolved, nameRef{kind, name})
-	} else if e.embeddings++; e.embeddings > maxEmbeddings {
+		return nil, nil //nolint:nilnil // an external definition is not an error
+	}
+	if e.embeddings++; e.embeddings > maxEmbeddings {
 		return nil, fmt.Errorf("the run would embed more than %d definitions; apply some to the cluster and leave their files out", maxEmbeddings)
 	}
+	e.noteRivals(local)
 	return local, nil
 }
 

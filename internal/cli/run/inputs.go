@@ -2,6 +2,7 @@ package run
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 
 	"millrace/crds"
 	"millrace/crds/validation"
@@ -31,7 +33,7 @@ type Source struct {
 	Disabled  map[lint.Rule]bool
 }
 
-// Loaded holds the objects of a Source. Its report has errors only for the objects that the run uses.
+// Loaded holds the objects of a Source. Its report has errors only for the objects and tasks that the run uses.
 type Loaded struct {
 	*lint.Inputs
 
@@ -71,12 +73,15 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 	l := r.loaded
 	if err != nil {
 		if l != nil { // the object that the user means may be one that cannot be decoded
-			l.reportOn(func(o *lint.Object) bool { return o.Typed == nil })
+			l.reportOn(func(o *lint.Object, _ lint.Finding) bool { return o.Typed == nil })
 		}
 		return l, err
 	}
 	used := usedObjects(l.Inputs, l.Target, args)
-	l.reportOn(func(o *lint.Object) bool { return used[o] })
+	pipeline := cmp.Or(pipelineOf(l.Inputs, l.Target), l.Target)
+	l.reportOn(func(o *lint.Object, f lint.Finding) bool {
+		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, args))
+	})
 	for _, name := range placeholdersIn(slices.Collect(maps.Keys(used))) {
 		if value, ok := fromGit[name]; ok && !isGiven(name) {
 			l.FromCheckout = append(l.FromCheckout, name+"="+value)
@@ -114,13 +119,32 @@ func (r *reader) read() error {
 	return err
 }
 
-// reportOn reduces the report to the findings about the used objects. Any other error becomes a
+// isInOmittedTask reports whether a field of the top-level Pipeline or PipelineRun belongs to a task that is left out.
+func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
+	spec, prefix := &crds.PipelineSpec{}, "spec"
+	switch v := o.Typed.(type) {
+	case *crds.Pipeline:
+		spec = &v.Spec
+	case *crds.PipelineRun:
+		spec, prefix = cmp.Or(v.Spec.PipelineSpec, spec), "spec.pipelineSpec"
+	}
+	for list, tasks := range map[string][]crds.PipelineTask{"tasks": spec.Tasks, "finally": spec.Finally} {
+		for i := range tasks {
+			if args.omits(tasks[i].Name) && strings.HasPrefix(field, fmt.Sprintf("%s.%s[%d]", prefix, list, i)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// reportOn reduces the report to the findings about what the run uses. Any other error becomes a
 // warning. Portability to Tekton does not matter here.
-func (l *Loaded) reportOn(isUsed func(*lint.Object) bool) {
+func (l *Loaded) reportOn(isUsed func(*lint.Object, lint.Finding) bool) {
 	used := map[lint.Finding]bool{}
 	for _, o := range l.Objects {
 		for _, f := range o.Findings {
-			used[f] = used[f] || isUsed(o)
+			used[f] = used[f] || isUsed(o, f)
 		}
 	}
 	all := l.Report.Findings

@@ -1,6 +1,7 @@
 // Package run builds and creates the run that `millrace run` starts from local files.
 //
-//	Load: lint, select, fill placeholders ──▶ New: bind -p and -w, omit tasks, embed definitions ──▶ Create ──▶ Wait
+//	Load: lint, select, fill placeholders ──▶ New: bind -p and -w, omit tasks, embed definitions ──▶ Verify
+//	──▶ Create ──▶ Wait ──▶ VerifyCompleted
 //
 // Guarantees:
 //
@@ -9,6 +10,7 @@
 //     or a warning.
 //  3. New rejects an unknown or missing param, workspace, result or placeholder.
 //  4. The input objects are never modified.
+//  5. If the run may not test what the user sent, Verify and VerifyCompleted return an error or a warning.
 package run
 
 import (
@@ -37,6 +39,7 @@ type Arguments struct {
 	Results            []string // of the tasks that Skip or Only omits
 	Placeholders       []string
 	ServiceAccount     string
+	AllowClone         bool // a clone may write to an uploaded workspace
 }
 
 // A Run is a PipelineRun or TaskRun that is ready to be created.
@@ -48,6 +51,12 @@ type Run struct {
 	External []string
 	// Warnings lists the ways in which an embedded definition differs from a referenced one.
 	Warnings []string
+
+	args      Arguments
+	doubts    []string             // the reasons why the run may use other definitions or files than the user means
+	actions   map[actionKey]string // the inlined StepActions that are named like a clone
+	uploads   map[string]string    // set by Verify
+	completed storedRun            // set by Wait
 }
 
 // New returns the run for target, which is a result of [Load].
@@ -55,16 +64,18 @@ func New(in *lint.Inputs, target *lint.Object, args Arguments) (*Run, error) {
 	if name := args.ServiceAccount; name != "" && len(content.IsDNS1123Subdomain(name)) > 0 {
 		return nil, fmt.Errorf("--service-account %s: not a valid name; use lowercase letters, digits, hyphens and dots", name)
 	}
-	e := &embedder{inputs: in, run: &Run{}}
+	e := &embedder{inputs: in, run: &Run{args: args, actions: map[actionKey]string{}}, rivalsNoted: map[*lint.Object]bool{}}
 	var err error
 	switch target.Typed.(type) {
 	case *crds.PipelineRun:
 		err = e.pipelineRun(target, nil, definition[crds.PipelineRun](target), args)
 	case *crds.Pipeline:
+		e.noteRivals(target)
 		err = e.pipelineRun(target, target, &crds.PipelineRun{}, args)
 	case *crds.TaskRun:
 		err = e.taskRun(target, nil, definition[crds.TaskRun](target), args)
 	case *crds.Task:
+		e.noteRivals(target)
 		err = e.taskRun(target, target, &crds.TaskRun{}, args)
 	default:
 		err = fmt.Errorf("a %s cannot be run", target.Kind)
@@ -98,7 +109,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		run.Spec.PipelineRef, run.Spec.PipelineSpec = nil, &pipeline.Spec
 		e.inherit(&run.ObjectMeta, local, crds.LabelPipeline)
 	}
-	owner := cmp.Or(local, target)
+	owner, written := cmp.Or(local, target), slices.Clone(run.Spec.Workspaces)
 	if err := pipelineDeclarations(owner, run.Spec.PipelineSpec).bind(&run.Spec.Params, &run.Spec.Workspaces, args); err != nil {
 		return err
 	}
@@ -115,6 +126,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 	}
 	e.missing = slices.Insert(e.missing, 0, pipelineDeclarations(owner, run.Spec.PipelineSpec).checkRequired(run.Spec.Params, run.Spec.Workspaces))
 	e.warnOfRemoteDefinitions(target, local)
+	e.noteEarlierUpload(written, run.Spec.Workspaces)
 	return sealLiterals(&run.ObjectMeta, &run.Spec)
 }
 
@@ -171,7 +183,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 		e.inherit(&run.ObjectMeta, local, crds.LabelTask)
 	}
 
-	spec := run.Spec.TaskSpec
+	spec, written := run.Spec.TaskSpec, slices.Clone(run.Spec.Workspaces)
 	declared := declarations{owner: describe(cmp.Or(local, target)), external: spec == nil}
 	if spec != nil {
 		declared.params = spec.Params
@@ -182,6 +194,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	if err := declared.bind(&run.Spec.Params, &run.Spec.Workspaces, args); err != nil {
 		return err
 	}
+	e.noteEarlierUpload(written, run.Spec.Workspaces)
 	e.missing = append(e.missing, declared.checkRequired(run.Spec.Params, run.Spec.Workspaces))
 	if spec != nil {
 		if err := e.inlineStepActions(cmp.Or(local, target), spec.Steps, visibleParams(spec.Params, run.Spec.Params)); err != nil {

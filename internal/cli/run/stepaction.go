@@ -33,6 +33,9 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, t
 		if err := inlineStepAction(step, action.Spec, taskParams); err != nil {
 			return fmt.Errorf("cannot embed %s: %w", describe(local), err)
 		}
+		if cloneName.MatchString(local.Name) {
+			e.run.actions[actionKey{step.Name, step.Image}] = local.Name
+		}
 	}
 	return nil
 }

@@ -130,18 +130,19 @@ internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli
   internal/inspect, internal/leader, internal/manager, internal/runs, internal/runs/prune, internal/settings, internal/testing/released,
   internal/testing/simulation/apiserver, reconcile, reflector, wire, workqueue]
 internal/cli/complete: [crds]
-internal/cli/describe: [crds, crds/graph, crds/reference, internal/cli/terminal, internal/pure, reconcile/rerun, reconcile/retrywait]
+internal/cli/describe: [crds, crds/graph, crds/reference, internal/cli/logs, internal/cli/terminal, internal/pure, reconcile/rerun, reconcile/retrywait]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/testing/cputime,
   internal/yamlread, reconcile/variables, webhook]
-internal/cli/local: [crds, crds/defaulting, internal/archive, internal/cli/logs, internal/cli/terminal, reconcile/call, reconcile/variables]
+internal/cli/local: [crds, crds/defaulting, internal/archive, internal/cli/logs, internal/cli/terminal, internal/pure,
+  reconcile/call, reconcile/variables]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/config, internal/manager, internal/resolver/git, internal/settings,
   reconcile/rerun, reconcile/resolution]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
-internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/cli/lint, reconcile/call, reconcile/concurrency,
-  reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables]
+internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/cli/lint, internal/pure, reconcile/call,
+  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables]
 internal/cli/terminal: []
 internal/cli/why: [internal/cli/terminal, internal/guard, internal/inspect, shard, workqueue]
 internal/config: [internal/config/option, internal/egress, internal/settings, internal/testing/released, internal/tracing, internal/yamlread,
@@ -204,7 +205,7 @@ examples/tour: [internal/inspect, internal/testing/stagetest]
 examples/wait: [crds, fifo, handler, indexer, internal/testing/simulation/apiserver, reconcile, reflector, workqueue]
 hack/pictures: [crds, fifo, indexer, internal/inspect, internal/testing/modelcluster, reconcile, reflector, workqueue]
 test/acceptance: []
-test/e2e: [crds, internal/cli/describe, internal/testing/audit, internal/testing/cgroup, internal/testing/remotes, internal/trust]
+test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/testing/audit, internal/testing/cgroup, internal/testing/remotes, internal/trust]
 test/e2efaults: [crds, internal/testing/faultproxy, internal/testing/simulation, internal/testing/simulation/apiserver]
 test/latency: [internal/testing/audit, internal/testing/benchreport]
 test/library: [fifo, handler, indexer, internal/testing/simulation/apiserver, predicate, reconcile, reconcile/call, reflector, transform, wire, workqueue]

@@ -1,0 +1,51 @@
+package describe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/internal/cli/logs"
+)
+
+// A PausedStep is a failed step that millrace run --debug has paused.
+type PausedStep struct {
+	Task      string `json:"task"`
+	Step      string `json:"step"`
+	Pod       string `json:"pod"`
+	Container string `json:"container"`
+}
+
+// addPausedSteps finds the paused steps by their logs, because their containers are simply running.
+func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
+	const lines = 100 // a background process may have written after the message
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	visit := func(path string, t *Task) {
+		i := slices.IndexFunc(t.Steps, func(step *Step) bool { return step.State == Running })
+		if t.debuggedPod == "" || i < 0 {
+			return
+		}
+		step := t.Steps[i]
+		log, _ := c.tail(ctx, s.Namespace, logKey{t.debuggedPod, step.container}, lines)
+		if slices.ContainsFunc(log, func(line string) bool { return strings.Contains(line, logs.PauseMessage) }) {
+			t.Detail = fmt.Sprintf("step %s has failed and is paused for debugging", step.Name)
+			s.Paused = append(s.Paused, &PausedStep{path, step.Name, t.debuggedPod, step.container})
+		}
+	}
+	visit(s.Name, s.Task)
+	walk(s.Task, "", visit)
+}
+
+func (r *renderer) pausedSteps() (lines []string) {
+	for _, p := range r.Paused {
+		target := strings.TrimSpace(fmt.Sprintf("%s -c %s -n %s %s", p.Pod, p.Container, r.Namespace, r.clusterFlags))
+		lines = append(lines, r.wrapped(yellow, "", plain(fmt.Sprintf("%s is paused in step %s by millrace run --debug, until it times out", p.Task, p.Step)), 3)...)
+		lines = append(lines, // never wrapped, so that they can be copied
+			plain(fmt.Sprintf("To open a shell: kubectl exec -it %s -- %s shell", target, crds.PathLocalHelper)),
+			plain(fmt.Sprintf("To let it fail:  kubectl exec %s -- %s fail", target, crds.PathLocalHelper)))
+	}
+	return lines
+}

@@ -1,0 +1,200 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"millrace/crds"
+	"millrace/internal/pure"
+	"millrace/reconcile/call"
+)
+
+// This file creates and deletes the PVCs of a session. A PVC outlives its run for a rerun, until a later upload deletes it.
+// Deleting is optional: a user without the permissions keeps the PVCs until their runs are deleted.
+
+const (
+	resourceClaims = "persistentvolumeclaims"
+
+	// These are the values of crds.LabelTemporary.
+	awaitingDownload = "awaiting-download"
+	released         = "released"
+
+	// keptFailures is how many earlier failed runs of one name keep their uploads for millrace rerun --failed.
+	keptFailures = 2
+)
+
+// claimLabels returns the labels of the PVC that replaces a workspace's template.
+func (s *Session) claimLabels(run metav1.Object, workspace string, template *corev1.PersistentVolumeClaim) map[string]string {
+	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC]
+	switch {
+	case cleanup == "false", cleanup != "true" && !slices.Contains(s.plan.uploaded(), workspace):
+		return template.Labels
+	case slices.Contains(s.plan.downloaded(), workspace):
+		return labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: awaitingDownload})
+	default:
+		return labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
+	}
+}
+
+// createClaims deletes the PVCs that earlier runs no longer need, and creates those of run.
+func (s *Session) createClaims(ctx context.Context, run metav1.Object) error {
+	if len(s.plan.claims) == 0 {
+		return nil
+	}
+	quotaDelay := 3 * time.Second // a quota counts a deleted PVC for a moment longer
+	if s.deleteExpiredClaims(ctx, "") {
+		quotaDelay = 20 * time.Second
+	}
+	for _, claim := range s.plan.claims {
+		claim.OwnerReferences = ownedBy(run)
+		var err error
+		_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, quotaDelay, true, func(context.Context) (bool, error) {
+			err = s.API.Post().Namespace(s.Namespace).Resource(resourceClaims).Body(claim).Do(ctx).Error()
+			return !exceedsQuota(err), nil
+		})
+		if exceedsQuota(err) {
+			return fmt.Errorf("create a PVC: %w\n%s", err, s.quotaAdvice(ctx, run))
+		} else if err != nil {
+			return fmt.Errorf("create a PVC: %w", err)
+		}
+	}
+	return nil
+}
+
+func exceedsQuota(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
+}
+
+// quotaAdvice names the other runs that own PVCs.
+func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
+	claims, _ := list[metav1.PartialObjectMetadata](ctx, s.API.Get().Namespace(s.Namespace).Resource(resourceClaims))
+	holders := map[string]bool{}
+	for _, claim := range claims {
+		for _, owner := range claim.OwnerReferences {
+			if owner.UID != run.GetUID() && (owner.Kind == crds.KindPipelineRun || owner.Kind == crds.KindTaskRun) {
+				holders[strings.ToLower(owner.Kind)+"/"+owner.Name] = true
+			}
+		}
+	}
+	if len(holders) == 0 {
+		return "Delete a PVC, request less storage, or ask your administrator to raise the quota."
+	}
+	names := slices.Sorted(maps.Keys(holders))
+	return fmt.Sprintf("These runs hold PVCs: %s\nTo free a PVC, delete a run that you no longer need:\n  kubectl delete %s %s\n"+
+		"With the annotation %s: \"true\", a run deletes its PVCs when it completes.", pure.List(names), names[0], s.scopeFlags(), crds.AnnotationAutoCleanupPVC)
+}
+
+// Release reports that no download will follow. If run has asked for cleanup and has completed, Release deletes its PVCs.
+// It also works after an interrupt.
+func (s *Session) Release(ctx context.Context, run metav1.Object) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // it may come from a Pipeline in the cluster
+	for _, claim := range s.plan.claims {
+		if state := claim.Labels[crds.LabelTemporary]; state == awaitingDownload || cleanup && state == "" {
+			_ = s.patchClaim(ctx, claim.Name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelTemporary, released))
+		}
+	}
+	if cleanup && len(s.plan.claims) > 0 {
+		s.deleteExpiredClaims(ctx, run.GetUID())
+	}
+}
+
+// A claimUser holds the fields of a run that decide whether it needs its PVCs.
+type claimUser struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		Params     crds.Params             `json:"params"`
+		Workspaces []crds.WorkspaceBinding `json:"workspaces"`
+	} `json:"spec"`
+	Status struct {
+		Conditions     crds.Conditions `json:"conditions"`
+		CompletionTime *metav1.Time    `json:"completionTime"`
+	} `json:"status"`
+}
+
+func (u *claimUser) uses(claim string) bool {
+	return slices.ContainsFunc(u.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == claim }) ||
+		slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim
+		})
+}
+
+// deleteExpiredClaims deletes the PVCs that no run needs, and reports whether there were any. If owner is not empty, it
+// deletes only that run's.
+func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (deleted bool) {
+	claims, _ := list[metav1.PartialObjectMetadata](ctx, s.API.Get().Namespace(s.Namespace).Resource(resourceClaims).Param("labelSelector", crds.LabelTemporary))
+	if len(claims) == 0 {
+		return false
+	}
+	var runs []*claimUser
+	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
+		listed, err := list[claimUser](ctx, s.runRequest(s.API.Get(), kind).Param("labelSelector", "!tekton.dev/pipelineTask"))
+		if err != nil {
+			return false
+		}
+		runs = append(runs, listed...)
+	}
+	for _, claim := range expiredClaims(claims, runs, time.Now()) {
+		if owner == "" || claim.OwnerReferences[0].UID == owner {
+			deleted = s.deleteClaim(ctx, claim) == nil || deleted
+		}
+	}
+	return deleted
+}
+
+// expiredClaims returns the claims whose runs have all completed, except those of the latest failures of each name.
+func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, now time.Time) (expired []*metav1.PartialObjectMetadata) {
+	slices.SortStableFunc(claims, func(a, b *metav1.PartialObjectMetadata) int {
+		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
+	})
+	failures := map[string][]types.UID{} // the owners that keep their claims, by generateName
+	for _, claim := range claims {
+		i := slices.IndexFunc(runs, func(run *claimUser) bool {
+			return len(claim.OwnerReferences) > 0 && claim.OwnerReferences[0].UID == run.UID
+		})
+		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) })
+		if i < 0 || len(users) == 0 || slices.ContainsFunc(users, func(run *claimUser) bool { return run.Status.CompletionTime == nil }) {
+			continue
+		}
+		owner := runs[i]
+		last := slices.MaxFunc(users, func(a, b *claimUser) int { return a.Status.CompletionTime.Compare(b.Status.CompletionTime.Time) })
+		outcome, _ := last.Status.Conditions.Get(crds.ConditionSucceeded)
+		switch cleanup, kept := owner.Annotations[crds.AnnotationAutoCleanupPVC], failures[owner.GenerateName]; {
+		case cleanup == "false", slices.Contains(kept, owner.UID):
+		case claim.Labels[crds.LabelTemporary] == awaitingDownload && now.Sub(last.Status.CompletionTime.Time) < helperTimeout:
+		case cleanup != "true" && outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && len(kept) < keptFailures:
+			failures[owner.GenerateName] = append(kept, owner.UID)
+		default:
+			expired = append(expired, claim)
+		}
+	}
+	return expired
+}
+
+// deleteClaim deletes a PVC as the controller's cleanup does. Completed pods would keep it from being removed, and they
+// stay for their logs, so the protection is removed too.
+func (s *Session) deleteClaim(ctx context.Context, claim *metav1.PartialObjectMetadata) error {
+	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &claim.UID}}
+	if err := s.API.Delete().Namespace(s.Namespace).Resource(resourceClaims).Name(claim.Name).Body(options).Do(ctx).Error(); err != nil {
+		return err
+	}
+	return call.UnlessGone(s.patchClaim(ctx, claim.Name, types.StrategicMergePatchType,
+		`{"metadata":{"$deleteFromPrimitiveList/finalizers":["kubernetes.io/pvc-protection"]}}`))
+}
+
+func (s *Session) patchClaim(ctx context.Context, name string, kind types.PatchType, patch string) error {
+	return s.API.Patch(kind).Namespace(s.Namespace).Resource(resourceClaims).Name(name).Body([]byte(patch)).Do(ctx).Error()
+}

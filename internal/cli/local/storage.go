@@ -1,0 +1,130 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/cli/logs"
+	"millrace/reconcile/call"
+)
+
+// This file explains why a pod waits for storage. It reads PVCs and their events, which the roles view and edit allow.
+// StorageClasses would not settle the question: a PVC can bind to an existing volume whose class has no such object.
+
+const (
+	// storageSettles is how long a new PVC may go unnoticed by the scheduler and the volume controller.
+	storageSettles = 2 * time.Second
+	// storagePatience is how long something else has to create what is missing.
+	storagePatience = 10 * time.Second
+)
+
+// A StorageError names a missing PVC or StorageClass that a pod would wait for until it times out.
+type StorageError string
+
+func (e StorageError) Error() string { return string(e) }
+
+// ExplainWaits returns the logs.Config.Explain of a created run.
+func (s *Session) ExplainWaits(run metav1.Object) func(context.Context, *crds.TaskRun, time.Duration) (string, error) {
+	return func(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
+		text, err := s.explainStorage(ctx, task, waited)
+		if err != nil && task.UID != run.GetUID() && !s.allTasksLackStorage(ctx, run) {
+			err = nil // another task may create what is missing
+		}
+		return text, err
+	}
+}
+
+// allTasksLackStorage reports whether each unfinished child of a PipelineRun is known to wait for missing storage.
+func (s *Session) allTasksLackStorage(ctx context.Context, run metav1.Object) bool {
+	pipeline, err := call.Get[crds.PipelineRun](ctx, s.runRequest(s.API.Get(), crds.KindPipelineRun).Name(run.GetName()), crds.KindPipelineRun)
+	if err != nil {
+		return false
+	}
+	tasks, err := list[crds.TaskRun](ctx, s.runRequest(s.API.Get(), crds.KindTaskRun).Param("labelSelector", "tekton.dev/pipelineRunUID="+string(run.GetUID())))
+	return err == nil && len(tasks) == len(pipeline.Status.ChildReferences) && !slices.ContainsFunc(tasks, func(task *crds.TaskRun) bool {
+		_, err := s.explainStorage(ctx, task, storagePatience)
+		return err == nil && !task.IsDone()
+	})
+}
+
+// explainStorage returns what is wrong with the PVCs of a TaskRun's pod, or "". The error is a StorageError.
+func (s *Session) explainStorage(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
+	if waited < storageSettles || task.Succeeded().Reason != string(crds.TaskRunReasonPending) {
+		return "", nil
+	}
+	for _, name := range s.claimsOf(ctx, task) {
+		text, missing := s.explainClaim(ctx, name, waited)
+		if missing && waited >= storagePatience {
+			return text, StorageError(text)
+		} else if text != "" {
+			return text, nil
+		}
+	}
+	return "", nil
+}
+
+// claimsOf returns the PVCs of a TaskRun's pod, or those of its workspaces if the pod cannot be read.
+func (s *Session) claimsOf(ctx context.Context, task *crds.TaskRun) (names []string) {
+	pod, err := get[corev1.Pod](ctx, s, "pods", task.Status.PodName)
+	for _, volume := range pod.Spec.Volumes {
+		if claim := volume.PersistentVolumeClaim; claim != nil {
+			names = append(names, claim.ClaimName)
+		}
+	}
+	for _, b := range task.Spec.Workspaces {
+		if claim := b.PersistentVolumeClaim; apierrors.IsForbidden(err) && claim != nil && !strings.Contains(claim.ClaimName, "$(") {
+			names = append(names, claim.ClaimName)
+		}
+	}
+	return names
+}
+
+// explainClaim returns why a PVC has no volume, and whether the cause is certainly a missing object.
+func (s *Session) explainClaim(ctx context.Context, name string, waited time.Duration) (text string, missing bool) {
+	claim, err := get[corev1.PersistentVolumeClaim](ctx, s, resourceClaims, name)
+	switch {
+	case apierrors.IsNotFound(err):
+		return fmt.Sprintf("PVC %q does not exist in namespace %s; create it, or correct the name", name, s.Namespace), true
+	case err != nil || claim.Spec.VolumeName != "":
+		return "", false
+	}
+	class := ""
+	if claim.Spec.StorageClassName != nil {
+		class = *claim.Spec.StorageClassName
+	}
+	const fix = "set storageClassName in the workspace's volumeClaimTemplate to a class from kubectl get storageclass"
+	noClass := fmt.Sprintf("PVC %q names no StorageClass, the cluster has no default one, and no volume matches; %s", name, fix)
+	if claim.Spec.StorageClassName != nil {
+		noClass = fmt.Sprintf("PVC %q has an empty storageClassName, and no volume matches; %s", name, fix)
+	}
+	events, err := list[corev1.Event](ctx, s.API.Get().Namespace(s.Namespace).Resource("events").Param("fieldSelector", "involvedObject.uid="+string(claim.UID)))
+	_, provisioning := claim.Annotations["volume.kubernetes.io/storage-provisioner"]
+	for _, event := range events {
+		switch {
+		case class == "" && event.Reason == "FailedBinding":
+			return noClass, true
+		case !provisioning && event.Reason == "ProvisioningFailed" && strings.Contains(event.Message, fmt.Sprintf("%q not found", class)):
+			return fmt.Sprintf("StorageClass %q of PVC %q does not exist; create it, or %s", class, name, fix), true
+		case event.Type == corev1.EventTypeWarning && waited >= storagePatience: // a provisioner often succeeds on its next attempt
+			text = fmt.Sprintf("PVC %q has no volume from StorageClass %q: %s", name, class, event.Message)
+		}
+	}
+	switch {
+	case text == "" && provisioning && waited >= logs.RoutineWait:
+		return fmt.Sprintf("PVC %q is being provisioned by StorageClass %q", name, class), false
+	case err == nil || provisioning || waited < storagePatience/2:
+		return text, false
+	case class == "":
+		return noClass, false
+	default:
+		return fmt.Sprintf("PVC %q has no volume yet; check that StorageClass %q exists", name, class), false
+	}
+}

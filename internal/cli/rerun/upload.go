@@ -1,0 +1,54 @@
+package rerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+)
+
+// uploadedWorkspaces returns the bindings that millrace run uploaded files to.
+func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
+	names := strings.Split(source.Annotations[crds.AnnotationLocalSource], ",")
+	return slices.DeleteFunc(slices.Clone(source.Spec.Workspaces), func(b crds.WorkspaceBinding) bool { return !slices.Contains(names, b.Name) })
+}
+
+// checkUpload returns an error if a copy of source would run without the uploaded files, or wait for a deleted PVC.
+func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
+	uploaded := uploadedWorkspaces(source)
+	if source.Labels[crds.LabelUploading] != "" || len(uploaded) > 0 && source.IsPending() {
+		return errors.New("its upload did not complete")
+	}
+	for _, b := range uploaded {
+		if b.PersistentVolumeClaim == nil {
+			continue
+		}
+		request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(b.PersistentVolumeClaim.ClaimName)
+		claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
+		if apierrors.IsNotFound(err) || err == nil && claim.DeletionTimestamp != nil {
+			return fmt.Errorf("the PVC of the uploaded workspace %q has been deleted", b.Name)
+		}
+	}
+	return nil
+}
+
+// UploadWarning returns why the result of a rerun may not apply to the user's files, or "" if source had no upload.
+func UploadWarning(source *crds.PipelineRun) string {
+	uploaded := uploadedWorkspaces(source)
+	if len(uploaded) == 0 {
+		return ""
+	}
+	changed := ""
+	if uploaded[0].PersistentVolumeClaim != nil { // a task gets its own copy of files that pass through a registry
+		changed = ", which earlier tasks may have changed"
+	}
+	return fmt.Sprintf("the workspace %q holds an earlier upload%s; to test your local files, use millrace run", uploaded[0].Name, changed)
+}

@@ -1,0 +1,166 @@
+package run
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+)
+
+// This file recognizes a task that checks out source over an upload. Names and scripts are only evidence, so most
+// results are not certain.
+
+var (
+	// cloneName matches names such as clone, git-clone-oci-ta and fetch-source, but not clone-database or test-checkout.
+	cloneName = regexp.MustCompile(`git-?(batch-)?clone|^(git-)?(clone|checkout)$` +
+		`|^(git-)?(clone|checkout|fetch|get|pull)(-(from|the|app))?(-(git|sources?|src|repo|repository|code))+$|^(source|src|repo)-(clone|checkout)$`)
+	// standardClone matches a reference to the catalog's or Konflux's task, by name, path or bundle.
+	standardClone = regexp.MustCompile(`(^|/)(task-)?git-clone(\.ya?ml$|[:@]|$)`)
+	// credentialWorkspace matches the workspaces that a clone only reads.
+	credentialWorkspace = regexp.MustCompile(`auth|ssh|ssl|tls|cert|cred|secret|netrc|config`)
+
+	cloneCommand = regexp.MustCompile(`\b(git(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)|gh\s+repo\s+clone|hg\s+clone|svn\s+(co|checkout|export))\s[^;&|\n]*` +
+		`|/git-init\b|(?s:\bgit\s[^\n]*\bfetch\b.*\bgit\s[^\n]*\b(checkout|reset|switch)\b)`)
+	copyCommand = regexp.MustCompile(`\b(cp|mv|rsync|tar)\s`)
+	wipeCommand = regexp.MustCompile(`(?m)(?:^|[;&]|-c)\s*rm\s+(?:-\S+\s+)+(\S+)`)
+	// branch matches whatever could keep a later command of a script from running, or change its directory.
+	branch     = regexp.MustCompile(`\b(if|case|for|while|exit|cd)\b|&&|\|\||\{`)
+	notCommand = regexp.MustCompile(`(?m)^\s*(#.*|(echo|printf)\s[^;&|\n]*)`)
+)
+
+// A clone is a task's checkout into the volume of an upload.
+type clone struct {
+	dir     string // relative to the volume
+	inStep  bool   // the task has other steps, which may be the ones that test the source
+	deletes bool   // it is known to empty dir first
+}
+
+// cloneInto returns what t checks out into one of its workspaces, or nil.
+func (t *sourceTask) cloneInto(workspace string) *clone {
+	m := t.mounts[workspace]
+	found := &clone{dir: path.Clean(m.subPath)}
+	if !slices.ContainsFunc(t.names, cloneName.MatchString) {
+		found.inStep = t.spec != nil && len(t.spec.Steps) > 1
+		if !t.hasCloneStep(workspace) {
+			return nil
+		}
+		return found
+	}
+	if workspace != "output" && (slices.Contains(t.workspaces, "output") || credentialWorkspace.MatchString(workspace)) {
+		return nil
+	}
+	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
+	if t.spec == nil {
+		found.deletes = slices.ContainsFunc(t.names[1:], standardClone.MatchString) && cmp.Or(t.param("deleteExisting"), "true") == "true"
+	} else {
+		_, always := t.wipes(workspace)
+		found.deletes = always || t.param("deleteExisting") == "true"
+	}
+	return found
+}
+
+// param returns a string param whatever its case and separators, so that deleteExisting also finds DELETE_EXISTING.
+func (t *sourceTask) param(name string) string {
+	for _, key := range slices.Sorted(maps.Keys(t.params)) {
+		if strings.EqualFold(strings.NewReplacer("task-", "", "-", "", "_", "").Replace(key), name) {
+			return t.params[key].StringVal
+		}
+	}
+	return ""
+}
+
+// A stepText holds a step's text, with params and the path of one workspace substituted.
+type stepText struct {
+	commands, dir string
+	usesWorkspace bool
+	isCloneAction bool
+	guarded       bool
+}
+
+// steps returns the path of a workspace, and the task's steps.
+func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
+	if t.spec == nil {
+		return "", nil
+	}
+	root = path.Join(crds.PathWorkspaces, workspace)
+	for _, w := range t.spec.Workspaces {
+		if w.Name == workspace {
+			root = path.Clean(cmp.Or(w.MountPath, root))
+		}
+	}
+	values := valuesOf(t.inherited, t.params).With(map[string]string{"workspaces." + workspace + ".path": root})
+	template := cmp.Or(t.spec.StepTemplate, &crds.StepTemplate{})
+	for _, step := range t.spec.Steps {
+		whole, _ := json.Marshal([]any{step, template}) //nolint:errchkjson // the value was decoded from JSON
+		commands := values.Text(strings.Join(slices.Concat(step.Command, step.Args), " ") + "\n" + step.Script)
+		text := stepText{
+			commands: notCommand.ReplaceAllString(strings.ReplaceAll(commands, "\\\n", " "), ""),
+			dir:      path.Clean(values.Text(cmp.Or(step.WorkingDir, template.WorkingDir))),
+			guarded:  len(step.When) > 0,
+		}
+		text.usesWorkspace = strings.Contains(values.Text(values.Text(string(whole))), root) || path.IsAbs(text.dir) && contains(text.dir, root)
+		names := []string{step.Name, t.actions[actionKey{step.Name, step.Image}]}
+		if step.Ref != nil {
+			names = append(names, referenceNames(step.Ref.Name, step.Ref.ResolverRef)...)
+		}
+		text.isCloneAction = slices.ContainsFunc(names, cloneName.MatchString) && !cloneCommand.MatchString(text.commands)
+		if runs, _ := evaluate(step.When, values); runs {
+			texts = append(texts, text)
+		}
+	}
+	return root, texts
+}
+
+// hasCloneStep reports whether a step checks out into a workspace, or elsewhere before a step copies files.
+func (t *sourceTask) hasCloneStep(workspace string) bool {
+	if t.spec == nil { // a Task such as git-cli takes its script as a param
+		return slices.ContainsFunc(slices.Collect(maps.Values(t.params)), func(v crds.ParamValue) bool { return cloneCommand.MatchString(v.StringVal) })
+	}
+	root, steps := t.steps(workspace)
+	clonedElsewhere := false
+	for _, step := range steps {
+		commands := cloneCommand.FindAllString(step.commands, -1)
+		mayBeInside := func(command string) bool {
+			words := strings.Fields(command)
+			target := strings.Trim(words[len(words)-1], `"'`)
+			return len(words) < 4 || !path.IsAbs(target) || contains(root, path.Clean(target))
+		}
+		clonedElsewhere = clonedElsewhere || step.isCloneAction || len(commands) > 0
+		if step.usesWorkspace && (step.isCloneAction || slices.ContainsFunc(commands, mayBeInside) || clonedElsewhere && copyCommand.MatchString(step.commands)) {
+			return true
+		}
+	}
+	return false
+}
+
+// wipes reports whether a step has a command that deletes all files of a workspace, and whether that command always runs.
+func (t *sourceTask) wipes(workspace string) (may, always bool) {
+	root, steps := t.steps(workspace)
+	for _, step := range steps {
+		for _, at := range wipeCommand.FindAllStringSubmatchIndex(step.commands, -1) {
+			target := strings.NewReplacer(`"`, "", "'", "", ";", "").Replace(step.commands[at[2]:at[3]])
+			if !path.IsAbs(target) {
+				target = path.Join(step.dir, target)
+			}
+			if target == root+"/*" {
+				may, always = true, always || !step.guarded && !branch.MatchString(step.commands[:at[2]])
+			}
+		}
+	}
+	return may, always
+}
+
+// referenceNames returns the texts that may name the target of a reference.
+func referenceNames(name string, remote crds.ResolverRef) []string {
+	return append(names(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
+}
+
+// contains reports whether the clean path inner is outer or inside it.
+func contains(outer, inner string) bool {
+	return outer == "." || outer == inner || strings.HasPrefix(inner, strings.TrimSuffix(outer, "/")+"/")
+}

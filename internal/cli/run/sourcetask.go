@@ -1,0 +1,166 @@
+package run
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/reconcile/variables"
+)
+
+// A sourceTask is a task that may run, with the uploads that it mounts. A nested pipeline is replaced by its tasks.
+type sourceTask struct {
+	path    []string        // the pipeline tasks that lead to it; empty for a TaskRun
+	names   []string        // its own name, and then those of its definition
+	spec    *crds.TaskSpec  // nil if the definition is in the cluster
+	needs   map[string]bool // the paths of the tasks and nested pipelines that complete before it starts
+	guarded bool            // a when expression may skip it
+	final   bool
+
+	params     map[string]crds.ParamValue // its own
+	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
+	workspaces []string                   // all that it binds
+	mounts     map[string]mount           // the workspaces that hold an upload
+	actions    map[actionKey]string       // the inlined StepActions that are named like a clone
+}
+
+// A mount is a directory of the volume of an uploaded workspace.
+type mount struct{ upload, subPath string }
+
+// An actionKey identifies a step that was a reference to a local StepAction.
+type actionKey struct{ step, image string }
+
+func (t *sourceTask) uses(upload string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(t.mounts)), func(m mount) bool { return m.upload == upload })
+}
+
+func (t *sourceTask) follows(other *sourceTask) bool {
+	for i := range other.path {
+		if t.needs[strings.Join(other.path[:i+1], "/")] {
+			return true
+		}
+	}
+	return false
+}
+
+// sourceTasks returns the tasks of run, which is r.Object or a result of asExecuted.
+func (r *Run) sourceTasks(run any) []*sourceTask {
+	top := sourceTask{mounts: map[string]mount{}, actions: r.actions}
+	for upload := range r.uploads {
+		top.mounts[upload] = mount{upload: upload}
+	}
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		return top.pipelineTasks(run.Spec.PipelineSpec, run.Spec.Params)
+	case *crds.TaskRun:
+		top.workspaces = names(run.Spec.Workspaces, bindingName)
+		top.define("", run.Labels, run.Spec.TaskRef, run.Spec.TaskSpec, run.Spec.Params)
+	}
+	return []*sourceTask{&top}
+}
+
+func (t *sourceTask) define(name string, labels map[string]string, ref *crds.TaskRef, spec *crds.TaskSpec, passed crds.Params) {
+	t.names, t.spec = []string{name, labels[crds.LabelTask]}, spec
+	if ref != nil {
+		t.names = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...)
+	}
+	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)
+}
+
+// pipelineTasks returns the tasks of the pipeline that t runs, or t itself if that pipeline is in the cluster.
+func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) (all []*sourceTask) {
+	if spec == nil {
+		return []*sourceTask{t}
+	}
+	params := map[string]crds.ParamValue{}
+	maps.Copy(params, t.inherited)
+	maps.Copy(params, variables.Values(spec.Params, passed))
+	values := valuesOf(params)
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has reported the faults
+	order, needs := slices.Clone(g.Order), make([]map[string]bool, len(g.Nodes))
+	for i := range spec.Finally {
+		order = append(order, len(spec.Tasks)+i)
+	}
+	for _, i := range order {
+		node := g.Nodes[i]
+		needs[i] = map[string]bool{}
+		maps.Copy(needs[i], t.needs)
+		for _, need := range node.Needs {
+			maps.Copy(needs[i], needs[need])
+			needs[i][path.Join(path.Join(t.path...), g.Nodes[need].Name)] = true
+		}
+		runs, certain := evaluate(node.When, values)
+		if !runs {
+			continue
+		}
+		child := &sourceTask{
+			path: append(slices.Clip(t.path), node.Name), needs: needs[i], guarded: t.guarded || !certain, final: t.final || node.Final,
+			inherited: params, actions: t.actions,
+		}
+		child.bind(node.PipelineTask, t.mounts, values)
+		switch own := values.Params(node.Params); {
+		case node.PipelineSpec != nil:
+			all = append(all, child.pipelineTasks(node.PipelineSpec, own)...)
+			continue
+		case node.TaskSpec != nil && !node.TaskSpec.IsCustom():
+			child.define(node.Name, node.TaskSpec.Metadata.Labels, node.TaskRef, &node.TaskSpec.TaskSpec, own)
+		default:
+			child.define(node.Name, nil, node.TaskRef, nil, own)
+		}
+		all = append(all, child)
+	}
+	return all
+}
+
+// bind sets the workspaces of t, given the uploads that its pipeline mounts.
+func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, values variables.Set) {
+	t.mounts = map[string]mount{}
+	propagated := inputUsage{params: map[string]bool{}, workspaces: map[string]bool{}}
+	embedded := crds.PipelineTask{TaskSpec: task.TaskSpec, Params: task.Params}
+	propagated.scanTask(&embedded)
+	for name, m := range outer {
+		// The tasks of a nested pipeline decide for themselves what they use.
+		if (propagated.workspaces[name] || task.PipelineSpec != nil) && !passesWorkspace(task, name) {
+			t.mounts[name] = m
+		}
+	}
+	for _, w := range task.Workspaces {
+		t.workspaces = append(t.workspaces, w.Name)
+		if m, ok := outer[cmp.Or(w.Workspace, w.Name)]; ok {
+			t.mounts[w.Name] = mount{m.upload, path.Join(m.subPath, values.Text(w.SubPath))}
+		}
+	}
+}
+
+// valuesOf returns the variables of sets of params. A later set overrides an earlier one.
+func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
+	values := variables.New()
+	for _, params := range sets {
+		values.SetParams(params)
+	}
+	return values
+}
+
+// evaluate reports whether when expressions may let a task or step run, and whether params alone decide that they do.
+func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
+	certain = true
+	for _, w := range when {
+		input, allowed := values.Text(w.Input), []string{}
+		for _, value := range w.Values {
+			allowed = append(allowed, values.Elements(value)...)
+		}
+		switch {
+		case w.CEL != "" || strings.Contains(input+strings.Join(allowed, ""), "$("):
+			certain = false
+		case slices.Contains(allowed, input) != (w.Operator == "in"):
+			return false, true
+		}
+	}
+	return true, certain
+}

@@ -1,0 +1,211 @@
+package run
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"path"
+	"strings"
+	"testing"
+
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+	"millrace/internal/cli/lint"
+)
+
+const (
+	toOutput   = `workspaces: [{name: output, workspace: source}]`
+	catalogRef = `taskRef: {name: git-clone}, ` + toOutput
+	testTask   = `{name: test, runAfter: [first], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], ` + echo + `}}`
+
+	replaces = `error: task "first" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
+		`pass --skip first; --allow-clone runs it as it is`
+	mayReplace = `task "first" looks like a clone and may replace the upload in workspace "source"; if so, pass --skip first; --allow-clone runs it as it is`
+	unused     = `no task that runs uses the workspace "source", so the result does not depend on the upload`
+)
+
+func withTasks(tasks string) string {
+	return withSpec("Pipeline", "p", `params: [{name: fetch, default: "no"}], workspaces: [{name: source}], tasks: [`+tasks+`]`)
+}
+
+// beforeTest returns a Pipeline in which the task "first", with the given fields, runs before a test of the workspace.
+func beforeTest(first string) string { return withTasks(`{name: first, ` + first + `}, ` + testTask) }
+
+// inline returns the fields of a task that runs script in the workspace.
+func inline(script string) string {
+	return fmt.Sprintf(`workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}],
+		steps: [{name: s, image: i, workingDir: $(workspaces.source.path), script: %q}]}`, script)
+}
+
+func verdict(warnings []string, err error) string {
+	if err != nil {
+		warnings = append(warnings, "error: "+err.Error())
+	}
+	return strings.Join(warnings, "\n")
+}
+
+func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
+	resolved := func(resolver, param, value string) string {
+		return beforeTest(fmt.Sprintf(`taskRef: {resolver: %s, params: [{name: %s, value: %q}]}, %s`, resolver, param, value, toOutput))
+	}
+	localClone := func(spec string) string {
+		return beforeTest(catalogRef) + withSpec("Task", "git-clone", `workspaces: [{name: output}], `+spec)
+	}
+	action := func(ref string) string {
+		return beforeTest(`workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}],
+			steps: [{name: s, ref: ` + ref + `, params: [{name: output-path, value: $(workspaces.source.path)}]}]}`)
+	}
+	for name, tc := range map[string]struct {
+		files, into string
+		args        Arguments
+		want        string
+	}{
+		"Task in the cluster": {files: beforeTest(catalogRef), want: replaces},
+		"hub":                 {files: resolved("hub", "name", "git-clone"), want: replaces},
+		"git":                 {files: resolved("git", "pathInRepo", "task/git-clone/0.9/git-clone.yaml"), want: replaces},
+		"Konflux bundle":      {files: resolved("bundles", "bundle", "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"), want: replaces},
+		"above the upload":    {files: beforeTest(catalogRef), into: "app", want: replaces},
+		"local catalog Task":  {files: localClone(`params: [{name: deleteExisting, default: "true"}], ` + echo), want: replaces},
+		"local Task that always deletes": {
+			files: localClone(`steps: [{image: i, script: "rm -rf $(workspaces.output.path)/*"}]`), want: replaces,
+		},
+		"local Task that may delete": {
+			files: localClone(`steps: [{image: i, script: "test -e go.mod && exit; rm -rf $(workspaces.output.path)/*"}]`), want: mayReplace,
+		},
+		"without deleteExisting": {files: beforeTest(catalogRef + `, params: [{name: deleteExisting, value: "false"}]`), want: mayReplace},
+		"another name":           {files: beforeTest(`taskRef: {name: fetch-source}, ` + toOutput), want: mayReplace},
+		"when is true":           {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: notin, values: ["yes"]}]`), want: replaces},
+		"when is false":          {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`)},
+		"when is unknown":        {files: beforeTest(catalogRef + `, when: [{cel: "'a' == 'a'"}]`), want: mayReplace},
+		"git clone":              {files: beforeTest(inline("git -c a=b clone \\\n https://example.test/r .")), want: mayReplace},
+		"script in a param":      {files: beforeTest(`taskRef: {name: git-cli}, params: [{name: s, value: git clone url .}], ` + toOutput), want: mayReplace},
+		"git fetch":              {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
+		"clone and copy":         {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
+		"delete and download":    {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayReplace},
+		"remote StepAction":      {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
+		"local StepAction": {
+			files: action(`{name: git-clone}`) + withSpec("StepAction", "git-clone", `params: [{name: output-path}], image: i, args: [$(params.output-path)]`),
+			want:  mayReplace,
+		},
+		"subdirectory": {
+			files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: src}]`),
+			want: `task "first" clones into src of workspace "source", which later tasks may use instead of the upload; if so, pass --skip first, ` +
+				`and upload with -w source=DIR,into=src; --allow-clone runs it as it is`,
+		},
+		"nested": {
+			files: beforeTest(`pipelineRef: {name: inner}, workspaces: [{name: w, workspace: source}]`) +
+				withSpec("Pipeline", "inner", `workspaces: [{name: w}], tasks: [{name: c, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: w}]}]`),
+			want: `error: task "first/c" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
+				`pass --skip first, or run the nested Pipeline itself with --skip c; --allow-clone runs it as it is`,
+		},
+		"TaskRun": {
+			files: withSpec("Task", "t", `workspaces: [{name: source, mountPath: /src}], steps: [{image: i, command: [git, clone, url, /src]}]`),
+			want: `the task looks like a clone and may replace the upload in workspace "source"; if so, remove the step that clones, ` +
+				`or move it to its own pipeline task and pass --skip TASK; --allow-clone runs it as it is`,
+		},
+		"source in an OCI artifact": {
+			files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused + `; the source comes from task "first"`,
+		},
+		"no user remains": {files: beforeTest(`taskRef: {name: lint}`), args: Arguments{Only: []string{"first"}}, want: unused},
+
+		"--skip":              {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
+		"--allow-clone":       {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
+		"beside the upload":   {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
+		"beside it by path":   {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source, subPath: b}]`), into: "app"},
+		"credentials":         {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: basic-auth, workspace: source}]`)},
+		"clone of a tool":     {files: beforeTest(inline("git clone --depth 1 https://example.test/r /tmp/r && /tmp/r/check ."))},
+		"comment and message": {files: beforeTest(inline("# git clone x .\necho run git clone x first"))},
+		"build directory":     {files: beforeTest(inline("rm -rf build/*; git describe"))},
+		"similar name":        {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
+		"after the test":      {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
+		"propagated workspace": {files: withSpec("PipelineRun", "r",
+			`workspaces: [{name: source, emptyDir: {}}], pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{image: i, args: [$(workspaces.source.path)]}]}}]}`)},
+	} {
+		tc.args.Workspaces = []string{"source=new-pvc:1Gi"}
+		source := Source{Paths: []string{"-"}, Stdin: strings.NewReader(tc.files), Disabled: map[lint.Rule]bool{"resolver-param": true}}
+		r, err := buildFrom(t, source, tc.args)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if got := verdict(r.Verify(nil)); got != "" {
+			t.Errorf("%s, without an upload: %s", name, got)
+		}
+		if got := verdict(r.Verify(map[string]string{"source": path.Clean(tc.into)})); got != tc.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, tc.want)
+		}
+	}
+}
+
+// A jsonServer answers each request with the YAML that the last element of its path selects.
+type jsonServer map[string]string
+
+func (s jsonServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, err := yaml.YAMLToJSON([]byte(s[path.Base(r.URL.Path)]))
+	header := http.Header{"Content-Type": {"application/json"}}
+	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(strings.NewReader(string(body)))}, err
+}
+
+func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
+	const (
+		bothRan   = `childReferences: [{name: c, pipelineTaskName: first}, {name: t, pipelineTaskName: test}]`
+		firstRan  = `childReferences: [{name: c, pipelineTaskName: first}], skippedTasks: [{name: test, reason: Because}]`
+		testRan   = `childReferences: [{name: t, pipelineTaskName: test}], skippedTasks: [{name: first, reason: Because}]`
+		noneRan   = `skippedTasks: [{name: test, reason: Because}]`
+		onlyTest  = `--only test: the task was skipped (Because); pass the -p or --result values that let it run`
+		catalog   = `{params: [{name: deleteExisting, default: "true"}], steps: [{image: i}]}`
+		inCluster = `pipelineRef: {name: p}, workspaces: [{name: source, emptyDir: {}}]`
+	)
+	guarded, noClone := beforeTest(catalogRef+`, when: [{cel: "true"}]`), beforeTest(`taskRef: {name: lint}`)
+	for name, tc := range map[string]struct {
+		files, status, firstTask string
+		only                     []string
+		want                     string
+	}{
+		"guarded clone ran":         {files: guarded, status: bothRan, firstTask: catalog, want: replaces},
+		"guarded clone was skipped": {files: guarded, status: testRan},
+		"cluster's Task clones": {
+			files: beforeTest(`taskRef: {name: prepare}, ` + toOutput), status: bothRan,
+			firstTask: `{steps: [{script: "git clone url /workspace/output"}]}`, want: mayReplace,
+		},
+		"cluster's Pipeline clones": {
+			files: withSpec("PipelineRun", "r", inCluster), firstTask: catalog,
+			status: bothRan + `, pipelineSpec: {tasks: [{name: first, ` + catalogRef + `}, ` + testTask + `]}`,
+			want:   strings.Replace(replaces, "pass --skip", "add the Pipeline's file with -f and pass --skip", 1),
+		},
+		"only user was skipped": {files: noClone, status: firstRan, want: unused},
+		"--only was skipped":    {files: noClone, status: noneRan, only: []string{"test"}, want: "error: " + onlyTest},
+		"one --only ran":        {files: noClone, status: firstRan, only: []string{"first", "test"}, want: unused + "\n" + onlyTest},
+		"nothing ran":           {files: noClone, status: noneRan, want: unused + "\nevery task was skipped, so nothing ran"},
+		"healthy":               {files: noClone, status: bothRan},
+	} {
+		r := mustBuild(t, tc.files, Arguments{Workspaces: []string{"source=new-pvc:1Gi"}, Only: tc.only})
+		if _, err := r.Verify(map[string]string{"source": "."}); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		completed := *r.Object.(*crds.PipelineRun)
+		if err := yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+tc.status+`}`), &completed.Status); err != nil {
+			t.Fatal(err)
+		}
+		r.completed = &completed
+		server := jsonServer{"taskruns": `{items: [{metadata: {name: c}, status: {taskSpec: ` + tc.firstTask + `}}]}`}
+		api := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: server}).RESTClient()
+		if got := verdict(r.VerifyCompleted(t.Context(), api)); got != tc.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, tc.want)
+		}
+	}
+}
+
+func TestVerifyWarnsOfTheUploadOfAnExportedRun(t *testing.T) {
+	exported := object("TaskRun", "r", `, uid: u, annotations: {millrace.dev/local-source: source}}, spec: {taskRef: {name: t},
+		workspaces: [{name: source, persistentVolumeClaim: {claimName: old}}]`)
+	const want = `the workspace "source" holds an earlier upload, which tasks may have changed; pass -w source=./DIR to run on your files`
+	if got := verdict(mustBuild(t, exported, Arguments{}).Verify(nil)); got != want {
+		t.Errorf("got %q", got)
+	}
+	if got := verdict(mustBuild(t, exported, Arguments{Workspaces: []string{"source=new-pvc:1Gi"}}).Verify(nil)); got != "" {
+		t.Errorf("with another binding: %q", got)
+	}
+}

@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestRunRefusesACloneThatWouldReplaceTheUpload(t *testing.T) {
+	args := []string{"run", "-f", "testdata/run/clone-replaces-upload.yaml", "-w", "source=" + t.TempDir(), "--kubeconfig=/nowhere"}
+	const want = `millrace: task "clone" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
+		"pass --skip clone; --allow-clone runs it as it is\n"
+	for _, flag := range []string{"--dry-run", "--dry-run=false"} {
+		if code, out, errOut := runCLI(t, nil, append(args, flag)...); code != exitUsage || out != "" || errOut != want {
+			t.Errorf("%s: exit code %d, stdout %q, stderr %q", flag, code, out, errOut)
+		}
+	}
+	for flag, clones := range map[string]bool{"--skip=clone": false, "--allow-clone": true} {
+		if code, out, errOut := runCLI(t, nil, append(args, "--dry-run", flag)...); code != 0 || errOut != "" || strings.Contains(out, "rm -rf") != clones {
+			t.Errorf("%s: exit code %d, stderr %q, stdout:\n%s", flag, code, errOut, out)
+		}
+	}
+}
+
+func TestErrorInAnOmittedTaskDoesNotStopTheRun(t *testing.T) {
+	for flag, want := range map[string]int{"--skip=clone": 0, "--only=test": 0, "--skip=test": exitUsage} {
+		code, out, errOut := runCLI(t, nil, "run", "-f", "testdata/run/skip-still-lints-skipped-task.yaml", "-w", "source="+t.TempDir(), "--dry-run", flag)
+		if code != want || strings.Contains(out, "name: test") != (want == 0) || strings.Contains(errOut, ": warning: spec.tasks[0]") != (want == 0) {
+			t.Errorf("%s: exit code %d, stderr %q, stdout:\n%s", flag, code, errOut, out)
+		}
+	}
+}
+
+func TestRunWarnsOfADefinitionThatTwoFilesHave(t *testing.T) {
+	pipeline, err := os.ReadFile("testdata/run/stale-duplicate-task.yaml")
+	must(t, err)
+	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: check}, spec: {steps: [{image: %s}]}}"
+	for kind, tc := range map[string]struct{ referrer, definition string }{
+		"Task": {string(pipeline), task},
+		"Pipeline": {
+			"{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {pipelineRef: {name: check}}}",
+			"{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: check}, spec: {tasks: [{name: t, taskSpec: {steps: [{image: %s}]}}]}}",
+		},
+		"StepAction": {
+			"{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{name: a, ref: {name: check}}, {name: b, ref: {name: check}}]}}",
+			"{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: check}, spec: {image: %s}}",
+		},
+	} {
+		t.Chdir(t.TempDir())
+		must(t, os.Mkdir("tasks", 0o755))
+		must(t, os.WriteFile("pipeline.yaml", []byte(tc.referrer), 0o644))
+		must(t, os.WriteFile("check.old.yaml", fmt.Appendf(nil, tc.definition, "old"), 0o644))
+		for image, want := range map[string]string{
+			"old": "",
+			"new": "millrace: warning: " + kind + ` "check" is defined in check.old.yaml:1, which the run uses, and differently in tasks/check.yaml:1; ` +
+				"remove one, or leave it out of -f\n",
+		} {
+			must(t, os.WriteFile(filepath.Join("tasks", "check.yaml"), fmt.Appendf(nil, tc.definition, image), 0o644))
+			if code, out, errOut := runCLI(t, nil, "run", "-f", ".", "--dry-run"); code != 0 || errOut != want || !strings.Contains(out, "image: old") {
+				t.Errorf("%s, %s: exit code %d, stderr %q, stdout:\n%s", kind, image, code, errOut, out)
+			}
+		}
+	}
+}
+
+func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
+	const refusal = "millrace: PipelineRun ci/a cannot be rerun: %s; use millrace run to upload your files again\n"
+	for want, change := range map[string]func(*rerunCluster){
+		`Warning: the workspace "w" holds an earlier upload, which earlier tasks may have changed; ` +
+			"to test your local files, use millrace run\n": func(*rerunCluster) {},
+		fmt.Sprintf(refusal, `the PVC of the uploaded workspace "w" has been deleted`): func(c *rerunCluster) {
+			delete(c.objects, "persistentvolumeclaims/shared")
+		},
+		fmt.Sprintf(refusal, "its upload did not complete"): func(c *rerunCluster) {
+			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/uploading: "true"}}`)
+		},
+	} {
+		for _, flag := range []string{"--failed", "--failed=false"} {
+			c, _ := sharedPVC(t)
+			c.put("pipelineruns/a", "metadata: {annotations: {millrace.dev/local-source: w}}")
+			change(c)
+			code, _, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", flag)
+			if refused := strings.HasPrefix(want, "millrace:"); !strings.HasSuffix(errOut, want) || refused != (code == exitFailed) || refused != (c.created == 0) {
+				t.Errorf("%s: exit code %d, created %d, stderr %q, want %q", flag, code, c.created, errOut, want)
+			}
+		}
+	}
+}

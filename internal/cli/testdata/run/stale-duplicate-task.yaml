@@ -1,0 +1,5 @@
+apiVersion: tekton.dev/v1
+kind: Pipeline
+metadata: {name: ci}
+spec:
+  tasks: [{name: check, taskRef: {name: check}}]

@@ -1,0 +1,131 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+func TestLocalRunLifecycle(t *testing.T) {
+	t.Parallel()
+	cli := program(t)
+	for name, test := range map[string]func(space, string){
+		"Pipe": space.closedPipeDeletesTheUnstartedRun, "Paused": space.pausedStepIsCancelledOrNamed, "Storage": space.missingStorageIsNamed,
+		"Quota": space.uploadsDoNotPileUp, "Rerun": space.rerunNamesTheEarlierUpload, "Clone": space.cloneInTheClusterIsNoSuccess,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newSpace(t), cli)
+		})
+	}
+}
+
+func (s space) localInput(name string) string {
+	text, err := os.ReadFile(filepath.Join("testdata/local", name+".yaml"))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return string(text)
+}
+
+func (s space) cliOutput(cli string, code int, args ...string) string {
+	s.t.Helper()
+	return s.expectExit(exec.CommandContext(s.t.Context(), cli, append(args, "-n", s.ns)...), code)
+}
+
+func (s space) closedPipeDeletesTheUnstartedRun(cli string) {
+	_, command := s.project(cli, s.localInput("closed-terminal-leaks-run"), "")
+	reader, writer, err := os.Pipe()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer writer.Close()
+	_ = reader.Close()
+	cmd := command("-w", "source=./src")
+	cmd.Stdout, cmd.Stderr = writer, writer
+	if err := cmd.Run(); cmd.ProcessState.ExitCode() != 141 {
+		s.t.Errorf("got %v, want exit code 141", err)
+	}
+	s.expectOutput(s.must("get", "taskruns,pvc", "-o", "name"), "")
+}
+
+func (s space) pausedStepIsCancelledOrNamed(cli string) {
+	_, command := s.project(cli, s.localInput("closed-terminal-leaks-run"), "")
+	stopInShell := func(signal syscall.Signal) (name string, code int) {
+		term := startInTerminal(s.t, command("-w", "source=emptyDir", "--debug"))
+		term.answer("/workspace/source> ", "")
+		_ = term.cmd.Process.Signal(signal)
+		code, screen := term.exit()
+		return regexp.MustCompile(`gone-\w+`).FindString(screen), code
+	}
+	name, code := stopInShell(syscall.SIGHUP)
+	if code != 129 {
+		s.t.Errorf("exit code %d, want 129", code)
+	}
+	s.untilReason(name, "TaskRunCancelled")
+
+	name, _ = stopInShell(syscall.SIGKILL)
+	s.untilReason(name, "Running")
+	out := s.cliOutput(cli, 0, "describe", name)
+	s.expectParts(out, name+" is paused in step s")
+	_, advice, _ := strings.Cut(out, "To let it fail:")
+	_ = exec.CommandContext(s.t.Context(), "bash", "-c", advice).Run() // the container can end before the command does
+	s.completes("taskrun/"+name, "", "exited with code 1")
+}
+
+func (s space) missingStorageIsNamed(cli string) {
+	_, command := s.project(cli, s.localInput("storage-wait-unexplained"), "")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), `millrace: StorageClass "missing" of PVC`, "which had not started")
+	out := s.expectExit(command("-w", "source=pvc:typo"), 1)
+	s.expectParts(out, `millrace: PVC "typo" does not exist`, "is cancelled")
+	s.untilReason(regexp.MustCompile(`wait-\w+`).FindString(out), "TaskRunCancelled")
+}
+
+func (s space) uploadsDoNotPileUp(cli string) {
+	s.must("create", "quota", "q", "--hard=persistentvolumeclaims=1")
+	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
+	input := s.localInput("upload-pvc-never-cleaned")
+	_, annotated := s.project(cli, input, "echo text >a")
+	s.expectParts(s.expectExit(annotated("-w", "source=./src", "--out", "source:a=."), 0), "Downloaded 1 file")
+	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
+	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
+	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
+
+	// The next upload takes the place of a successful run's, but not of a failed run's.
+	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused", "script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
+	dir, command := s.project(cli, input, "touch a")
+	s.expectExit(command("-w", "source=./src"), 0)
+	failed := regexp.MustCompile(`clean-\w+`).FindString(s.expectExit(command("-w", "source="+dir), 1))
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "exceeded quota", "These runs hold PVCs: pipelinerun/"+failed+"\n")
+}
+
+func (s space) rerunNamesTheEarlierUpload(cli string) {
+	_, command := s.project(cli, s.localInput("rerun-uses-modified-upload"), "echo ugly >a.txt")
+	s.expectExit(command("-w", "source=./src"), 1)
+	const warning = `Warning: the workspace "source" holds an earlier upload, which earlier tasks may have changed; ` +
+		"to test your local files, use millrace run\n"
+	if out := s.cliOutput(cli, 0, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
+		s.t.Errorf("the warning is not both before and after the log:\n%s", out)
+	}
+}
+
+func (s space) cloneInTheClusterIsNoSuccess(cli string) {
+	s.create(`{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: git-clone}, spec: {workspaces: [{name: output}],
+  steps: [{image: busybox, script: "rm -rf $(workspaces.output.path)/*"}]}}
+---
+{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
+  {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
+  {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: busybox, script: ls}]}}]}}`)
+	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
+
+	_, command = s.project(cli, runYAML("Pipeline", "guarded", `params: [{name: deploy, default: "no"}],
+		tasks: [{name: deploy, when: [{input: $(params.deploy), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
+	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")
+}
