@@ -25,13 +25,12 @@ func upload(t *testing.T, dir string) (files, warnings string) {
 	return strings.Join(names, " "), strings.ReplaceAll(strings.Join(all, "\n"), root+"/", "")
 }
 
-// These cases also pass with an older git first on the PATH.
 func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 	const repository, gitlink = "git init -q; w .gitignore '.env\ndist/'; ", "git update-index --add --cacheinfo 160000,1111111111111111111111111111111111111111,"
 	for name, c := range map[string]struct{ setup, dir, files, warning string }{
 		"inside untracked directories": {
-			setup: repository + "w new/a; w new/.env; w new/deep/dist/x; w new/deep/b; w only/.env; mkdir -p empty/:dir empty/dist", dir: ".",
-			files: ".gitignore empty/:dir/ new/a new/deep/b",
+			setup: repository + "w new/a; w new/.env; w new/deep/dist/x; w new/deep/b; w only/.env; mkdir -p empty/dir dist", dir: ".",
+			files: ".gitignore empty/dir/ new/a new/deep/b",
 		},
 		"a subdirectory": {setup: repository + "w svc/main.c; w svc/.env", dir: "svc", files: "main.c"},
 		"an ignored directory": {

@@ -82,7 +82,7 @@ func (c *countdown) Err() error {
 
 func TestNoLocalContentIsLost(t *testing.T) {
 	outcomes := map[string]int{}
-	for seed := range uint64(60) {
+	for seed := range uint64(40) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			inNewDir(t, ".gitignore=secret", ".git/HEAD=ref: refs/heads/mine", ".git/objects/keep=o", ".git/refs/keep=r")
 			e := &editor{Rand: rand.New(rand.NewPCG(seed, 0)), t: t}

@@ -30,6 +30,7 @@ type workTree struct {
 	files        map[string][]string // git's spellings
 	parents      map[string]bool     // the directories that hold listed files
 	repositories map[string]bool     // submodules and nested repositories, whose files are not listed
+	ignoredDirs  map[string]bool     // decides about directories without files; listed for the first one
 }
 
 func listWorkTree(dir string) (*workTree, error) {
@@ -99,6 +100,20 @@ func (w *workTree) list(flags ...string) error {
 	return err
 }
 
+func (w *workTree) listIgnoredDirs() error {
+	if w.ignoredDirs != nil {
+		return nil
+	}
+	w.ignoredDirs = map[string]bool{}
+	ignored, err := w.git("ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	for name := range strings.SplitSeq(ignored, "\x00") {
+		if dir, ok := strings.CutSuffix(name, "/"); ok {
+			w.ignoredDirs[fold(dir)] = true
+		}
+	}
+	return err
+}
+
 // fold gives one key to the names that macOS takes for the same file.
 func fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
@@ -113,6 +128,8 @@ func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 		} else if holdsFiles(filepath.Join(w.dir, name)) {
 			return false, nil // all of them are ignored
 		}
+		err := w.listIgnoredDirs()
+		return !w.ignoredDirs[key] && !w.ignoredDirs[path.Dir(key)], err // git lists "." if it ignores everything
 	case slices.Contains(spellings, name), slices.ContainsFunc(spellings, func(listed string) bool {
 		return sameFile(filepath.Join(w.dir, name), filepath.Join(w.dir, listed))
 	}):
@@ -120,7 +137,7 @@ func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 	case spellings == nil && entry.Type()&^fs.ModeSymlink == 0:
 		return false, nil
 	}
-	// The list says nothing about an empty directory, a socket, or a name that only resembles a listed one.
+	// The list says nothing about a socket, or a name that only resembles a listed one.
 	ignored, err := w.ignores(name)
 	return !ignored, err
 }
