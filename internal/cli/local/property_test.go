@@ -115,10 +115,16 @@ func (e *editor) roundTrip() (outcome string) {
 	}
 	e.edit(tr.workspace, "step")
 	e.edit(".", "local")
+	ending := e.IntN(5)
+	if ending == 0 { // a stream of one compressed block would break before its first file
+		large := make([]byte, 400<<10)
+		_, _ = rand.NewChaCha8([32]byte{}).Read(large)
+		must(t, os.WriteFile(filepath.Join(tr.workspace, "large"), large, 0o644))
+	}
 	before, remote := contents(t, "."), contents(t, tr.workspace)
 
 	var err error
-	switch e.IntN(5) {
+	switch ending {
 	case 0:
 		tr.truncate(e.Float64(), func() error { return nil })
 		outcome, err = "broken", tr.Download(t.Context(), tr.run)
@@ -132,7 +138,8 @@ func (e *editor) roundTrip() (outcome string) {
 	after, printed := contents(t, "."), tr.cluster.stderr.String()
 	defer func() {
 		if t.Failed() {
-			t.Fatalf("--out %s was %s (%v)\nuploaded %v\nbefore %v\nremote %v\nafter %v\n%s", outputs, outcome, err, uploaded, before, remote, after, printed)
+			t.Fatalf("--out %s was %s (%v)\nuploaded %v\nbefore %v\nremote %.80q\nafter %.80q\n%s",
+				outputs, outcome, err, uploaded, before, remote, after, printed)
 		}
 	}()
 	if outcome == "broken" && (err == nil || !maps.Equal(before, after)) {
