@@ -42,7 +42,8 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 	s.expectParts(out, "./deleted ./edited ./svc/main.c\n", "Left out .git, because", "Replaced .env; a copy", "warning: did not replace both,")
 	s.expectOutput(shell.run(`git remote; git add .; git ls-files | xargs; cat .env both edited .millrace-backup/*/{replaced/.env,downloaded/both} | xargs`),
 		"origin\n.gitignore both ci.log edited svc/main.c\nCI EDIT EDIT MINE CI")
-	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml; millrace run -f . -w source=. --dry-run`) // -f finds only one run
+	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml
+		millrace run -f . -w source=. --dry-run`) // -f finds only one run
 	s.expectOutput(shell.run("cat ci.log"), strings.ReplaceAll(out, s.ns, "NS"))
 }
 

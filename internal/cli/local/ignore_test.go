@@ -26,7 +26,8 @@ func upload(t *testing.T, dir string) (files, warnings string) {
 }
 
 func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
-	const repository, gitlink = "git init -q; w .gitignore '.env\ndist/'; ", "git update-index --add --cacheinfo 160000,1111111111111111111111111111111111111111,"
+	const repository = "git init -q; w .gitignore '.env\ndist/'; "
+	const gitlink = "git update-index --add --cacheinfo 160000,1111111111111111111111111111111111111111,"
 	for name, c := range map[string]struct{ setup, dir, files, warning string }{
 		"inside untracked directories": {
 			setup: repository + "w new/a; w new/.env; w new/deep/dist/x; w new/deep/b; w only/.env; mkdir -p empty/dir dist", dir: ".",
@@ -38,7 +39,9 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 			warning: "git ignores a[1]/dist/x itself, so no ignore rules from outside it apply, and these ignored files are uploaded: .env; " +
 				"to keep them local, list them in a[1]/dist/x/.gitignore",
 		},
-		"an ignored directory with its own rules": {setup: repository + "w dist/app.js; w dist/.env; w dist/.gitignore .env", dir: "dist", files: ".gitignore app.js"},
+		"an ignored directory with its own rules": {
+			setup: repository + "w dist/app.js; w dist/.env; w dist/.gitignore .env", dir: "dist", files: ".gitignore app.js",
+		},
 		"tracked files that rules match": {
 			setup: repository + "w dist/kept; w dist/other; w was; git add -f dist/kept was; rm was; w was/.env", dir: ".", files: ".gitignore dist/kept",
 		},
@@ -51,7 +54,8 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 		"a .git that is no repository": {setup: repository + "w a/.git/x; w a/.env; w a/b", dir: ".", files: ".gitignore a/b"},
 		"a linked work tree whose repository is missing": {
 			setup: "w .git 'gitdir: /missing'; w .gitignore .env; w svc/.env", dir: "svc", files: ".env",
-			warning: "the ignore rules in .gitignore do not apply, because git finds no repository that contains svc; to keep files local, list them in svc/.gitignore",
+			warning: "the ignore rules in .gitignore do not apply, because git finds no repository that contains svc; " +
+				"to keep files local, list them in svc/.gitignore",
 		},
 		"names that differ only in case or normalization": {
 			setup: "git init -q; w .gitignore 'key\ne\u0301'; w KEY; w \u00e9; if [ ! -e key ]; then w key; w e\u0301; else exit 9; fi", dir: ".",

@@ -148,7 +148,8 @@ func (e *editor) roundTrip() (outcome string) {
 	checkLocalFiles(t, uploaded, before, after, printed)
 	whole := slices.Concat(slices.Collect(maps.Values(before)), slices.Collect(maps.Values(remote)), []string{"*\n"})
 	for name, content := range after {
-		if !slices.Contains(whole, content) || strings.Contains(name, incomingPrefix) || before[name] == "" && strings.Contains(strings.ToLower(name), ".git/") {
+		if !slices.Contains(whole, content) || strings.Contains(name, incomingPrefix) ||
+			before[name] == "" && strings.Contains(strings.ToLower(name), ".git/") {
 			t.Errorf("%s is partial, temporary or inside .git", name)
 		}
 	}

@@ -32,7 +32,7 @@ func TestUploadOfFilesThatAreBeingWritten(t *testing.T) {
 	for name, c := range map[string]struct{ script, files, message string }{
 		"one save":     {script: "[ $n != 2 ] || { printf NEW >a; printf n >added; }", files: "a=NEW added=n", message: "Uploaded 2 files"},
 		"a log":        {script: "printf . >>a", files: "a=old.........", message: "warning: a keeps growing, so only its start is uploaded"},
-		"endless save": {script: "printf $((n % 10)) >a", message: "upload .: a changed while it was being copied, in each of 7 attempts; stop the program that writes it"},
+		"endless save": {script: "printf $((n % 10)) >a", message: "upload .: a changed while it was being copied, in each of 7 attempts; stop the program"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inNewDir(t, "a=old")
