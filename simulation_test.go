@@ -344,6 +344,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// If a run's pod loses its owner reference, the run must not start a retry while that pod is still running.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
+		// The retry check (invariant I28) must accept that such a run is not retried.
+		`seed=78055402 workload="controls" chaos=1`,
 		// Watch events for a pod's start and deletion arrive during a reconcile. The controller must not recreate the pod.
 		`seed=6352222 workload="storm" chaos=1`,
 		// A started pod is deleted, and its run is deleted during the next reconcile. The controller must not recreate the pod.

@@ -91,6 +91,18 @@ func controlWorkloads() []Workload {
 	}
 }
 
+// retriesRejectedPod creates a run with one retry. A webhook rejects the pod of the first attempt.
+func retriesRejectedPod(w *World) {
+	w.account("blue")
+	firstPod := func(r apiserver.Request) bool { return createsPod(r) && r.Key.Name == podName("a", 0) }
+	w.forbid("another webhook's No", firstPod, apiserver.Verdict{Reject: webhookDenied()})
+	w.creates(soon, "blue", "a", func(draw) (crds.TaskRunSpec, Expect) {
+		spec := embedded(stepOf("only", "sleep=1s"))
+		spec.Retries = 1
+		return spec, Expect{Reason: succeeded, Work: 2 * time.Minute, Controls: &ExpectedControls{}}
+	})
+}
+
 // controlUsers creates two bursts of runs while faults are being injected. It creates more runs after the controller has recovered, because only then
 // can the invariants check how quickly the controller reacts.
 func controlUsers(w *World) {

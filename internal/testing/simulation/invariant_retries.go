@@ -67,8 +67,13 @@ func holdsAttempt(run *crds.TaskRun) bool {
 }
 
 // retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
+//
+// The exception is an attempt that fails because its pod has lost its owner reference. The controller may not stop that pod, so a retry could
+// run beside it.
 func retriesListedCauses(f *Facts, report report) Check {
+	records := podRecords{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
+		records.see(e)
 		before, after, ok := taskRunUpdate(e)
 		if !ok {
 			return
@@ -84,7 +89,9 @@ func retriesListedCauses(f *Facts, report report) Check {
 				report("%s is retried after %q; it retries on %q, and is cancelled: %t", e.Key, causes, policy.On, before.IsCancelled())
 			}
 		case !before.IsDone() && stateOf(e.Resource, e.After).failed && n < after.Spec.Retries && !after.IsCancelled():
-			if causes := causesOf(after.Status); policy.retries(causes...) {
+			orphaned := after.Succeeded().Reason == string(crds.TaskRunReasonPodCreationFailed) &&
+				slices.ContainsFunc(records.of(after.UID), func(pod *podRecord) bool { return pod.key == podOf(e.After) && !pod.owned })
+			if causes := causesOf(after.Status); policy.retries(causes...) && !orphaned {
 				report("%s is not retried after %q; it retries on %q", e.Key, causes, policy.On)
 			}
 			f.Controls.NotRetried++

@@ -26,7 +26,7 @@ func Scenarios() []Workload {
 		{"ServiceAccount", "service account", noServiceAccount()},
 		{"namespace", "being terminated", namespaceTerminating("blue")},
 	}
-	all := make([]Workload, 0, len(refusals)+7)
+	all := make([]Workload, 0, len(refusals)+8)
 	for _, r := range refusals {
 		check, lasts := waitsAndSaysWhy(r.says), time.Minute
 		switch r.kind {
@@ -42,6 +42,7 @@ func Scenarios() []Workload {
 	return append(all,
 		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
 		Workload{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
+		Workload{Name: "retry after a rejected pod", Duration: 2 * time.Minute, Users: retriesRejectedPod},
 		Workload{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingBecomesInvalid, check: reportsInvalidSetting("1 minute", 0)},
 		Workload{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: invalidSettingAtStartup,
 			check: reportsInvalidSetting("soon", settingFixedAt)},

@@ -76,6 +76,13 @@ func controlMutations() []Mutation {
 			New: `if mutated("retry-on-no-codes") { cause.ExitCode = 0 }; return r.settings().Rejection(cause)`,
 		},
 		{
+			Name: "rejection-not-retried", Description: "an attempt whose pod is rejected is not retried", CaughtBy: "I28",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("retry after a rejected pod"),
+			Old: `return pl.failAttempt(failure.PodCreation(pl.Run, err))`,
+			New: `if mutated("rejection-not-retried") { return pl.failWithoutRetry(failure.PodCreation(pl.Run, err)) }
+		return pl.failAttempt(failure.PodCreation(pl.Run, err))`,
+		},
+		{
 			Name: "retry-beside-lost-pod", Description: "a retry starts while the pod on an unreachable node may still run", CaughtBy: "I1b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: timeout in a partition"),
 			Old: `return pod.Spec.NodeName != "" && !IsComplete(pod)`,
