@@ -9,7 +9,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/rerun"
-	"millrace/internal/cli/terminal"
 )
 
 func rerunCommand(getenv func(string) string) *cobra.Command {
@@ -62,9 +61,7 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			}
 			c.Println(key)
 			if follow {
-				if warning := rerun.UploadWarning(source); warning != "" { // a long log hides the one above
-					defer c.PrintErrln("Warning:", terminal.Plain(warning, ""))
-				}
+				defer preview.Remind(c.ErrOrStderr())
 				cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, Colour: useColour(getenv, c.OutOrStdout()), Progress: c.ErrOrStderr()}
 				if err := logs.Print(c.Context(), api, key, cfg, c.OutOrStdout()); err != nil {
 					return err

@@ -113,7 +113,8 @@ func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local
 	case ctx.Err() != nil || stalled:
 		c.PrintErrf("\n%s %s keeps running.\n%s", r.Kind, key, o.detachHelp(r.Kind, key))
 	default:
-		return fmt.Errorf("read the result of %s %s, which may still be running: %w\n%s", r.Kind, key, cause, strings.TrimSuffix(o.detachHelp(r.Kind, key), "\n"))
+		return fmt.Errorf("read the result of %s %s, which may still be running: %w\n%s",
+			r.Kind, key, cause, strings.TrimSuffix(o.detachHelp(r.Kind, key), "\n"))
 	}
 	return plainError(cause)
 }

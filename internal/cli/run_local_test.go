@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -65,6 +67,21 @@ func TestRunWarnsOfADefinitionThatTwoFilesHave(t *testing.T) {
 	}
 }
 
+func TestRunRepeatsItsDoubtsAfterTheSummary(t *testing.T) {
+	server := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"kind":"TaskRun","metadata":{"name":"r-1","namespace":"ci"},"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
+	})
+	used := writeInput(t, localTask+"---\n{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}}}")
+	other := writeInput(t, strings.Replace(localTask, "image: i", "image: j", 1))
+	code, _, errOut := runCLI(t, nil, "run", "-f", used, "-f", other, "-n", "ci", "--kubeconfig="+kubeconfigOf(t, server))
+	warning := fmt.Sprintf(`millrace: warning: Task "t" is defined in %s:1, which the run uses, and differently in %s:1; `, used, other) +
+		"remove one, or leave it out of -f\n"
+	if want := warning + "Created TaskRun ci/r-1\n" + warning; code != 0 || errOut != want {
+		t.Errorf("exit code %d, stderr %q, want %q", code, errOut, want)
+	}
+}
+
 func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 	const refusal = "millrace: PipelineRun ci/a cannot be rerun: %s; use millrace run to upload your files again\n"
 	for want, change := range map[string]func(*rerunCluster){
@@ -82,7 +99,8 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 			c.put("pipelineruns/a", "metadata: {annotations: {millrace.dev/local-source: w}}")
 			change(c)
 			code, _, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", flag)
-			if refused := strings.HasPrefix(want, "millrace:"); !strings.HasSuffix(errOut, want) || refused != (code == exitFailed) || refused != (c.created == 0) {
+			refused := strings.HasPrefix(want, "millrace:")
+			if !strings.HasSuffix(errOut, want) || refused != (code == exitFailed) || refused != (c.created == 0) {
 				t.Errorf("%s: exit code %d, created %d, stderr %q, want %q", flag, code, c.created, errOut, want)
 			}
 		}

@@ -98,7 +98,8 @@ func (s space) uploadsDoNotPileUp(cli string) {
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 
 	// The next upload takes the place of a successful run's, but not of a failed run's.
-	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused", "script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
+	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused",
+		"script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
 	dir, command := s.project(cli, input, "touch a")
 	s.expectExit(command("-w", "source=./src"), 0)
 	failed := regexp.MustCompile(`clean-\w+`).FindString(s.expectExit(command("-w", "source="+dir), 1))

@@ -42,7 +42,8 @@ func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
 func (r *renderer) pausedSteps() (lines []string) {
 	for _, p := range r.Paused {
 		target := strings.TrimSpace(fmt.Sprintf("%s -c %s -n %s %s", p.Pod, p.Container, r.Namespace, r.clusterFlags))
-		lines = append(lines, r.wrapped(yellow, "", plain(fmt.Sprintf("%s is paused in step %s by millrace run --debug, until it times out", p.Task, p.Step)), 3)...)
+		title := fmt.Sprintf("%s is paused in step %s by millrace run --debug, until it times out", p.Task, p.Step)
+		lines = append(lines, r.wrapped(yellow, "", plain(title), 3)...)
 		lines = append(lines, // never wrapped, so that they can be copied
 			plain(fmt.Sprintf("To open a shell: kubectl exec -it %s -- %s shell", target, crds.PathLocalHelper)),
 			plain(fmt.Sprintf("To let it fail:  kubectl exec %s -- %s fail", target, crds.PathLocalHelper)))

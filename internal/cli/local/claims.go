@@ -92,7 +92,8 @@ func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
 	}
 	names := slices.Sorted(maps.Keys(holders))
 	return fmt.Sprintf("These runs hold PVCs: %s\nTo free a PVC, delete a run that you no longer need:\n  kubectl delete %s %s\n"+
-		"With the annotation %s: \"true\", a run deletes its PVCs when it completes.", pure.List(names), names[0], s.scopeFlags(), crds.AnnotationAutoCleanupPVC)
+		"With the annotation %s: \"true\", a run deletes its PVCs when it completes.",
+		pure.List(names), names[0], s.scopeFlags(), crds.AnnotationAutoCleanupPVC)
 }
 
 // Release reports that no download will follow. If run has asked for cleanup and has completed, Release deletes its PVCs.
@@ -135,7 +136,8 @@ func (u *claimUser) uses(claim string) bool {
 // deleteExpiredClaims deletes the PVCs that no run needs, and reports whether there were any. If owner is not empty, it
 // deletes only that run's.
 func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (deleted bool) {
-	claims, _ := list[metav1.PartialObjectMetadata](ctx, s.API.Get().Namespace(s.Namespace).Resource(resourceClaims).Param("labelSelector", crds.LabelTemporary))
+	request := s.API.Get().Namespace(s.Namespace).Resource(resourceClaims).Param("labelSelector", crds.LabelTemporary)
+	claims, _ := list[metav1.PartialObjectMetadata](ctx, request)
 	if len(claims) == 0 {
 		return false
 	}

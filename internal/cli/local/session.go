@@ -92,7 +92,8 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 			template := b.VolumeClaimTemplate
 			name := run.GetGenerateName() + rand.String(10)
 			s.plan.claims = append(s.plan.claims, &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: s.claimLabels(run, workspace, template), Annotations: template.Annotations}, Spec: template.Spec,
+				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: s.claimLabels(run, workspace, template), Annotations: template.Annotations},
+				Spec:       template.Spec,
 			})
 			b.VolumeClaimTemplate, b.PersistentVolumeClaim = nil, &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}
 		}

@@ -96,7 +96,8 @@ func TestRunStartsOnlyAfterTheUploadAndOwnsEverything(t *testing.T) {
 		t.Errorf("Download returned %q", err)
 	}
 	want := []string{
-		"GET persistentvolumeclaims", "POST persistentvolumeclaims owned by the run", "POST taskruns owned by the run", "GET helper", "unpack /workspace/source/app",
+		"GET persistentvolumeclaims", "POST persistentvolumeclaims owned by the run",
+		"POST taskruns owned by the run", "GET helper", "unpack /workspace/source/app",
 		"DELETE helper", "PATCH r-1",
 		"POST taskruns owned by the run", "GET helper", "pack /workspace/source/missing", "pack /workspace/source/app", "DELETE helper",
 	}

@@ -105,7 +105,8 @@ func (s *Session) explainClaim(ctx context.Context, name string, waited time.Dur
 	if claim.Spec.StorageClassName != nil {
 		noClass = fmt.Sprintf("PVC %q has an empty storageClassName, and no volume matches; %s", name, fix)
 	}
-	events, err := list[corev1.Event](ctx, s.API.Get().Namespace(s.Namespace).Resource("events").Param("fieldSelector", "involvedObject.uid="+string(claim.UID)))
+	request := s.API.Get().Namespace(s.Namespace).Resource("events").Param("fieldSelector", "involvedObject.uid="+string(claim.UID))
+	events, err := list[corev1.Event](ctx, request)
 	_, provisioning := claim.Annotations["volume.kubernetes.io/storage-provisioner"]
 	for _, event := range events {
 		switch {

@@ -49,7 +49,7 @@ func TestStorageWaitIsExplainedByItsCause(t *testing.T) {
 	)
 	for _, tc := range []struct {
 		claim, events string
-		seconds       time.Duration
+		seconds       int
 		want          string
 	}{
 		{"", "{}", 1, ""},
@@ -68,7 +68,7 @@ func TestStorageWaitIsExplainedByItsCause(t *testing.T) {
 	} {
 		for _, pod := range []string{`{spec: {volumes: [{persistentVolumeClaim: {claimName: c}}]}}`, "forbidden"} {
 			s := fixedObjects{"p": pod, "c": tc.claim, "events": tc.events}.session()
-			got, err := s.explainStorage(t.Context(), decode[crds.TaskRun](t, waitingTask), tc.seconds*time.Second)
+			got, err := s.explainStorage(t.Context(), decode[crds.TaskRun](t, waitingTask), time.Duration(tc.seconds)*time.Second)
 			if err != nil {
 				got = "stop: " + err.Error()
 			}
@@ -86,7 +86,8 @@ func TestPipelineKeepsWaitingForAPVCThatAnotherTaskMayCreate(t *testing.T) {
 			"taskruns": `{items: [` + waitingTask + `, {status: {conditions: [{type: Succeeded, status: "` + status + `", reason: Running}]}}]}`,
 		}.session()
 		explain := s.ExplainWaits(decode[crds.PipelineRun](t, `{metadata: {name: r, uid: r}}`))
-		if text, err := explain(t.Context(), decode[crds.TaskRun](t, waitingTask), time.Minute); !strings.Contains(text, "does not exist") || (err != nil) != stops {
+		text, err := explain(t.Context(), decode[crds.TaskRun](t, waitingTask), time.Minute)
+		if !strings.Contains(text, "does not exist") || (err != nil) != stops {
 			t.Errorf("the other task is %s: got %q and %v", status, text, err)
 		}
 	}
@@ -110,7 +111,8 @@ func TestOnlyARunningContainerMayStillBePaused(t *testing.T) {
 			s.debug(t.Context(), container{pod: "p", name: "step-s"})
 			want := ""
 			if tc.warns {
-				want = "millrace: warning: the step may still be paused: connection reset\nTo let it fail:\n  kubectl exec p -n ci -c step-s -- /tekton/bin/local fail\n"
+				want = "millrace: warning: the step may still be paused: connection reset\nTo let it fail:\n" +
+					"  kubectl exec p -n ci -c step-s -- /tekton/bin/local fail\n"
 			}
 			if stderr.String() != want {
 				t.Errorf("%s: got %q, want %q", tc.failure, &stderr, want)

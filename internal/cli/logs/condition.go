@@ -18,7 +18,8 @@ import (
 const RoutineWait = 30 * time.Second
 
 // routineMessage matches the messages that a healthy run also has while its volumes are provisioned and its pod starts.
-var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"|^pod status "(Initialized|Ready|PodReadyToStart)`)
+var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"` +
+	`|^pod status "(Initialized|Ready|PodReadyToStart)`)
 
 // QuietPeriod returns how long a run waits with a condition before the user is told about it.
 func QuietPeriod(c crds.Condition) time.Duration {
@@ -62,9 +63,9 @@ type schedulingWait struct {
 	reported string
 }
 
-func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.NamespacedName, run *crds.TaskRun) {
+func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.NamespacedName, run *crds.TaskRun, log *logPosition) {
 	c := run.Succeeded()
-	if p.Progress == nil || run.IsDone() || c.Reason == string(crds.TaskRunReasonRunning) {
+	if p.Progress == nil || log.hasOutput() || run.IsDone() || c.Reason == string(crds.TaskRunReasonRunning) {
 		w.since = time.Now()
 		return
 	}

@@ -95,9 +95,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			rechecking = true
 		case err == nil:
 			rechecking, complete = false, !progressed
-			if !position.hasOutput() {
-				scheduling.report(ctx, p, key, run)
-			}
+			scheduling.report(ctx, p, key, run, &position)
 			run, err = p.pollRun(ctx, key, run, pollDelay.next(maxPollDelay))
 		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil

@@ -27,14 +27,16 @@ type Preview struct {
 	Warnings []string
 	// Err is set if the rerun would fail to start, or if Steps could not be computed.
 	Err error
+
+	upload string // the warning about an earlier upload, or ""
 }
 
 // NewPreview computes the preview of a rerun of source, using the user's credentials. A check that
 // cannot be completed adds a warning.
 func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, onlyFailed bool) *Preview {
-	p := &Preview{}
-	if warning := UploadWarning(source); warning != "" {
-		p.warnf("%s", warning)
+	p := &Preview{upload: uploadWarning(source)}
+	if p.upload != "" {
+		p.warnf("%s", p.upload)
 	}
 	if !onlyFailed {
 		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))
@@ -80,6 +82,13 @@ func (p *Preview) Announce(w io.Writer) error {
 		p.warnf("%v", p.Err)
 	}
 	return p.Print(w, w)
+}
+
+// Remind repeats the warning about an earlier upload, which a long log hides.
+func (p *Preview) Remind(w io.Writer) {
+	if p.upload != "" {
+		_, _ = fmt.Fprintln(w, "Warning:", terminal.Plain(p.upload, "")) // there is nowhere else to report the error
+	}
 }
 
 func (p *Preview) warnf(format string, args ...any) {

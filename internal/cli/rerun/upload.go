@@ -40,8 +40,8 @@ func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineR
 	return nil
 }
 
-// UploadWarning returns why the result of a rerun may not apply to the user's files, or "" if source had no upload.
-func UploadWarning(source *crds.PipelineRun) string {
+// uploadWarning returns why the result of a rerun may not apply to the user's files, or "" if source had no upload.
+func uploadWarning(source *crds.PipelineRun) string {
 	uploaded := uploadedWorkspaces(source)
 	if len(uploaded) == 0 {
 		return ""

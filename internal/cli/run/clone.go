@@ -131,7 +131,8 @@ func (t *sourceTask) hasCloneStep(workspace string) bool {
 			return len(words) < 4 || !path.IsAbs(target) || contains(root, path.Clean(target))
 		}
 		clonedElsewhere = clonedElsewhere || step.isCloneAction || len(commands) > 0
-		if step.usesWorkspace && (step.isCloneAction || slices.ContainsFunc(commands, mayBeInside) || clonedElsewhere && copyCommand.MatchString(step.commands)) {
+		copiesClone := clonedElsewhere && copyCommand.MatchString(step.commands)
+		if step.usesWorkspace && (step.isCloneAction || slices.ContainsFunc(commands, mayBeInside) || copiesClone) {
 			return true
 		}
 	}

@@ -151,7 +151,7 @@ func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
 func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
 	certain = true
 	for _, w := range when {
-		input, allowed := values.Text(w.Input), []string{}
+		input, allowed := values.Text(w.Input), make([]string, 0, len(w.Values))
 		for _, value := range w.Values {
 			allowed = append(allowed, values.Elements(value)...)
 		}

@@ -118,8 +118,8 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 		case contains(c.dir, into) || !known:
 			return fmt.Sprintf("%s looks like a clone and may replace the upload in workspace %q; if so, %s"+unless, subject, upload, advice), false
 		case contains(into, c.dir):
-			return fmt.Sprintf("%s clones into %s of workspace %q, which later tasks may use instead of the upload; if so, %s, and upload with -w %[3]s=DIR,into=%[2]s"+
-				unless, subject, c.dir, upload, advice), false
+			return fmt.Sprintf("%s clones into %s of workspace %q, which later tasks may use instead of the upload; "+
+				"if so, %s, and upload with -w %[3]s=DIR,into=%[2]s"+unless, subject, c.dir, upload, advice), false
 		}
 	}
 	return "", false
@@ -158,7 +158,9 @@ func (r *Run) asExecuted(ctx context.Context, api rest.Interface, completed stor
 	if run.Spec.PipelineSpec = cmp.Or(run.Spec.PipelineSpec, run.Status.PipelineSpec); run.Spec.PipelineSpec == nil {
 		return &run
 	}
-	var children struct{ Items []*crds.TaskRun }
+	var children struct {
+		Items []*crds.TaskRun `json:"items"`
+	}
 	if len(r.External) > 0 {
 		request := api.Get().AbsPath("/apis", crds.APIVersion).Namespace(run.Namespace).Resource(crds.ResourceTaskRuns)
 		if raw, err := call.Body(request.Param("labelSelector", "tekton.dev/pipelineRunUID="+string(run.UID)).Do(ctx)); err == nil {

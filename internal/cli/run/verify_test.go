@@ -97,7 +97,8 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		},
 		"nested": {
 			files: beforeTest(`pipelineRef: {name: inner}, workspaces: [{name: w, workspace: source}]`) +
-				withSpec("Pipeline", "inner", `workspaces: [{name: w}], tasks: [{name: c, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: w}]}]`),
+				withSpec("Pipeline", "inner", `workspaces: [{name: w}],
+					tasks: [{name: c, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: w}]}]`),
 			want: `error: task "first/c" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
 				`pass --skip first, or run the nested Pipeline itself with --skip c; --allow-clone runs it as it is`,
 		},
@@ -122,7 +123,8 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		"similar name":        {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
 		"after the test":      {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
 		"propagated workspace": {files: withSpec("PipelineRun", "r",
-			`workspaces: [{name: source, emptyDir: {}}], pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{image: i, args: [$(workspaces.source.path)]}]}}]}`)},
+			`workspaces: [{name: source, emptyDir: {}}],
+			pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{image: i, args: [$(workspaces.source.path)]}]}}]}`)},
 	} {
 		tc.args.Workspaces = []string{"source=new-pvc:1Gi"}
 		source := Source{Paths: []string{"-"}, Stdin: strings.NewReader(tc.files), Disabled: map[lint.Rule]bool{"resolver-param": true}}
