@@ -56,8 +56,7 @@ func (g *generator) workspaceBinding(c chooser, mayUseParam bool) (binding objec
 		name = "$(params.cfg)"
 	}
 	if g.claims {
-		binding["subPath"], binding["volumeClaimTemplate"] = name,
-			object{"spec": object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": "1Mi"}}}}
+		binding["subPath"], binding["volumeClaimTemplate"] = name, object{"spec": claimSpec()}
 		return binding, needsParam
 	}
 	source := pick(c, "source", "configMap", "items", "projected", "emptyDir")

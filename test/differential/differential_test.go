@@ -21,7 +21,7 @@ func checkValid(t *testing.T, in Input) {
 		if err != nil || yaml.Unmarshal(raw, &kind) != nil {
 			t.Fatalf("seed %d: %v\n%s", in.seed, err, document)
 		}
-		if kind.Kind == "ConfigMap" {
+		if kind.APIVersion == "v1" {
 			continue
 		}
 		options := validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}
@@ -54,6 +54,24 @@ func TestGeneratedRunsAreValidAndUseEveryEnabledFeature(t *testing.T) {
 			if got := strings.Contains(all.String(), feature); got != (profile == Alpha) {
 				t.Errorf("an input of profile %s has %q: %t", profile, feature, got)
 			}
+		}
+	}
+}
+
+func TestGeneratedMountsAreValidAndUseEveryKindOfVolumeAndCredential(t *testing.T) {
+	var all strings.Builder
+	for seed := 1; seed <= 200; seed++ {
+		in := Generate(seed, Options{Profile: Mounts})
+		checkValid(t, in)
+		all.Write(in.YAML)
+	}
+	for _, feature := range []string{
+		"emptyDir:", "medium: Memory", "configMap:", "secret:", "projected:", "downwardAPI:", "hostPath:", "ephemeral:", "reference: busybox",
+		"persistentVolumeClaim:", "volumeClaimTemplate:", "subPath:", "readOnly: true", "workingDir:", "sidecars:", "fsGroup:", "name: HOME",
+		"basic-auth", "ssh-auth", "dockerconfigjson", "dockercfg", "kind: PipelineRun", "xxx-xxx",
+	} {
+		if !strings.Contains(all.String(), feature) {
+			t.Errorf("no input has %q", feature)
 		}
 	}
 }

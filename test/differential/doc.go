@@ -6,6 +6,8 @@
 //   - SEEDS and FROM: the number of inputs (100) and the first seed (random).
 //   - PROFILE=alpha adds nested pipelines, artifacts, CEL and enums, and sets their feature flags on
 //     both clusters for the test.
+//   - PROFILE=mounts varies the pod instead of the values: volumes, workspaces, users, credentials,
+//     sidecars and long names. Each container prints its mounts and files, with owners and modes.
 //   - RELEASE=1: the reference has an earlier release. Values may differ, but what succeeds there
 //     must succeed.
 //   - PRESTART=1 turns prestart on. Without REFERENCE, the reference is the current cluster with

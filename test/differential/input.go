@@ -12,10 +12,12 @@ import (
 // A Profile selects the Tekton features that the generated runs may use.
 type Profile string
 
-// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default.
+// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default. Mounts varies the pod instead of the
+// values: volumes, workspaces, users, credentials, sidecars and long names.
 const (
 	Default Profile = "default"
 	Alpha   Profile = "alpha"
+	Mounts  Profile = "mounts"
 )
 
 // FeatureFlags returns the feature-flags ConfigMap entries that must be set to run the YAML generated for this profile.
@@ -40,6 +42,9 @@ const KeepsClaims = "millrace.dev/workspace-repository: none"
 // An Input is a generated test case: one TaskRun or PipelineRun, and the objects that it refers to.
 type Input struct {
 	YAML []byte
+	// HidesWorkspace is set if a container lists a workspace at the path of another of its own mounts. Releases up to
+	// 0.4.0 ran such a container without the workspace, so their success is no promise.
+	HidesWorkspace bool
 
 	seed    int
 	options Options
@@ -53,11 +58,14 @@ func Generate(seed int, options Options) Input {
 
 func generate(seed int, options Options, allowed func(path string) bool) Input {
 	c := chooser{choiceLog: &choiceLog{seed: seed, allowed: allowed}}
-	g := &generator{alpha: options.Profile == Alpha, claims: options.Claims}
+	g := &generator{alpha: options.Profile == Alpha, claims: options.Claims, pipelinesOnly: options.PipelinesOnly}
 	g.enums = g.alpha && c.chance("enums", 60)
-	if options.PipelinesOnly || c.hash("pipeline")%100 < 60 {
+	switch {
+	case options.Profile == Mounts:
+		g.mountRun(c)
+	case options.PipelinesOnly || c.hash("pipeline")%100 < 60:
 		g.pipelineRun(c)
-	} else {
+	default:
 		g.taskRun(c)
 	}
 	if options.GenerateName {
@@ -77,7 +85,7 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 		}
 		documents = append(documents, document)
 	}
-	return Input{YAML: bytes.Join(documents, []byte("---\n")), seed: seed, options: options, choices: c.taken}
+	return Input{YAML: bytes.Join(documents, []byte("---\n")), HidesWorkspace: g.hidesWorkspace, seed: seed, options: options, choices: c.taken}
 }
 
 // Shrink minimizes a failing test case by removing parts of its YAML, large parts first. It keeps a removal only if
@@ -120,6 +128,9 @@ type generator struct {
 	explicit   bool // give every param a type, because Tekton and Millrace differ on untyped params in an embedded nested Pipeline
 	objects    []object
 	usesConfig bool // the generated run refers to ConfigMaps, so they must be created too
+
+	pipelinesOnly  bool // see Options.PipelinesOnly
+	hidesWorkspace bool // see Input.HidesWorkspace
 }
 
 func (g *generator) create(kind, name string, spec object) {

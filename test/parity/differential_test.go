@@ -9,11 +9,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"millrace/test/differential"
 )
@@ -49,6 +50,9 @@ func TestDifferential(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			input := differential.Generate(seed, options)
+			if *onlyPromises && input.HidesWorkspace {
+				t.Skip("the release's success was wrong")
+			}
 			c := compare(t, sides, input)
 			if len(c.differences) > 0 && *shrink {
 				input = input.Shrink(func(smaller differential.Input) bool {
@@ -136,8 +140,8 @@ func differences(want, got map[string]any) (problems []string) {
 	all := maps.Clone(want)
 	maps.Copy(all, got)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if !reflect.DeepEqual(want[key], got[key]) {
-			problems = append(problems, fmt.Sprintf("%s:\n  reference %#v\n  got       %#v", key, want[key], got[key]))
+		if diff := cmp.Diff(want[key], got[key]); diff != "" {
+			problems = append(problems, fmt.Sprintf("%s (-reference +got):\n%s", key, diff))
 		}
 	}
 	return problems

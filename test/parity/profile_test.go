@@ -16,13 +16,13 @@ import (
 	"millrace/test/differential"
 )
 
-var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default or alpha")
+var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default, alpha or mounts")
 
 func selectedProfile(t *testing.T) differential.Profile {
 	t.Helper()
 	p := differential.Profile(*profile)
-	if p != differential.Default && p != differential.Alpha {
-		t.Fatalf("unknown profile %q; use default or alpha", p)
+	if p != differential.Default && p != differential.Alpha && p != differential.Mounts {
+		t.Fatalf("unknown profile %q; use default, alpha or mounts", p)
 	}
 	return p
 }

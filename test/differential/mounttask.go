@@ -1,0 +1,307 @@
+package differential
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+)
+
+// printView prints a container's user, mounts and files, and then writes a file to each mount, so that later containers
+// show which volume it was. It omits the controllers' own mounts. It also omits the mode and owner of "wd", which is the
+// name of every missing workingDir, because Tekton and Millrace differ there.
+const printView = `set +e; exec 2>/dev/null
+echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
+mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" { print $5, substr($6, 1, 2), $(NF-2) }' /proc/self/mountinfo; }
+files() { find /workspace /src /data /config /etc/app.conf /mnt /root /tmp /tekton/home /tekton/results /tekton/creds* \
+  \( -name '..*' -o -path '/mnt/image/*' \) -prune -o "$@" -print; }
+mounts | sed 's/^/mount /'
+files -name wd
+files ! -name wd | xargs stat -Lc '%n is a %F, %a, %u:%g'
+files ! -type d ! -name token | xargs grep -Hs ''
+mounts | while read -r dir rest; do echo "$dir" >>"$dir/from-$ME" || echo "cannot write to $dir"; done
+`
+
+// Only writable volumes are mounted at a parent path, and nothing is mounted below a leaf. A container cannot start if
+// its mount point is missing in a read-only volume, and Tekton and Millrace differ there.
+func parentPaths() []string { return []string{"/data", "/data/", "/workspace", "/tekton/home"} }
+func leafPaths() []string {
+	return []string{"/config", "/config/", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
+}
+
+// A volume is a volume that a container can mount by name.
+type volume struct {
+	name string
+	source
+}
+
+// A mountTask generates a Task whose containers mount volumes and workspaces, and print what they see.
+type mountTask struct {
+	*mountRun
+
+	name     string
+	spec     object
+	volumes  []volume
+	declared []declaredWorkspace
+	shared   []string // the paths of the workspaces that every container mounts
+	// unshared holds the paths at which the steps may mount different volumes.
+	unshared []string
+
+	templateMounts []string // the paths of the stepTemplate's volumeMounts
+}
+
+type declaredWorkspace struct {
+	boundWorkspace
+
+	path     string
+	isolated bool // only the containers that list the workspace mount it
+}
+
+// addTask generates a task, and embeds it in the caller or refers to it.
+func (r *mountRun) addTask(c chooser, name string, caller object) {
+	t := &mountTask{mountRun: r, name: name, spec: object{}, volumes: slices.Clone(r.podVolumes)}
+	embedded := !c.chance("ref", 25)
+	t.declareWorkspaces(c.at("workspaces"), embedded)
+	for _, v := range c.at("volumes").some(50, "v1", "v2", "v3") {
+		c := c.at("volumes").at(v)
+		t.volumes = append(t.volumes, r.addVolume(c, t.spec, name+"-"+v, longName(c, v, 63)))
+	}
+	if c.chance("workspaceVolume", 15) {
+		t.volumes = append(t.volumes, volume{name: "$(workspaces.src.volume)"})
+	}
+	t.addContainers(c)
+	(&task{generator: r.generator, name: name, spec: t.spec}).addTo(caller, embedded)
+}
+
+func (g *generator) addVolume(c chooser, to object, claim, name string) volume {
+	v := volume{name, g.volumeSource(c, claim)}
+	v.fields["name"] = name
+	to.add("volumes", v.fields)
+	return v
+}
+
+func (t *mountTask) declareWorkspaces(c chooser, embedded bool) {
+	for i, bound := range t.workspaces {
+		c, short := c.at(bound.name[:3]), bound.name[:3]
+		w, declaration := declaredWorkspace{boundWorkspace: bound, path: "/workspace/" + bound.name}, object{"name": bound.name}
+		if embedded && w.binding != nil && c.chance("propagated", 10) {
+			t.declared, t.shared = append(t.declared, w), append(t.shared, w.path)
+			continue
+		}
+		if w.binding == nil || c.chance("optional", 15) {
+			declaration["optional"] = true
+		}
+		if i > 0 && c.chance("readOnly", 25) {
+			declaration["readOnly"], w.readOnly = true, true
+		}
+		if c.chance("mountPath", 30) {
+			dir := pick(c, "parent", "/mnt/", "/data/", "/tekton/home/", "") + short
+			declaration["mountPath"], w.path = dir, path.Join("/", dir)
+			if !path.IsAbs(dir) && short != "src" { // a relative path starts at the root, and the view has only /src there
+				declaration["mountPath"], w.path = "mnt/"+short, "/mnt/"+short
+			}
+		}
+		if w.isolated = c.chance("isolated", 40); w.isolated {
+			t.unshared = append(t.unshared, w.path)
+		} else if w.binding != nil {
+			t.shared = append(t.shared, w.path)
+		}
+		t.spec.add("workspaces", declaration)
+		t.declared = append(t.declared, w)
+	}
+}
+
+func (t *mountTask) addContainers(c chooser) {
+	if c.chance("stepTemplate", 35) {
+		c, template := c.at("stepTemplate"), object{}
+		t.templateMounts = t.addMounts(c, template, nil)
+		t.addSecurityContext(c, template)
+		t.account.addHome(c, template, t.sourcePath(nil), 40)
+		t.spec["stepTemplate"] = template
+	}
+	var steps []object
+	names := c.atLeastOne(60, "s1", "s2", "s3")
+	for _, name := range names {
+		steps = append(steps, t.step(c.at(name), name, steps))
+	}
+	for _, name := range c.some(15, "side1", "side2") {
+		t.addSidecar(c.at(name), name, steps[len(steps)-1])
+	}
+	for i, step := range steps {
+		t.addWorkingDir(c.at(names[i]), step, len(steps) == 1)
+		moveScript(c.at(names[i]), step, "command")
+		t.spec.add("steps", step)
+	}
+}
+
+func (t *mountTask) step(c chooser, name string, earlier []object) object {
+	step := t.container(c, name, false)
+	t.account.addHome(c, step, t.sourcePath(step), 45)
+	// Do not generate a user's changes to a HOME that another user's credentials replace: Tekton and Millrace differ there.
+	if t.oneUser && c.chance("editsHome", 20) {
+		appendScript(step, `echo "# $ME" >>"$HOME/.gitconfig"`)
+	}
+	if len(earlier) > 0 && c.chance("exitCode", 40) {
+		appendScript(step, fmt.Sprintf(`cat '$(steps.step-%s.exitCode.path)' || echo no exit code; echo`, earlier[0]["name"]))
+	}
+	if len(earlier) > 0 && earlier[0]["results"] != nil {
+		step.add("env", object{"name": "EARLIER", "value": fmt.Sprintf("$(steps.%s.results.out)", earlier[0]["name"])})
+		appendScript(step, `echo "earlier: $EARLIER"`)
+	}
+	if c.chance("result", 25) {
+		step.add("results", object{"name": "out"})
+		appendScript(step, `printf "$ME" >$(step.results.out.path)`)
+	}
+	appendScript(step, "true")
+	return step
+}
+
+// addSidecar adds a sidecar that reports its view when the last step asks for it. That step prints the report, because
+// Tekton does not keep a sidecar's log.
+func (t *mountTask) addSidecar(c chooser, name string, last object) {
+	sidecar, exchange := t.container(c, name, true), object{"name": name, "mountPath": "/" + name}
+	sidecar["script"] = fmt.Sprintf("until [ -e /%[1]s/go ]; do sleep 0.2; done\n(\n%[2]s) >/%[1]s/view || true\ntouch /%[1]s/done\n", name, sidecar["script"])
+	appendScript(last, fmt.Sprintf("touch /%[1]s/go; until [ -e /%[1]s/done ]; do sleep 0.2; done; sed 's/^/%[1]s: /' /%[1]s/view", name))
+	sidecar.add("volumeMounts", exchange)
+	last.add("volumeMounts", exchange)
+	t.spec.add("volumes", object{"name": name, "emptyDir": object{}})
+	if c.chance("implicitVolume", 20) {
+		sidecar.add("volumeMounts", object{"name": "tekton-internal-" + pick(c, "implicit", "workspace", "home"), "mountPath": "/mnt/implicit"})
+	}
+	if c.chance("workingDir", 20) {
+		sidecar["workingDir"] = pick(c, "dir", "/tmp/wd", "/data/wd")
+	}
+	moveScript(c, sidecar, "command", "args")
+	t.spec.add("sidecars", sidecar)
+}
+
+// container returns a step or a sidecar.
+func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
+	container := object{"name": longName(c, name, 63), "image": image, "script": "ME=" + t.name + "-" + name + "\n" + printView}
+	t.addSecurityContext(c, container)
+	var alsoAt []string
+	if isSidecar { // admission rejects a step's mount at a workspace's path
+		alsoAt = t.shared
+	}
+	taken := t.addMounts(c, container, alsoAt)
+	// Do not generate a step that inherits a mount, and lists a workspace at the path of its own or the stepTemplate's
+	// mount: Tekton and Millrace differ there.
+	mayConflict := isSidecar || len(t.shared)+len(t.templateMounts) == 0
+	for _, w := range t.declared {
+		c, usage := c.at("workspaces").at(w.name[:3]), object{"name": w.name}
+		if w.isolated && c.chance("listed", 65) {
+			at := t.mountPath(c, w.readOnly, slices.Concat(t.shared, taken))
+			if c.chance("mountPath", 60) && (mayConflict || !slices.Contains(slices.Concat(taken, t.templateMounts), at)) {
+				usage["mountPath"], t.unshared = at, append(t.unshared, at)
+				t.hidesWorkspace = t.hidesWorkspace || w.binding != nil && slices.Contains(taken, at)
+				taken = append(taken, at)
+			}
+			container.add("workspaces", usage)
+		}
+		appendScript(container, fmt.Sprintf(`echo '%s: $(workspaces.%[1]s.bound) at $(workspaces.%[1]s.path)'`, w.name))
+	}
+	return container
+}
+
+// addMounts mounts some of the volumes at distinct paths, and returns these paths.
+func (t *mountTask) addMounts(c chooser, to object, alsoAt []string) (paths []string) {
+	for _, v := range t.volumes {
+		c := c.at("mounts").at(v.name[:2])
+		if !c.chance("mounted", 50) {
+			continue
+		}
+		mount := object{"name": v.name}
+		readOnly := v.fields["hostPath"] != nil || c.chance("readOnly", 20)
+		at := t.mountPath(c, readOnly || v.readOnly, alsoAt)
+		switch {
+		case v.fields["image"] != nil:
+			at = "/mnt/image"
+		case v.fields["hostPath"] != nil:
+			at = "/mnt/host"
+		case v.fields["secret"] != nil && !strings.Contains(fmt.Sprint(v.fields), "renamed") && c.chance("file", 40):
+			at, mount["subPath"] = "/etc/app.conf", "A"
+		default:
+			addSubPath(c, mount)
+		}
+		if readOnly {
+			mount["readOnly"] = true
+		}
+		if !slices.Contains(paths, at) { // Do not generate two volumeMounts with one path: Tekton and Millrace differ there.
+			mount["mountPath"], paths = at, append(paths, at)
+			to.add("volumeMounts", mount)
+		}
+	}
+	t.unshared = append(t.unshared, paths...)
+	return paths
+}
+
+// mountPath returns one of the usual paths, or sometimes one that is in use.
+func (t *mountTask) mountPath(c chooser, readOnly bool, inUse []string) string {
+	paths := leafPaths()
+	if !readOnly {
+		paths = append(paths, parentPaths()...)
+	}
+	inUse = slices.DeleteFunc(slices.Clone(inUse), func(at string) bool {
+		isParent := slices.Contains(parentPaths(), at) || at == t.declared[0].path
+		return readOnly && isParent || slices.Contains([]string{"/mnt/image", "/mnt/host", "/etc/app.conf"}, at)
+	})
+	if len(inUse) > 0 && c.chance("inUse", 25) {
+		paths = inUse
+	}
+	return pick(c, "at", paths...)
+}
+
+func (t *mountTask) addSecurityContext(c chooser, to object) {
+	context := object{}
+	if !t.oneUser && c.chance("user", 60) {
+		context["runAsUser"] = pick(c, "uid", 1000, 2000, 0)
+	}
+	if c.chance("readOnlyRoot", 8) {
+		context["readOnlyRootFilesystem"] = true
+	}
+	if len(context) > 0 {
+		to["securityContext"] = context
+	}
+}
+
+// sourcePath returns a reference to the path of the workspace "src" if the step mounts it at a parent path, or else "".
+func (t *mountTask) sourcePath(step object) string {
+	usages, _ := step["workspaces"].([]any)
+	listed := len(usages) > 0 && slices.ContainsFunc(append([]string{""}, parentPaths()...), func(at string) bool {
+		usage, _ := usages[0].(object)
+		mountPath, _ := usage["mountPath"].(string)
+		return usage["name"] == "src" && mountPath == at
+	})
+	// Do not generate a relative workingDir: Tekton and Millrace differ there.
+	if src := t.declared[0]; src.path != "/src" && (!src.isolated || listed) {
+		return "$(workspaces.src.path)"
+	}
+	return ""
+}
+
+func (t *mountTask) addWorkingDir(c chooser, step object, onlyStep bool) {
+	if !c.chance("workingDir", 35) {
+		return
+	}
+	dirs := []string{"/tmp/wd", "/data", "/data/wd", "/tekton/home/wd"}
+	// Do not generate a workingDir below /workspace in a volume that another step lacks: Tekton and Millrace differ there.
+	if onlyStep || !slices.ContainsFunc(t.unshared, func(at string) bool { return at == "/workspace" || at == "/workspace/src" }) {
+		dirs = append(dirs, "/workspace/wd")
+		if src := t.sourcePath(step); src != "" {
+			dirs = append(dirs, src, src+"/wd", src+"/wd/wd/")
+		}
+	}
+	step["workingDir"] = pick(c, "dir", dirs...)
+}
+
+func appendScript(container object, line string) {
+	container["script"] = fmt.Sprint(container["script"], line, "\n")
+}
+
+// moveScript sometimes moves a container's script to one of the given fields. With only args, the image's command runs it.
+func moveScript(c chooser, container object, fields ...string) {
+	if field := pick(c, "field", append([]string{"script"}, fields...)...); field != "script" {
+		container[field] = []any{"sh", "-c", container["script"]}
+		delete(container, "script")
+	}
+}
