@@ -55,7 +55,9 @@ func (s stepRunner) artifactText(ref string) string {
 func (s stepRunner) artifactValues(ref string) ([]byte, error) {
 	stepName, rest, _ := strings.Cut(strings.TrimPrefix(ref, "steps."), ".")
 	direction, name, _ := strings.Cut(rest, ".")
-	i := slices.Index(s.stepContainers, "step-"+stepName)
+	const maxContainerName = 63
+	container := "step-" + stepName
+	i := slices.Index(s.stepContainers, strings.TrimRight(container[:min(len(container), maxContainerName)], "-"))
 	if i < 0 {
 		return nil, errors.New("the task has no such step")
 	}

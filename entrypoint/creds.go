@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -51,30 +50,23 @@ func validateSecretName(name string) error {
 
 // writeFiles writes the files that git, ssh and container tools read, in Tekton's format.
 // An unusable secret or an unwritable file is logged and skipped, because the step
-// may not need it.
-func (c credentialConfig) writeFiles() error {
+// may not need it. It returns the files that belong in HOME.
+func (c credentialConfig) writeFiles() (credentialFiles, error) {
 	files := credentialFiles{}
 	c.addGitFiles(files)
 	c.addSSHFiles(files)
 	if err := c.addDockerConfig(files); err != nil {
-		return fmt.Errorf("encoding the Docker config: %w", err)
+		return nil, fmt.Errorf("encoding the Docker config: %w", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := writeCredential(filepath.Join(c.outputDir, name), files[name]); err != nil {
+		if err := writeCredential(filepath.Join(c.outputDir, name), files[name], 0o755); err != nil {
 			logf("cannot write %s to %s: %v", name, c.outputDir, err)
 		}
 	}
 	for _, name := range []string{".docker", ".gitconfig", ".git-credentials", ".ssh"} {
 		c.addMountedFiles(files, name)
 	}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if home := os.Getenv("HOME"); home != "" {
-			if err := writeCredential(filepath.Join(home, name), files[name]); err != nil {
-				logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.outputDir)
-			}
-		}
-	}
-	return nil
+	return files, nil
 }
 
 // addMountedFiles adds the files that the user has mounted at or below name in the credentials
@@ -109,32 +101,6 @@ func (c credentialConfig) addMountedFiles(files credentialFiles, name string) {
 type credentialFiles map[string]string
 
 func logSkippedSecret(secret string, err error) { logf("skipping secret %s: %v", secret, err) }
-
-// writeCredential replaces a file atomically, because steps that share a HOME start
-// concurrently. It never writes through a symlink at path. A file that is up to date
-// or private to another user is left alone, so that its owner can still read it.
-func writeCredential(path, content string) error {
-	if info, err := os.Lstat(path); err == nil && info.Mode() == 0o600 && info.Size() == int64(len(content)) {
-		if old, err := os.ReadFile(path); string(old) == content || errors.Is(err, fs.ErrPermission) {
-			return err
-		}
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
-	}
-	file, err := os.CreateTemp(filepath.Dir(path), ".credential-")
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteString(content)
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return nil
-}
 
 func (c credentialConfig) readSecretKey(secret, key string) (string, error) {
 	raw, err := os.ReadFile(filepath.Join(c.secretsDir, secret, key)) // follows the kubelet's symlinks

@@ -48,8 +48,8 @@
 //  15. With -stay, a native sidecar's script that succeeds keeps the container alive until a signal
 //     arrives. After a failure, the restarted container runs the script again. -min_lifetime
 //     instead delays any exit, so that the kubelet sees the sidecar running.
-//  16. Credentials are written to /tekton/creds and a writable HOME before any step runs, readable
-//     only by the step's user. Their contents never reach the log or the termination message.
+//  16. Credentials are written to /tekton/creds and a writable HOME before any step runs. New files
+//     are readable only by the step's user. Their contents never reach the log or the termination message.
 //  17. -compress compresses a message that would not fit. Alternatively, `entrypoint results` prints
 //     all results after the last step, or only the size of a result that exceeds -max_size.
 //     With -overflow_up_to, a message that still does not fit goes to the log.

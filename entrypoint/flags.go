@@ -52,6 +52,7 @@ type stepRunner struct {
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
 	credentials           credentialConfig
+	lastingDirs           []string      // the mounts, besides workspaceDirs, of volumes that outlive the pod
 	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
 	minLifetime           time.Duration // for a native sidecar: do not exit earlier, unless a signal arrives
 	replaceProcess        bool          // regular sidecar: replace this process with the command
@@ -111,6 +112,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	c := &s.credentials
 	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to write credential files to, in addition to HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the credential Secrets are mounted")
+	f.Func("lasting_dir", "`directory` that outlives the pod, in which no HOME is created for git; may be repeated", repeatedFlag(&s.lastingDirs))
 	f.Func("basic-git", "basic-auth Secret for a Git server, as `secret=url`", secretURLFlag(&c.basicGitSecrets))
 	f.Func("ssh-git", "SSH key Secret for a Git server, as `secret=host`", secretURLFlag(&c.sshGitSecrets))
 	f.Func("basic-docker", "basic-auth Secret for an image registry, as `secret=url`", secretURLFlag(&c.basicDockerSecrets))

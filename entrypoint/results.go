@@ -117,6 +117,15 @@ func (s stepRunner) resultFiles() []resultFile {
 	return append(files, s.artifactFiles()...)
 }
 
+type unreadableResultError struct {
+	name string
+	err  error
+}
+
+func (e unreadableResultError) Error() string {
+	return fmt.Sprintf("result %q cannot be read: %v", e.name, e.err)
+}
+
 // readResultIfChanged reads a result. changed is false if the result is absent, or if an earlier
 // step has reported the same value.
 func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
@@ -129,7 +138,7 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 	case errors.Is(err, errTooLarge):
 		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeResultSize(file.name, size)}}
 	case err != nil:
-		return "", false, fmt.Errorf("result %q cannot be read: %w", file.name, err)
+		return "", false, unreadableResultError{file.name, err}
 	}
 	if value = asUTF8(content); inherited && value == old {
 		return "", false, nil

@@ -85,6 +85,14 @@ func TestUnreadableResultOfAnEarlierStepIsIgnored(t *testing.T) {
 	c.wantMessage()
 }
 
+func TestOnErrorAppliesToAnUnreadableResult(t *testing.T) {
+	for onError, want := range map[string]string{"stopAndFail": "out.err", "continue": "out", "continueAndFail": "out"} {
+		p := newPod(t)
+		c := p.sh("mkdir "+p.path("results", "r"), "-results", "r", "-on_error", onError).wantExit(exitFailed).wantStderr(`result "r" cannot be read`)
+		equal(t, onError, c.posted(), want)
+	}
+}
+
 const tooLargeMessage = "Termination message is above max allowed size 4096, caused by large task result."
 
 func TestHugeResultIsNotLoadedIntoMemory(t *testing.T) {

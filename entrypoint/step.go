@@ -39,7 +39,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
 	s.workingDir, _ = syscall.Getwd() // empty if unknown; read it before any step can run
-	if err := errors.Join(s.credentials.writeFiles(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
+	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(exitForWaitError(err))
 	}
@@ -117,10 +117,13 @@ func (s stepRunner) createStepFiles() error {
 func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
-	if err == nil && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
-		err = overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
+	// An unreadable result fails the step, and onError applies to that failure as it does to the command's.
+	_, unreadable := errors.AsType[unreadableResultError](err)
+	unreadable = unreadable && s.continueOnError
+	if (err == nil || unreadable) && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
+		err = errors.Join(err, overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode)))
 	}
-	if postErr := s.writePostFile(runNext && err == nil || s.continuesAfterFailureInDebug(exit)); postErr != nil {
+	if postErr := s.writePostFile(runNext && (err == nil || unreadable) || s.continuesAfterFailureInDebug(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("writing the file that starts the next step: %w", postErr))
 		// Try to write the post file with the ".err" suffix. If that fails too, the next step would
 		// wait forever, so report a reason that makes the controller stop the pod.

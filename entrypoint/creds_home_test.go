@@ -1,0 +1,44 @@
+package main
+
+import (
+	"os"
+	"testing"
+)
+
+// withHome adds a step with a git login whose HOME is the given path in the fake pod. "source" is a workspace, and "disk"
+// is another volume that outlives the pod.
+func (p *pod) withHome(home, line string, flags ...string) *container {
+	p.t.Helper()
+	p.secret("login", map[string]string{"username": "me", "password": "secret"})
+	p.must(os.MkdirAll(p.path("source"), 0o755))
+	p.must(os.MkdirAll(p.path("disk"), 0o755))
+	c := p.withCredentials(line, append(flags, "-basic-git", "login=https://git.test", "-workspace", p.path("source"), "-lasting_dir", p.path("disk"))...)
+	c.Env = append(c.Env, "HOME="+p.path(home), "GIT_CONFIG_NOSYSTEM=1", "GIT_TERMINAL_PROMPT=0", "XDG_CONFIG_HOME=")
+	return c
+}
+
+func TestMissingHomeGetsNoGitPasswordInALastingVolumeButGitLogsIn(t *testing.T) {
+	const login = `printf 'url=https://git.test\n' | git credential fill | tee /dev/stderr | git credential approve`
+	for home, want := range map[string]string{
+		"source/.home": "", "source/a/b": "", "disk/home": "",
+		"source": ".git-credentials\n.gitconfig\n", "sourced/home": ".git-credentials\n.gitconfig\n",
+	} {
+		p := newPod(t)
+		c := p.withHome(home, `cd /; mkdir -p "$HOME"; `+login+`; LC_ALL=C ls -A "$HOME"`).wantExit(0).wantStderr("username=me\npassword=secret\n")
+		equal(t, "files in "+home, c.stdout.String(), want)
+	}
+}
+
+func TestMissingHomeGetsAllCredentialsWithADockerConfig(t *testing.T) {
+	c := newPod(t).withHome("source/.home", `LC_ALL=C ls -A "$HOME"; echo "[$GIT_CONFIG_PARAMETERS]"`, "-basic-docker", "login=registry.test").wantExit(0)
+	equal(t, "files", c.stdout.String(), ".docker\n.git-credentials\n.gitconfig\n[]\n")
+}
+
+func TestExistingCredentialFileKeepsItsModeAndSymlinkIsReplaced(t *testing.T) {
+	p := newPod(t)
+	c := p.withHome("source", `cd; stat -c '%a %F' .gitconfig .git-credentials; cat .git-credentials target`)
+	p.must(os.WriteFile(p.path("source", ".git-credentials"), []byte("an older login that is longer than the new one\n"), 0o640))
+	p.must(os.WriteFile(p.path("source", "target"), []byte("untouched"), 0o600))
+	p.must(os.Symlink("target", p.path("source", ".gitconfig")))
+	equal(t, "files", c.wantExit(0).stdout.String(), "600 regular file\n640 regular file\nhttps://me:secret@git.test\nuntouched")
+}
