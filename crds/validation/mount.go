@@ -43,13 +43,16 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 }
 
 // validateSidecarMounts reports reserved paths and internal volumes in a sidecar's mounts. The
-// workspace, home, results and artifacts volumes are allowed, because all steps share them.
+// workspace, home, results and artifacts volumes are allowed, because all steps share them. So are
+// the volumes with the steps' state, which the controller mounts read-only.
 func (r *validationReport) validateSidecarMounts(sidecar *crds.Sidecar, fldPath *field.Path) {
 	for i, mount := range sidecar.VolumeMounts {
 		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)
+		step, isState := strings.CutPrefix(name, "run-")
 		switch {
-		case internal && !slices.Contains([]string{"workspace", "home", "results", "artifacts"}, name):
-			r.warnRunWillFailf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+		case internal && isState && InContainer(mount.MountPath) == crds.PathRun+"/"+step:
+		case internal && !isState && !slices.Contains([]string{"workspace", "home", "results", "artifacts", "steps"}, name):
+			r.warnInvalidPodf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		case isReservedPath(mount.MountPath, sidecar.Script != ""):
 			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
 		}

@@ -76,6 +76,16 @@ func (r *validationReport) warnRunWillFailf(fldPath *field.Path, value any, form
 	r.warnf(fldPath, "the run will fail: "+format, args...)
 }
 
+// OriginPod is the Origin of an error that Tekton notices only when the API server rejects the run's pod.
+const OriginPod = "pod"
+
+// warnInvalidPodf is like warnRunWillFailf, for a problem that makes the pod invalid.
+func (r *validationReport) warnInvalidPodf(fldPath *field.Path, value any, format string, args ...any) {
+	before := len(r.errs)
+	r.warnRunWillFailf(fldPath, value, format, args...)
+	r.errs[before:].WithOrigin(OriginPod)
+}
+
 // omitIfLong keeps long values, such as scripts, out of error messages.
 func omitIfLong(value any) any {
 	if text, ok := value.(string); ok && len(text) > 80 {

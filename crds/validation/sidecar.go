@@ -28,17 +28,16 @@ func (r *validationReport) validateSidecars(spec *crds.TaskSpec, fldPath *field.
 }
 
 func (r *validationReport) validateSidecarName(name string, fldPath *field.Path, taken map[string]bool) {
-	container := "sidecar-" + name
-	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
+	container := containerName("sidecar-", name)
 	switch {
 	case name == "", mayHaveVariable(name) && !r.variablesSubstituted:
 		return
 	case name == resultsSidecarName:
 		r.addInvalidf(fldPath, name, "this name is reserved: rename the sidecar")
 	case len(validation.IsDNS1123Label(container)) > 0:
-		r.warnRunWillFailf(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
+		r.warnInvalidPodf(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
 	case taken[container]:
-		r.warnRunWillFailf(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
+		r.warnInvalidPodf(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
 	}
 	taken[container] = true
 }

@@ -49,16 +49,20 @@ func (r *validationReport) validateStepName(declaredName, name string, fldPath *
 		r.addInvalidf(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, "+
 			"digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
 	}
-	container := "step-" + name
-	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
+	container := containerName("step-", name)
 	switch {
 	case declaredName != "" && taken["step "+declaredName]:
 		r.addInvalidf(fldPath, declaredName, "duplicate step name: rename one of the steps")
 	case taken[container]:
-		r.warnRunWillFailf(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps",
-			len(container)-len("step-"))
+		r.warnInvalidPodf(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps",
+			validation.DNS1123LabelMaxLength-len("step-"))
 	}
 	taken["step "+declaredName], taken[container] = true, true
+}
+
+// containerName returns the name that the controller gives to the container of a step or sidecar.
+func containerName(prefix, name string) string {
+	return prefix + strings.TrimRight(name[:min(len(name), validation.DNS1123LabelMaxLength-len(prefix))], "-")
 }
 
 func (r *validationReport) validateInlineStep(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {

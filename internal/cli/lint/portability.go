@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -59,6 +60,7 @@ func (c portabilityChecker) checkTask(spec *crds.TaskSpec, at *field.Path) {
 	for i, step := range spec.Steps {
 		at := at.Child("steps").Index(i)
 		c.checkWorkingDir(step.WorkingDir, at)
+		c.checkMountPaths(step.VolumeMounts, at.Child("volumeMounts"))
 		if spec.StepTemplate != nil {
 			c.checkTemplateMerge(spec.StepTemplate, step, at)
 		}
@@ -80,6 +82,16 @@ func (c portabilityChecker) checkWorkingDir(dir string, container *field.Path) {
 	if dir != "" && !strings.HasPrefix(dir, "/") && !strings.HasPrefix(dir, "$(") {
 		c.warnf(container.Child("workingDir"), "on Tekton, the container runtime rejects a relative path: use an absolute one, such as %.80q",
 			path.Join("/workspace", dir))
+	}
+}
+
+func (c portabilityChecker) checkMountPaths(mounts []corev1.VolumeMount, at *field.Path) {
+	seen := map[string]bool{}
+	for i, mount := range mounts {
+		if seen[mount.MountPath] {
+			c.warnf(at.Index(i).Child("mountPath"), "this mount hides an earlier one, and Tekton drops or rejects it: use each mountPath once")
+		}
+		seen[mount.MountPath] = true
 	}
 }
 

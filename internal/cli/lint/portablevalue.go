@@ -20,6 +20,12 @@ func (c portabilityChecker) checkTemplateMerge(template *crds.StepTemplate, step
 	if step.Script != "" && len(template.Command) > 0 {
 		c.warnf(at.Child("script"), "Tekton rejects a script if stepTemplate has a command: move the command to the steps that use it")
 	}
+	for i, usage := range step.Workspaces {
+		if slices.ContainsFunc(template.VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == usage.MountPath }) {
+			c.warnf(at.Child("workspaces").Index(i).Child("mountPath"),
+				"Tekton keeps the stepTemplate's mount at this path: move that mount to the steps that use it")
+		}
+	}
 	if len(template.Env) == 0 || len(step.Env) == 0 {
 		return
 	}

@@ -219,8 +219,5 @@ func nameOrUnnamed(name string, i int) string {
 
 // containerName joins prefix and name, truncated to a DNS label.
 func containerName(prefix, name string) string {
-	if maxLength := validation.DNS1123LabelMaxLength - len(prefix); len(name) > maxLength {
-		name = strings.TrimRight(name[:maxLength], "-")
-	}
-	return prefix + name
+	return prefix + strings.TrimRight(name[:min(len(name), validation.DNS1123LabelMaxLength-len(prefix))], "-")
 }

@@ -108,12 +108,9 @@ func SidecarContainer(sidecar crds.Sidecar, i int) string {
 }
 
 // truncateName returns prefix+name, with name shortened to fit the length limit of a container
-// name.
+// name. As in Tekton, it drops trailing hyphens.
 func truncateName(prefix, name string) string {
-	if limit := pure.MaxName - len(prefix); len(name) > limit {
-		name = strings.TrimRight(name[:limit], "-")
-	}
-	return prefix + name
+	return prefix + strings.TrimRight(name[:min(len(name), pure.MaxName-len(prefix))], "-")
 }
 
 // A StepResult identifies a step's result, or one element of that result.
@@ -130,7 +127,7 @@ func FindStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(reference, "steps."), ".results.")
 	for i := range steps {
 		container := StepContainer(steps[i], i)
-		if container != step && container != StepPrefix+step {
+		if container != step && container != StepPrefix+step && steps[i].Name != step {
 			continue
 		}
 		for _, declared := range steps[i].Results {
@@ -150,7 +147,7 @@ func ParseStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 		return result, true
 	}
 	if m := stepResultPattern.FindStringSubmatch(reference); m != nil {
-		return StepResult{StepPrefix + m[1], m[2], normalizeSelector(m[3])}, true
+		return StepResult{truncateName(StepPrefix, m[1]), m[2], normalizeSelector(m[3])}, true
 	}
 	return StepResult{}, false
 }

@@ -40,7 +40,7 @@ func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
 			args = append(args, "-workspace", escapeDollars(dir))
 		}
 	}
-	return args
+	return append(args, b.lastingDirFlags(inputs, inputs.steps[i].Step)...)
 }
 
 // entrypointArgs returns step i's entrypoint flags (except stepPathFlags), followed by its command.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -112,6 +113,25 @@ func (b podBuilder) credentialArgs() []string {
 	for _, c := range b.Credentials {
 		for _, flag := range c.Flags {
 			args = append(args, escapeDollars(flag))
+		}
+	}
+	return args
+}
+
+// lastingDirFlags lists the volumeMounts whose files may outlive the pod, so that the entrypoint leaves no git password in a
+// new directory there. The entrypoint already knows the workspaces' own mounts.
+func (b podBuilder) lastingDirFlags(inputs resolvedPodInputs, step crds.Step) (args []string) {
+	if len(b.Credentials) == 0 {
+		return nil
+	}
+	mounts, volumes := step.VolumeMounts, slices.Concat(b.Spec.Volumes, inputs.template.Volumes)
+	if b.Spec.StepTemplate != nil {
+		mounts = slices.Concat(b.Spec.StepTemplate.VolumeMounts, mounts)
+	}
+	for _, m := range mounts {
+		temporary := slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name && (v.EmptyDir != nil || v.Ephemeral != nil) })
+		if !temporary && !m.ReadOnly && !isAlwaysReadOnly(m.Name, volumes) {
+			args = append(args, "-lasting_dir", escapeDollars(validation.InContainer(m.MountPath)))
 		}
 	}
 	return args

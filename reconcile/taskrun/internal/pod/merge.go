@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
@@ -27,12 +28,15 @@ func mergeStepTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, erro
 		template = stepTemplateToContainer(*spec.StepTemplate)
 	}
 	merged := make([]mergedStep, 0, len(spec.Steps))
-	for _, step := range spec.Steps {
-		base := template
-		base.VolumeMounts = slices.Concat(template.VolumeMounts, w.Mounts(spec, step.Workspaces))
-		c, err := mergeContainers(base, stepToContainer(step))
-		if err != nil {
+	for i, step := range spec.Steps {
+		var err error
+		base, own, name := template, stepToContainer(step), fmt.Sprintf("step %q", layout.StepName(step, i))
+		if base.VolumeMounts, own.VolumeMounts, err = stepMounts(template.VolumeMounts, step, name, w.Mounts(spec, step.Workspaces)); err != nil {
 			return nil, err
+		}
+		c, err := mergeContainers(base, own)
+		if err != nil {
+			return nil, fmt.Errorf("stepTemplate: %w", err)
 		}
 		if step.Script != "" {
 			c.Command = nil // the step's script replaces the template's command

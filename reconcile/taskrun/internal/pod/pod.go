@@ -4,6 +4,7 @@ package pod
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -117,7 +118,7 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 		return inputs, failed
 	}
 	if inputs.steps, err = mergeStepTemplate(b.Spec, inputs.workspaces); err != nil {
-		return inputs, failure.Invalid("stepTemplate: %v", err)
+		return inputs, failure.PodCreation(b.Run, err)
 	}
 	applyStepResources(b.Run, inputs.steps)
 	for i, step := range inputs.steps {
@@ -153,7 +154,10 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	}
 	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	steps := b.stepContainers(inputs)
-	native, regular := b.sidecarContainers(inputs.workspaces)
+	native, regular, err := b.sidecarContainers(inputs.workspaces)
+	if err != nil {
+		return nil, failure.PodCreation(b.Run, err)
+	}
 	initializers := workingDirInitializers(steps, pod.Spec.Volumes)
 	if inputs.template.SecurityContext == nil && !b.Config.SetSecurityContext {
 		initializers = withImageUserFallbacks(initializers, pod.Spec.Volumes)
@@ -186,8 +190,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	b.addLocalAccess(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
 	if name := findDuplicateVolumeName(pod.Spec.Volumes); name != "" {
-		return nil, failure.Invalid("there is more than one volume with the name %q; use unique names across the task "+
-			"and the pod template, and avoid the controller's own names (%s*)", name, layout.VolumePrefix)
+		return nil, failure.PodCreation(b.Run, fmt.Errorf("there is more than one volume with the name %q; use unique names across the task "+
+			"and the pod template, and avoid the controller's own names (%s*)", name, layout.VolumePrefix))
 	}
 	return pod, nil
 }
@@ -353,7 +357,7 @@ func (b podBuilder) addBreakpoints(pod *corev1.PodSpec) {
 		pod.Volumes = append(pod.Volumes, emptyDir(volume))
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: debugDir})
 		c.Args = prependFlags(c.Args, "-debug_dir", debugDir)
-		if slices.Contains(debug.Breakpoints.BeforeSteps, layout.StepName(step, i)) {
+		if before := debug.Breakpoints.BeforeSteps; slices.Contains(before, layout.StepName(step, i)) || slices.Contains(before, step.Name) {
 			c.Args = prependFlags(c.Args, "-debug_before_step")
 		}
 	}

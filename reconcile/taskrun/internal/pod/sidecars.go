@@ -2,6 +2,7 @@ package pod
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"path"
 	"slices"
@@ -17,11 +18,14 @@ import (
 
 // sidecarContainers returns the sidecar containers. Regular ones start together and are never restarted.
 // Native ones (KEP-753) are init containers that the kubelet starts in order, restarts and stops.
-func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1.Container) {
+func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1.Container, err error) {
 	for i, sidecar := range b.Spec.Sidecars {
 		c := sidecarContainer(sidecar, i)
 		c.Resources = sidecarResources(b.Run, sidecar)
-		c.VolumeMounts = appendMissingMounts(sidecar.VolumeMounts, w.Mounts(b.Spec, sidecar.Workspaces))
+		name := fmt.Sprintf("sidecar %q", strings.TrimPrefix(c.Name, layout.SidecarPrefix))
+		if c.VolumeMounts, err = sidecarMounts(sidecar, name, w.Mounts(b.Spec, sidecar.Workspaces)); err != nil {
+			return nil, nil, err
+		}
 		if sidecar.Script != "" {
 			b.wrapSidecarScript(&c, sidecar, i)
 		}
@@ -38,7 +42,7 @@ func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1
 			regular = append(regular, c)
 		}
 	}
-	return native, regular
+	return native, regular, nil
 }
 
 func (b podBuilder) runsAsNativeSidecar(s crds.Sidecar) bool {

@@ -56,7 +56,7 @@ func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*cr
 		return nil, failed
 	}
 	if failed := checkTask(run, resolved, c.Validation); failed != nil {
-		if errorsCausedBySubstitution(run, spec, resolved, c.Validation) {
+		if failsAtPodCreation(run, spec, resolved, c.Validation) {
 			failed = failure.PodCreation(run, errors.New(failed.Message))
 		}
 		return c.ForStatus(resolved), failed

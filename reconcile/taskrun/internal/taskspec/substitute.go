@@ -68,8 +68,10 @@ func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 		}
 	}
 	for i, step := range spec.Steps {
-		name := layout.StepContainer(step, i)
-		v.Strings["steps."+name+".exitCode.path"] = crds.PathSteps + "/" + name + "/exitCode"
+		container := layout.StepContainer(step, i)
+		for _, name := range []string{container, layout.StepPrefix + cmp.Or(step.Name, layout.StepName(step, i))} { // they differ if the name is long
+			v.Strings["steps."+name+".exitCode.path"] = crds.PathSteps + "/" + container + "/exitCode"
+		}
 	}
 }
 

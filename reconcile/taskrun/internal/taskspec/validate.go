@@ -37,12 +37,12 @@ func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *fa
 	return joinTaskErrors(run, validation.ResolvedTask(spec, specFieldPath(run), o))
 }
 
-// errorsCausedBySubstitution reports whether all validation errors appeared only after
-// substitution. Tekton reports such errors as pod creation failures.
-func errorsCausedBySubstitution(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
+// failsAtPodCreation reports whether each validation error appeared only after substitution, or is one
+// for which the API server would reject the pod. Tekton reports such errors as pod creation failures.
+func failsAtPodCreation(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
 	writtenErrors := map[string]bool{}
 	for _, err := range validation.ResolvedTask(written, specFieldPath(run), o) {
-		writtenErrors[err.Error()] = true
+		writtenErrors[err.Error()] = err.Origin != validation.OriginPod
 	}
 	return !slices.ContainsFunc(validation.ResolvedTask(resolved, specFieldPath(run), o), func(err *field.Error) bool { return writtenErrors[err.Error()] })
 }

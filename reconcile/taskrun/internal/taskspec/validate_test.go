@@ -63,14 +63,16 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 			`Invalid value: "a,b": invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit`},
 		{"taskSpec: {steps: [{name: a, image: x, script: x}, {name: a, image: x, script: x}]}",
 			`TaskRunValidationFailed: spec.taskSpec.steps[1].name: Invalid value: "a": duplicate step name: rename one of the steps`},
-		{"taskSpec: {steps: [{name: unnamed-1, image: x, script: x}, {image: x, script: x}]}", `TaskRunValidationFailed: spec.taskSpec.steps[1].name: ` +
-			`Invalid value: "unnamed-1": duplicate container name, only the first 9 characters of a step name count: rename one of the steps`},
+		{"taskSpec: {steps: [{name: unnamed-1, image: x, script: x}, {image: x, script: x}]}",
+			`PodCreationFailed: failed to create task run pod "run": spec.taskSpec.steps[1].name: Invalid value: "unnamed-1": ` +
+				`duplicate container name, only the first 58 characters of a step name count: rename one of the steps. Maybe invalid TaskSpec`},
 		{"taskSpec: {steps: [{name: A_b, image: x, script: x}]}", `TaskRunValidationFailed: spec.taskSpec.steps[0].name: Invalid value: "A_b": ` +
 			`invalid container name: use at most 63 lowercase letters, digits and -, starting and ending with a letter or digit`},
 		{"taskSpec: {steps: [{name: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa1, image: x, script: x}, " +
 			"{name: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa2, image: x, script: x}]}",
-			`TaskRunValidationFailed: spec.taskSpec.steps[1].name: Invalid value: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa2": ` +
-				`duplicate container name, only the first 58 characters of a step name count: rename one of the steps`},
+			`PodCreationFailed: failed to create task run pod "run": ` +
+				`spec.taskSpec.steps[1].name: Invalid value: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa2": ` +
+				`duplicate container name, only the first 58 characters of a step name count: rename one of the steps. Maybe invalid TaskSpec`},
 		{"taskSpec: {steps: [{name: a, image: x, script: x, volumeMounts: [{name: v, mountPath: /x/../tekton/run}]}]}",
 			`TaskRunValidationFailed: spec.taskSpec.steps[0].volumeMounts[0].mountPath: Invalid value: "/x/../tekton/run": ` +
 				`paths under /tekton are reserved, except /tekton/home: choose another mountPath`},
@@ -100,10 +102,11 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 		{"taskSpec: {sidecars: [{name: s}], steps: [{name: a, image: x, script: x}]}",
 			`TaskRunValidationFailed: spec.taskSpec.sidecars[0].image: Required value: specify the image to run`},
 		{"taskSpec: {sidecars: [{name: S, image: x}], steps: [{name: a, image: x, script: x}]}",
-			`TaskRunValidationFailed: spec.taskSpec.sidecars[0].name: Invalid value: "S": invalid container name: use lowercase letters, ` +
-				`digits and -, starting and ending with a letter or digit`},
+			`PodCreationFailed: failed to create task run pod "run": spec.taskSpec.sidecars[0].name: Invalid value: "S": ` +
+				`invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit. Maybe invalid TaskSpec`},
 		{"taskSpec: {sidecars: [{name: s, image: x}, {name: s, image: x}], steps: [{name: a, image: x, script: x}]}",
-			`TaskRunValidationFailed: spec.taskSpec.sidecars[1].name: Invalid value: "s": duplicate sidecar container name: rename one of the sidecars`},
+			`PodCreationFailed: failed to create task run pod "run": spec.taskSpec.sidecars[1].name: Invalid value: "s": ` +
+				`duplicate sidecar container name: rename one of the sidecars. Maybe invalid TaskSpec`},
 		{"taskSpec: {sidecars: [{name: s, image: x, script: x, command: [x]}], steps: [{name: a, image: x, script: x}]}",
 			`TaskRunValidationFailed: spec.taskSpec.sidecars[0].script: Forbidden: script and command are mutually exclusive: remove one of them`},
 		{"taskSpec: {sidecars: [{name: s, image: x, volumeMounts: [{name: v, mountPath: /tekton/run/0}]}], steps: [{name: a, image: x, script: x}]}",

@@ -197,23 +197,31 @@ func (w Set) Volumes() []corev1.Volume {
 	return volumes
 }
 
+// A Mount is one container's mount of a workspace.
+type Mount struct {
+	corev1.VolumeMount
+
+	Workspace string
+	Listed    bool // the container lists the workspace in its own workspaces field
+}
+
 // Mounts returns the workspace mounts of a step or sidecar whose workspaces field is usages. If any
 // containers list a workspace, only they mount it. Otherwise all containers mount it.
-func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.VolumeMount {
+func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []Mount {
 	volumes := w.volumesByName()
-	var mounts []corev1.VolumeMount
+	var mounts []Mount
 	for _, b := range w.bindings {
 		usage, listed := findUsage(usages, b.Name)
 		if !listed && isIsolatedWorkspace(spec, b.Name) {
 			continue
 		}
 		d, _ := w.findDeclaration(b.Name)
-		mounts = append(mounts, corev1.VolumeMount{
+		mounts = append(mounts, Mount{Workspace: b.Name, Listed: listed, VolumeMount: corev1.VolumeMount{
 			Name:      volumes[b.Name].Name,
 			MountPath: cmp.Or(usage.MountPath, d.Path()),
 			SubPath:   b.SubPath,
 			ReadOnly:  d.ReadOnly || b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly,
-		})
+		}})
 	}
 	return mounts
 }
@@ -249,11 +257,12 @@ func setWorkspaceVariables(v variables.Set, w Set) {
 	}
 }
 
-// WithMountPaths returns p with $(workspaces.<name>.path) set to a container's own mount paths.
+// WithMountPaths returns p with $(workspaces.<name>.path) set to a container's own mount paths. The path
+// of an unbound workspace stays empty.
 func WithMountPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.Passes {
 	paths := map[string]string{}
 	for _, usage := range usages {
-		if usage.MountPath != "" {
+		if usage.MountPath != "" && p.Others.Strings["workspaces."+usage.Name+".bound"] == "true" {
 			paths["workspaces."+usage.Name+".path"] = p.Text(usage.MountPath)
 		}
 	}
