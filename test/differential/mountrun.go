@@ -13,6 +13,7 @@ type mountRun struct {
 	workspaces []boundWorkspace // the first is "src", which is always bound and writable
 	podVolumes []volume         // the pod template's volumes
 	oneUser    bool             // all steps have the pod's user
+	inPipeline bool             // pipeline tasks may add a subPath to each binding
 }
 
 // A boundWorkspace is a workspace as the run binds it.
@@ -38,7 +39,7 @@ func (g *generator) mountRun(c chooser) {
 		}
 	}
 	name := longName(c.at("run"), "r", 63)
-	if !g.pipelinesOnly && !c.chance("pipeline", 15) {
+	if r.inPipeline = g.pipelinesOnly || c.chance("pipeline", 15); !r.inPipeline {
 		maps.Copy(spec, template)
 		r.addTask(c.at("task"), "t", spec)
 		g.create("TaskRun", name, spec)

@@ -23,11 +23,14 @@ mounts | while read -r dir rest; do echo "$dir" >>"$dir/from-$ME" || echo "canno
 `
 
 // Only writable volumes are mounted at a parent path, and nothing is mounted below a leaf. A container cannot start if
-// its mount point is missing in a read-only volume, and Tekton and Millrace differ there.
-func parentPaths() []string { return []string{"/data", "/data/", "/workspace", "/tekton/home"} }
+// its mount point is missing in a read-only volume, and Tekton and Millrace differ there. They
+// also differ on two spellings of one path.
+func parentPaths() []string { return []string{"/data", "/workspace", "/tekton/home"} }
 func leafPaths() []string {
-	return []string{"/config", "/config/", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
+	return []string{"/config", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
 }
+
+const sourceVolume = "$(workspaces.src.volume)"
 
 // A volume is a volume that a container can mount by name.
 type volume struct {
@@ -67,7 +70,7 @@ func (r *mountRun) addTask(c chooser, name string, caller object) {
 		t.volumes = append(t.volumes, r.addVolume(c, t.spec, name+"-"+v, longName(c, v, 63)))
 	}
 	if c.chance("workspaceVolume", 15) {
-		t.volumes = append(t.volumes, volume{name: "$(workspaces.src.volume)"})
+		t.volumes = append(t.volumes, volume{name: sourceVolume})
 	}
 	t.addContainers(c)
 	(&task{generator: r.generator, name: name, spec: t.spec}).addTo(caller, embedded)
@@ -191,7 +194,7 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 		c, usage := c.at("workspaces").at(w.name[:3]), object{"name": w.name}
 		if w.isolated && c.chance("listed", 65) {
 			at := t.mountPath(c, w.readOnly, slices.Concat(t.shared, taken))
-			if c.chance("mountPath", 60) && (mayConflict || !slices.Contains(slices.Concat(taken, t.templateMounts), at)) {
+			if c.chance("mountPath", 60) && (mayConflict || !slices.Contains(slices.Concat(taken, t.templateMounts), at)) && !t.differsAt(container, w, at) {
 				usage["mountPath"], t.unshared = at, append(t.unshared, at)
 				t.hidesWorkspace = t.hidesWorkspace || w.binding != nil && slices.Contains(taken, at)
 				taken = append(taken, at)
@@ -201,6 +204,20 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 		appendScript(container, fmt.Sprintf(`echo '%s: $(workspaces.%[1]s.bound) at $(workspaces.%[1]s.path)'`, w.name))
 	}
 	return container
+}
+
+// differsAt reports whether Tekton and Millrace differ if the container lists w at a path. They do if the path has a shared
+// workspace with options, or the same volume as w.
+func (t *mountTask) differsAt(container object, w declaredWorkspace, at string) bool {
+	mounts, _ := container["volumeMounts"].([]any)
+	usages, _ := container["workspaces"].([]any)
+	isSource := w.name == "src" || w.binding["persistentVolumeClaim"] != nil
+	return isSource && slices.ContainsFunc(slices.Concat(mounts, usages), func(item any) bool {
+		other, _ := item.(object)
+		return other["mountPath"] == at && (other["name"] == sourceVolume || other["name"] == "src")
+	}) || slices.ContainsFunc(t.declared, func(other declaredWorkspace) bool {
+		return other.path == at && (other.readOnly || other.binding["subPath"] != nil || other.binding["persistentVolumeClaim"] != nil || t.inPipeline)
+	})
 }
 
 // addMounts mounts some of the volumes at distinct paths, and returns these paths.
@@ -245,7 +262,7 @@ func (t *mountTask) mountPath(c chooser, readOnly bool, inUse []string) string {
 		isParent := slices.Contains(parentPaths(), at) || at == t.declared[0].path
 		return readOnly && isParent || slices.Contains([]string{"/mnt/image", "/mnt/host", "/etc/app.conf"}, at)
 	})
-	if len(inUse) > 0 && c.chance("inUse", 25) {
+	if len(inUse) > 0 && c.chance("inUse", 40) {
 		paths = inUse
 	}
 	return pick(c, "at", paths...)

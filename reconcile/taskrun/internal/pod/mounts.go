@@ -1,6 +1,7 @@
 package pod
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,35 +9,33 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/workspace"
 )
-
-// A mountConflictError means that a container lists a workspace at the path of another of its mounts.
-type mountConflictError struct {
-	container string
-	mount     workspace.Mount
-}
-
-func (e mountConflictError) Error() string {
-	return fmt.Sprintf("%s mounts workspace %q and another volume at %s: change one mountPath", e.container, e.mount.Workspace, e.mount.MountPath)
-}
 
 // stepMounts adds the workspaces to the mounts of the stepTemplate and of a step. A workspace that the step lists
 // belongs to the step, and so overrides the template and the shared workspaces.
 func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, workspaces []workspace.Mount) (base, own []corev1.VolumeMount, err error) {
 	base, own = slices.Clone(template), slices.Clone(step.VolumeMounts)
 	for _, m := range workspaces {
-		switch i := indexOfMountPath(own, m.MountPath); {
-		case !m.Listed:
+		if !m.Listed {
 			base = append(base, m.VolumeMount)
-		case i < 0:
-			own = append(own, m.VolumeMount)
-		case own[i].Name == m.Name && i < len(step.VolumeMounts): // the step mounts $(workspaces.NAME.volume) itself
-			own[i] = mergeMount(m.VolumeMount, own[i])
-		default:
-			return nil, nil, mountConflictError{name, m}
 		}
+	}
+	for _, m := range workspaces {
+		if !m.Listed {
+			continue
+		}
+		for i, other := range step.VolumeMounts { // a step's mount of the workspace's volume inherits the subPath
+			if other.Name == m.Name && other.MountPath == m.MountPath {
+				own[i].SubPath = cmp.Or(other.SubPath, m.SubPath)
+			}
+		}
+		if own, err = addListedWorkspace(own, m, workspaces, name); err != nil {
+			return nil, nil, err
+		}
+		base = slices.DeleteFunc(base, func(other corev1.VolumeMount) bool { return samePath(other, m.VolumeMount) })
 	}
 	return base, own, nil
 }
@@ -53,17 +52,39 @@ func sidecarMounts(sidecar crds.Sidecar, name string, workspaces []workspace.Mou
 		}
 	}
 	for _, m := range workspaces {
-		switch i := indexOfMountPath(mounts, m.MountPath); {
-		case i < 0:
-			mounts = append(mounts, m.VolumeMount)
-		case m.Listed && (mounts[i].Name != m.Name || i >= len(sidecar.VolumeMounts)):
-			return nil, mountConflictError{name, m}
+		if m.Listed {
+			var err error
+			if mounts, err = addListedWorkspace(mounts, m, workspaces, name); err != nil {
+				return nil, err
+			}
+		} else {
+			mounts = appendMissingMounts(mounts, []corev1.VolumeMount{m.VolumeMount})
 		}
 	}
 	return mounts, nil
 }
 
-// indexOfMountPath compares paths as written, as Kubernetes does. Of two spellings of one path, the later mount is on top.
-func indexOfMountPath(mounts []corev1.VolumeMount, path string) int {
-	return slices.IndexFunc(mounts, func(m corev1.VolumeMount) bool { return m.MountPath == path })
+// addListedWorkspace adds m, which is one of a container's workspaces, to that container's own mounts.
+func addListedWorkspace(mounts []corev1.VolumeMount, m workspace.Mount, workspaces []workspace.Mount, container string) ([]corev1.VolumeMount, error) {
+	i := slices.IndexFunc(mounts, func(other corev1.VolumeMount) bool { return samePath(other, m.VolumeMount) })
+	if i < 0 {
+		return append(mounts, m.VolumeMount), nil
+	}
+	isListed := slices.ContainsFunc(workspaces, func(w workspace.Mount) bool {
+		return w.Listed && w.Workspace != m.Workspace && samePath(w.VolumeMount, m.VolumeMount)
+	})
+	switch other := &mounts[i]; {
+	case other.Name == m.Name && other.SubPath == m.SubPath: // for example, a mount of $(workspaces.NAME.volume)
+		other.ReadOnly = other.ReadOnly || m.ReadOnly
+	case other.MountPath != m.MountPath && !isListed:
+		// Kubernetes accepts two spellings of one path, but the container runtime may put either mount on top.
+		*other = m.VolumeMount
+	default:
+		return nil, fmt.Errorf("%s mounts workspace %q and another volume at %s: change one mountPath", container, m.Workspace, m.MountPath)
+	}
+	return mounts, nil
+}
+
+func samePath(a, b corev1.VolumeMount) bool {
+	return validation.InContainer(a.MountPath) == validation.InContainer(b.MountPath)
 }

@@ -16,7 +16,7 @@ import (
 // workspaces "a" and "b" are bound to the ConfigMaps of these names.
 func mountsOf(t *testing.T, task string) string {
 	t.Helper()
-	run := parseRun(t, "workspaces: [{name: a, configMap: {name: a}}, {name: b, configMap: {name: b}}]\n"+
+	run := parseRun(t, "workspaces: [{name: a, configMap: {name: a}}, {name: b, configMap: {name: b}, subPath: sub}]\n"+
 		"taskSpec: {workspaces: [{name: a}, {name: b}, {name: unbound, optional: true}], volumes: [{name: v, configMap: {name: v}}], "+task+"}")
 	resolved, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{})
 	if failed != nil {
@@ -47,19 +47,22 @@ func TestContainerNeverSilentlyLosesAWorkspaceThatItLists(t *testing.T) {
 	}
 	const own, listed = "volumeMounts: [{name: v, mountPath: /x}]", "workspaces: [{name: a, mountPath: /x}]"
 	const both = "workspaces: [{name: a, mountPath: /x}, {name: b, mountPath: /x}]"
-	const sameVolume = "volumeMounts: [{name: $(workspaces.a.volume), mountPath: /x, subPath: sub}], " + listed
+	const sameVolume = "volumeMounts: [{name: $(workspaces.a.volume), mountPath: /x}], " + listed
 	for name, c := range map[string]struct{ task, want string }{
 		"step's own mount":        {step(own + ", " + listed), conflict("step", "a", "/x")},
 		"sidecar's own mount":     {sidecar(own + ", " + listed), conflict("sidecar", "a", "/x")},
 		"two in a step":           {step(both), conflict("step", "b", "/x")},
 		"two in a sidecar":        {sidecar(both), conflict("sidecar", "b", "/x")},
-		"another spelling":        {step("volumeMounts: [{name: v, mountPath: /x/}], " + listed), "/x/=v, /x=a, /workspace/b=b"},
-		"over the template":       {"stepTemplate: {" + own + "}, " + step(listed), "/x=a, /workspace/b=b"},
+		"another spelling":        {step("volumeMounts: [{name: v, mountPath: /x/}], " + listed), "/x=a, /workspace/b=b sub"},
+		"two spellings of two":    {step("workspaces: [{name: a, mountPath: /x/}, {name: b, mountPath: /x}]"), conflict("step", "b", "/x")},
+		"inherited subPath":       {step(strings.NewReplacer("a.volume", "b.volume", "name: a", "name: b").Replace(sameVolume)), "/x=b sub, /workspace/a=a"},
+		"another subPath":         {step("volumeMounts: [{name: $(workspaces.a.volume), mountPath: /x, subPath: other}], " + listed), conflict("step", "a", "/x")},
+		"over the template":       {"stepTemplate: {" + own + "}, " + step(listed), "/x=a, /workspace/b=b sub"},
 		"over a shared workspace": {step("workspaces: [{name: a, mountPath: /workspace/b}]"), "/workspace/b=a"},
-		"same volume in a step":   {step(sameVolume), "/x=a sub, /workspace/b=b"},
-		"same volume in sidecar":  {sidecar(sameVolume), "/x=a sub, /workspace/b=b"},
-		"unbound":                 {step(own + ", workspaces: [{name: unbound, mountPath: /x}]"), "/x=v, /workspace/a=a, /workspace/b=b"},
-		"sidecar replaces shared": {sidecar("volumeMounts: [{name: v, mountPath: /workspace/a}]"), "/workspace/a=v, /workspace/b=b"},
+		"same volume in a step":   {step(sameVolume), "/x=a, /workspace/b=b sub"},
+		"same volume in sidecar":  {sidecar(sameVolume), "/x=a, /workspace/b=b sub"},
+		"unbound":                 {step(own + ", workspaces: [{name: unbound, mountPath: /x}]"), "/x=v, /workspace/a=a, /workspace/b=b sub"},
+		"sidecar replaces shared": {sidecar("volumeMounts: [{name: v, mountPath: /workspace/a}]"), "/workspace/a=v, /workspace/b=b sub"},
 	} {
 		if got := mountsOf(t, c.task); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, c.want)
