@@ -28,7 +28,7 @@ export CGO_ENABLED ?= 0
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
 # The releases whose Go API and recorded runs must keep working, and that the install test upgrades from.
-RELEASED := 383e0e7 a227d94 08948e1
+RELEASED := 383e0e7 a227d94 08948e1 0a8e3eb0
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.

@@ -16,10 +16,14 @@ const (
 	firstRelease = "0.1.0"
 	// releaseWithoutControls takes any matrix that status.childReferences lists for complete.
 	releaseWithoutControls = "0.2.0"
+	// previousRelease can finish every run that this release starts.
+	previousRelease = "0.4.0"
 )
 
 // RollbackReleases returns the values of Options.RollbackTo, oldest first.
-func RollbackReleases() []string { return []string{firstRelease, releaseWithoutControls, "0.3.0"} }
+func RollbackReleases() []string {
+	return []string{firstRelease, releaseWithoutControls, "0.3.0", previousRelease}
+}
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
 type rollbackRun struct {
@@ -54,7 +58,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn says what the release would do wrong with the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime != nil:
+	case r.Status.CompletionTime != nil, release == previousRelease:
 		return ""
 	case release == firstRelease:
 		return release + " cannot start or stop newer sidecars, and names some matrix children differently"
