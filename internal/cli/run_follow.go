@@ -112,6 +112,9 @@ func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local
 		c.PrintErrf("\n%s %s is cancelled.\n", r.Kind, key)
 	case ctx.Err() != nil || stalled:
 		c.PrintErrf("\n%s %s keeps running.\n%s", r.Kind, key, o.detachHelp(r.Kind, key))
+		if len(o.local.outputs) > 0 {
+			c.PrintErrln("Reattaching does not download the files of --out.")
+		}
 	default:
 		return fmt.Errorf("read the result of %s %s, which may still be running: %w\n%s",
 			r.Kind, key, cause, strings.TrimSuffix(o.detachHelp(r.Kind, key), "\n"))

@@ -10,10 +10,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
+	"unicode"
 
 	"millrace/internal/archive"
 )
@@ -26,6 +29,9 @@ import (
 //	otherwise                                                  the local one goes to the backup, and the run's replaces it
 //
 // It never follows a symlink, removes a directory that holds files, or writes into an existing file.
+
+// credentialFile matches the files with secrets that the entrypoint writes to a step's HOME, which may be in a workspace.
+var credentialFile = regexp.MustCompile(`(^|/)(\.git-credentials|\.docker/config\.json|\.ssh/id_[^/]+)$`)
 
 // A history holds what this command knows about local files, by absolute path.
 type history struct {
@@ -70,7 +76,7 @@ type merge struct {
 	gitDirs   gitDirs
 	buffer    []byte
 
-	protected, replaced, conflicts []string
+	protected, replaced, conflicts, credentials []string
 }
 
 func newMerge(dir string, h *history) (*merge, error) {
@@ -201,7 +207,9 @@ func (m *merge) mergeFile(name string, local, remote *archive.Entry, blocked boo
 		err = m.replace(name, local, func() error { return move(received, file, renameIfAbsent) })
 	}
 	if err == nil {
-		m.downloaded[file] = remote
+		if m.downloaded[file] = remote; base == nil && credentialFile.MatchString(name) {
+			m.credentials = append(m.credentials, name)
+		}
 	}
 	if local != nil && local.Mode.IsRegular() {
 		m.moved[local.Sum] = true
@@ -290,8 +298,12 @@ func (m *merge) report() string {
 		fmt.Fprintf(&lines, "Replaced %s; a copy of each previous version is in %s\n", summarize(m.replaced), filepath.Join(kept, "replaced"))
 	}
 	if len(m.conflicts) > 0 {
-		fmt.Fprintf(&lines, "millrace: warning: did not replace %s, because that would undo a local change; the run's version is in %s\n",
-			summarize(m.conflicts), filepath.Join(kept, "downloaded"))
+		fmt.Fprintf(&lines, "millrace: warning: did not replace %s, because that would undo a local change or delete a directory; "+
+			"the run's version is in %s\n", summarize(m.conflicts), filepath.Join(kept, "downloaded"))
+	}
+	if len(m.credentials) > 0 {
+		fmt.Fprintf(&lines, "millrace: warning: %s may hold the ServiceAccount's credentials, so do not commit it; keep the steps' HOME outside the workspace\n",
+			summarize(m.credentials))
 	}
 	return lines.String()
 }
@@ -299,6 +311,12 @@ func (m *merge) report() string {
 // summarize lists the first few names.
 func summarize(names []string) string {
 	const limit = 10
+	names = slices.Clone(names)
+	for i, name := range names {
+		if strings.ContainsFunc(name, unicode.IsControl) {
+			names[i] = strconv.Quote(name)
+		}
+	}
 	if len(names) > limit {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 	}

@@ -122,7 +122,8 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 		return "Replaced " + names + "; a copy of each previous version is in " + dir + "B/replaced\n"
 	}
 	conflict := func(names string) string {
-		return "millrace: warning: did not replace " + names + ", because that would undo a local change; the run's version is in B/downloaded\n"
+		return "millrace: warning: did not replace " + names +
+			", because that would undo a local change or delete a directory; the run's version is in B/downloaded\n"
 	}
 	leftOut := func(names string) string {
 		return "Left out " + names + ", because a download never writes inside .git or .millrace-backup\n"
@@ -146,6 +147,11 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 		"an ignored file is kept and stays private": {
 			before: "w .gitignore .env; w .env MINE; chmod 600 .env", steps: "w .env CI",
 			want: ".env=CI(600) .gitignore=.env B/replaced/.env=MINE(600)", printed: replaced(".env", ""),
+		},
+		"a login from a step's HOME is named": {
+			before: "w .ssh/id_test 1", steps: "w .git-credentials 2; w .ssh/id_test 2", want: ".git-credentials=2 B/replaced/.ssh/id_test=1 .ssh/id_test=2",
+			printed: replaced(".ssh/id_test", "") + "millrace: warning: .git-credentials may hold the ServiceAccount's credentials, so do not commit it; " +
+				"keep the steps' HOME outside the workspace\n",
 		},
 		"a report replaces the previous one": {
 			before: "w out/r old; w out/same 1", source: "none", outputs: "source:build=out", steps: "w build/r new; w build/same 1",

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -153,7 +154,9 @@ func (s *Session) download(ctx context.Context, c container, o output, history *
 	}
 	defer m.close()
 	extracted, err := s.receive(ctx, c, o, m)
-	if _, inPod := errors.AsType[podError](err); inPod {
+	if _, inPod := errors.AsType[podError](err); inPod && strings.Contains(err.Error(), "no such file") {
+		return fmt.Errorf("%w; check that a step wrote this path, which is relative to the workspace", err)
+	} else if inPod {
 		return err
 	} else if err != nil {
 		return fmt.Errorf("the download is incomplete, so %s is unchanged: %w", o.dir, err)

@@ -23,14 +23,17 @@ var (
 	standardClone = regexp.MustCompile(`(^|/)(task-)?git-clone(\.ya?ml$|[:@]|$)`)
 	// credentialWorkspace matches the workspaces that a clone only reads.
 	credentialWorkspace = regexp.MustCompile(`auth|ssh|ssl|tls|cert|cred|secret|netrc|config`)
+	// dependencyDir matches the directories of a workspace into which builds clone other projects.
+	dependencyDir = regexp.MustCompile(`^/(third[-_]?party|vendor|_?deps|external|tools|\.cache)(/|$)`)
 
-	cloneCommand = regexp.MustCompile(`\b(git(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)|gh\s+repo\s+clone|hg\s+clone|svn\s+(co|checkout|export))\s[^;&|\n]*` +
-		`|/git-init\b|(?s:\bgit\s[^\n]*\bfetch\b.*\bgit\s[^\n]*\b(checkout|reset|switch)\b)`)
+	cloneCommand = regexp.MustCompile(`\b((git|GIT\w*\}?"?)(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)|gh\s+repo\s+clone|hg\s+clone|svn\s+(co|checkout|export))\s[^;&|\n]*` +
+		`|\bgit["'],\s*["']clone\b|/git-init\b|(?s:\bgit\s[^\n]*\bfetch\b.*\bgit\s[^\n]*\b(checkout|reset|switch)\b)`)
 	copyCommand = regexp.MustCompile(`\b(cp|mv|rsync|tar)\s`)
 	wipeCommand = regexp.MustCompile(`(?m)(?:^|[;&]|-c)\s*rm\s+(?:-\S+\s+)+(\S+)`)
 	// branch matches whatever could keep a later command of a script from running, or change its directory.
 	branch     = regexp.MustCompile(`\b(if|case|for|while|exit|cd)\b|&&|\|\||\{`)
-	notCommand = regexp.MustCompile(`(?m)^\s*(#.*|(echo|printf)\s[^;&|\n]*)`)
+	notCommand = regexp.MustCompile(`(?m)(^|\s)#.*|^\s*(echo|printf)\s[^;&|\n]*`)
+	cdCommand  = regexp.MustCompile(`(?m)(?:^|[;&(]|-c)\s*(?:cd|pushd)\s+([^;&|\n]+)`)
 )
 
 // A clone is a task's checkout into the volume of an upload.
@@ -38,6 +41,7 @@ type clone struct {
 	dir     string // relative to the volume
 	inStep  bool   // the task has other steps, which may be the ones that test the source
 	deletes bool   // it is known to empty dir first
+	isWipe  bool   // it only deletes, and may get the files in another way
 }
 
 // cloneInto returns what t checks out into one of its workspaces, or nil.
@@ -82,6 +86,25 @@ type stepText struct {
 	guarded       bool
 }
 
+// resolve returns the path that target names at an offset of the commands. It takes a directory that a variable names for
+// the workspace at root.
+func (s stepText) resolve(target string, offset int, root string) string {
+	dir := s.dir
+	for _, cd := range append(cdCommand.FindAllStringSubmatch(s.commands[:offset], -1), []string{"", target}) {
+		switch to := strings.TrimSpace(strings.NewReplacer(`"`, "", "'", "", ";", "").Replace(cd[1])); {
+		case strings.Contains(to, "mktemp"):
+			dir = "/tmp"
+		case strings.HasPrefix(to, "$") && cd[0] != "":
+			dir = root
+		case path.IsAbs(to):
+			dir = path.Clean(to)
+		default:
+			dir = path.Join(dir, to)
+		}
+	}
+	return dir
+}
+
 // steps returns the path of a workspace, and the task's steps.
 func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
 	if t.spec == nil {
@@ -97,7 +120,11 @@ func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
 	template := cmp.Or(t.spec.StepTemplate, &crds.StepTemplate{})
 	for _, step := range t.spec.Steps {
 		whole, _ := json.Marshal([]any{step, template}) //nolint:errchkjson // the value was decoded from JSON
-		commands := values.Text(strings.Join(slices.Concat(step.Command, step.Args), " ") + "\n" + step.Script)
+		command := step.Command
+		if len(command) == 0 && step.Script == "" && strings.Contains(path.Base(step.Image), "git") {
+			command = []string{"git"} // the entrypoint of images such as alpine/git
+		}
+		commands := values.Text(strings.Join(slices.Concat(command, step.Args), " ") + "\n" + step.Script)
 		text := stepText{
 			commands: notCommand.ReplaceAllString(strings.ReplaceAll(commands, "\\\n", " "), ""),
 			dir:      path.Clean(values.Text(cmp.Or(step.WorkingDir, template.WorkingDir))),
@@ -124,11 +151,14 @@ func (t *sourceTask) hasCloneStep(workspace string) bool {
 	root, steps := t.steps(workspace)
 	clonedElsewhere := false
 	for _, step := range steps {
-		commands := cloneCommand.FindAllString(step.commands, -1)
-		mayBeInside := func(command string) bool {
-			words := strings.Fields(command)
-			target := strings.Trim(words[len(words)-1], `"'`)
-			return len(words) < 4 || !path.IsAbs(target) || contains(root, path.Clean(target))
+		commands := cloneCommand.FindAllStringIndex(step.commands, -1)
+		mayBeInside := func(at []int) bool {
+			words, target := strings.Fields(step.commands[at[0]:at[1]]), "."
+			if last := words[len(words)-1]; len(words) >= 4 && !strings.ContainsAny(last, "$:") {
+				target = last
+			}
+			dir := step.resolve(target, at[0], root)
+			return !path.IsAbs(dir) || contains(root, dir) && !dependencyDir.MatchString(strings.TrimPrefix(dir, root))
 		}
 		clonedElsewhere = clonedElsewhere || step.isCloneAction || len(commands) > 0
 		copiesClone := clonedElsewhere && copyCommand.MatchString(step.commands)
@@ -144,11 +174,7 @@ func (t *sourceTask) wipes(workspace string) (may, always bool) {
 	root, steps := t.steps(workspace)
 	for _, step := range steps {
 		for _, at := range wipeCommand.FindAllStringSubmatchIndex(step.commands, -1) {
-			target := strings.NewReplacer(`"`, "", "'", "", ";", "").Replace(step.commands[at[2]:at[3]])
-			if !path.IsAbs(target) {
-				target = path.Join(step.dir, target)
-			}
-			if target == root+"/*" {
+			if step.resolve(step.commands[at[2]:at[3]], at[2], root) == root+"/*" {
 				may, always = true, always || !step.guarded && !branch.MatchString(step.commands[:at[2]])
 			}
 		}

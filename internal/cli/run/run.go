@@ -52,11 +52,12 @@ type Run struct {
 	// Warnings lists the ways in which an embedded definition differs from a referenced one.
 	Warnings []string
 
-	args      Arguments
-	doubts    []string             // the reasons why the run may use other definitions or files than the user means
-	actions   map[actionKey]string // the inlined StepActions that are named like a clone
-	uploads   map[string]string    // set by Verify
-	completed storedRun            // set by Wait
+	args           Arguments
+	doubts         []string             // the reasons why the run may use other definitions or files than the user means
+	earlierUploads []string             // the workspaces that are bound as in an earlier run with an upload
+	actions        map[actionKey]string // the inlined StepActions that are named like a clone
+	uploads        map[string]string    // set by Verify
+	completed      storedRun            // set by Wait
 }
 
 // New returns the run for target, which is a result of [Load].
@@ -65,6 +66,7 @@ func New(in *lint.Inputs, target *lint.Object, args Arguments) (*Run, error) {
 		return nil, fmt.Errorf("--service-account %s: not a valid name; use lowercase letters, digits, hyphens and dots", name)
 	}
 	e := &embedder{inputs: in, run: &Run{args: args, actions: map[actionKey]string{}}, rivalsNoted: map[*lint.Object]bool{}}
+	e.noteEmbeddedCopies(target)
 	var err error
 	switch target.Typed.(type) {
 	case *crds.PipelineRun:

@@ -31,6 +31,8 @@ func selectTarget(in *lint.Inputs, choice string) (*lint.Object, error) {
 		switch {
 		case len(found) == 1:
 			return found[0], nil
+		case len(found) > 1 && !slices.ContainsFunc(found, func(o *lint.Object) bool { return choiceOf(o) != choiceOf(found[0]) }):
+			return nil, fmt.Errorf("%s is defined %d times; pass only the files that you mean with -f:%s", describe(found[0]), len(found), listChoices(found))
 		case len(found) > 1 && choice == "":
 			return nil, fmt.Errorf("the files have %d objects that could run; name one as an argument:%s", len(found), listChoices(found))
 		case len(found) > 1:

@@ -26,6 +26,10 @@ import (
 // Verify checks a run before its creation. uploads maps each uploaded workspace to the upload's directory in it.
 func (r *Run) Verify(uploads map[string]string) (warnings []string, err error) {
 	r.uploads = uploads
+	if len(r.args.Only) > 0 && len(r.sourceTasks(r.Object)) == 0 {
+		return nil, fmt.Errorf("--only %s: when expressions skip all that you named; pass the -p or --result values that let it run",
+			strings.Join(r.args.Only, ","))
+	}
 	return r.verify(r.Object)
 }
 
@@ -62,6 +66,12 @@ func (r *Run) VerifyCompleted(ctx context.Context, api rest.Interface) (warnings
 
 func (r *Run) verify(run any) (warnings []string, err error) {
 	warnings = slices.Clone(r.doubts)
+	for _, workspace := range r.earlierUploads {
+		if _, replaced := r.uploads[workspace]; !replaced {
+			warnings = append(warnings,
+				fmt.Sprintf("the workspace %q holds an earlier upload, which tasks may have changed; pass -w %[1]s=./DIR to run on your files", workspace))
+		}
+	}
 	if len(r.uploads) == 0 {
 		return warnings, nil
 	}
@@ -105,7 +115,7 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 		}
 		c := t.cloneInto(workspace)
 		if wipes, _ := t.wipes(workspace); c == nil && wipes && usedAfter && !usedBefore {
-			c = &clone{dir: cmp.Or(t.mounts[workspace].subPath, ".")}
+			c = &clone{dir: cmp.Or(t.mounts[workspace].subPath, "."), isWipe: true}
 		}
 		if c == nil || usedBefore && !usedAfter && !c.inStep {
 			continue
@@ -115,6 +125,8 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 		switch known := !strings.Contains(c.dir, "$("); {
 		case contains(c.dir, into) && c.deletes && !t.guarded && usedAfter && !usedBefore:
 			return fmt.Sprintf("%s replaces the upload in workspace %q with a clone, so your files are not tested; %s"+unless, subject, upload, advice), true
+		case c.isWipe && contains(c.dir, into):
+			return fmt.Sprintf("%s may delete the upload in workspace %q before other tasks use it; if so, %s"+unless, subject, upload, advice), false
 		case contains(c.dir, into) || !known:
 			return fmt.Sprintf("%s looks like a clone and may replace the upload in workspace %q; if so, %s"+unless, subject, upload, advice), false
 		case contains(into, c.dir):
@@ -221,13 +233,34 @@ func (e *embedder) noteRivals(used *lint.Object) {
 	}
 }
 
-// noteEarlierUpload records a doubt if the run was exported from one with an upload, and still binds that upload.
+// noteEmbeddedCopies records a doubt if a saved run embeds a Pipeline or Task that the files also define. The labels of
+// such a run name what it embeds.
+func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
+	copies := map[nameRef]bool{}
+	switch run := target.Typed.(type) {
+	case *crds.TaskRun:
+		copies[nameRef{crds.KindTask, run.Labels[crds.LabelTask]}] = run.Spec.TaskSpec != nil
+	case *crds.PipelineRun:
+		copies[nameRef{crds.KindPipeline, run.Labels[crds.LabelPipeline]}] = run.Spec.PipelineSpec != nil
+		for _, t := range tasksOf(cmp.Or(run.Spec.PipelineSpec, &crds.PipelineSpec{})) {
+			if t.TaskSpec != nil {
+				copies[nameRef{crds.KindTask, t.TaskSpec.Metadata.Labels[crds.LabelTask]}] = true
+			}
+		}
+	}
+	unused := slices.DeleteFunc(slices.Clone(e.inputs.Objects), func(o *lint.Object) bool { return o.Name == "" || !copies[nameRef{o.Kind, o.Name}] })
+	if len(unused) > 0 {
+		e.run.doubts = append(e.run.doubts, fmt.Sprintf("the run in %s has its own copy of the definitions in %s, so your edits there do not apply; "+
+			"leave that run out of -f, or name the definition to run", target.Position(), pure.List(names(unused, (*lint.Object).Position))))
+	}
+}
+
+// noteEarlierUpload records the workspaces that still have the binding of an upload, because the run was exported.
 func (e *embedder) noteEarlierUpload(written, bound []crds.WorkspaceBinding) {
 	uploaded := strings.Split(e.run.Object.GetAnnotations()[crds.AnnotationLocalSource], ",")
 	for _, b := range bound {
 		if slices.Contains(uploaded, b.Name) && slices.ContainsFunc(written, func(w crds.WorkspaceBinding) bool { return call.Same(w, b) }) {
-			e.run.doubts = append(e.run.doubts,
-				fmt.Sprintf("the workspace %q holds an earlier upload, which tasks may have changed; pass -w %[1]s=./DIR to run on your files", b.Name))
+			e.run.earlierUploads = append(e.run.earlierUploads, b.Name)
 		}
 	}
 }

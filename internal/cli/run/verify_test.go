@@ -24,6 +24,7 @@ const (
 	replaces = `error: task "first" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
 		`pass --skip first; --allow-clone runs it as it is`
 	mayReplace = `task "first" looks like a clone and may replace the upload in workspace "source"; if so, pass --skip first; --allow-clone runs it as it is`
+	mayDelete  = `task "first" may delete the upload in workspace "source" before other tasks use it; if so, pass --skip first; --allow-clone runs it as it is`
 	unused     = `no task that runs uses the workspace "source", so the result does not depend on the upload`
 )
 
@@ -84,7 +85,11 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		"script in a param":      {files: beforeTest(`taskRef: {name: git-cli}, params: [{name: s, value: git clone url .}], ` + toOutput), want: mayReplace},
 		"git fetch":              {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
 		"clone and copy":         {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
-		"delete and download":    {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayReplace},
+		"delete and download":    {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayDelete},
+		"delete in a variable":   {files: beforeTest(inline("cd \"$DIR\"; rm -rf *")), want: mayDelete},
+		"git in a variable":      {files: beforeTest(inline("$GIT clone https://example.test/r .")), want: mayReplace},
+		"git from Python":        {files: beforeTest(inline(`subprocess.run(["git", "clone", url, "."])`)), want: mayReplace},
+		"git's image":            {files: beforeTest(strings.Replace(inline(""), "image: i", "image: alpine/git, args: [clone, url, .]", 1)), want: mayReplace},
 		"remote StepAction":      {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
 		"local StepAction": {
 			files: action(`{name: git-clone}`) + withSpec("StepAction", "git-clone", `params: [{name: output-path}], image: i, args: [$(params.output-path)]`),
@@ -110,18 +115,26 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		"source in an OCI artifact": {
 			files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused + `; the source comes from task "first"`,
 		},
+		"--only is skipped": {
+			files: beforeTest(`taskRef: {name: lint}, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`), args: Arguments{Only: []string{"first"}},
+			want: "error: --only first: when expressions skip all that you named; pass the -p or --result values that let it run",
+		},
 		"no user remains": {files: beforeTest(`taskRef: {name: lint}`), args: Arguments{Only: []string{"first"}}, want: unused},
 
-		"--skip":              {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
-		"--allow-clone":       {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
-		"beside the upload":   {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
-		"beside it by path":   {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source, subPath: b}]`), into: "app"},
-		"credentials":         {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: basic-auth, workspace: source}]`)},
-		"clone of a tool":     {files: beforeTest(inline("git clone --depth 1 https://example.test/r /tmp/r && /tmp/r/check ."))},
-		"comment and message": {files: beforeTest(inline("# git clone x .\necho run git clone x first"))},
-		"build directory":     {files: beforeTest(inline("rm -rf build/*; git describe"))},
-		"similar name":        {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
-		"after the test":      {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
+		"--skip":                   {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
+		"--allow-clone":            {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
+		"beside the upload":        {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
+		"beside it by path":        {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source, subPath: b}]`), into: "app"},
+		"credentials":              {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: basic-auth, workspace: source}]`)},
+		"clone of a tool":          {files: beforeTest(inline("git clone --depth 1 https://example.test/r /tmp/r && /tmp/r/check ."))},
+		"comment and message":      {files: beforeTest(inline("# git clone x .\necho run git clone x first"))},
+		"build directory":          {files: beforeTest(inline("rm -rf build/*; git describe"))},
+		"inside a build directory": {files: beforeTest(inline("mkdir -p build && cd build && rm -rf ./*"))},
+		"trailing comment":         {files: beforeTest(inline("make # needs git clone first"))},
+		"temporary directory":      {files: beforeTest(inline("cd \"$(mktemp -d)\"; git clone https://example.test/r; cd r; make"))},
+		"dependency":               {files: beforeTest(inline("git clone https://example.test/r third_party/r"))},
+		"similar name":             {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
+		"after the test":           {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
 		"propagated workspace": {files: withSpec("PipelineRun", "r",
 			`workspaces: [{name: source, emptyDir: {}}],
 			pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{image: i, args: [$(workspaces.source.path)]}]}}]}`)},
@@ -132,7 +145,7 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if got := verdict(r.Verify(nil)); got != "" {
+		if got := verdict(r.Verify(nil)); got != "" && (got != tc.want || tc.args.Only == nil) {
 			t.Errorf("%s, without an upload: %s", name, got)
 		}
 		if got := verdict(r.Verify(map[string]string{"source": path.Clean(tc.into)})); got != tc.want {
@@ -209,5 +222,24 @@ func TestVerifyWarnsOfTheUploadOfAnExportedRun(t *testing.T) {
 	}
 	if got := verdict(mustBuild(t, exported, Arguments{Workspaces: []string{"source=new-pvc:1Gi"}}).Verify(nil)); got != "" {
 		t.Errorf("with another binding: %q", got)
+	}
+}
+
+func TestVerifyWarnsIfASavedRunHidesEditedDefinitions(t *testing.T) {
+	files := withTasks(`{name: a, taskRef: {name: t}, workspaces: [{name: source}]}`) + withSpec("Task", "t", `workspaces: [{name: source}], `+echo)
+	args := Arguments{Workspaces: []string{"source=new-pvc:1Gi"}}
+	first := mustBuild(t, files, args).Object
+	first.SetAnnotations(map[string]string{crds.AnnotationLocalSource: "source"})
+	saved, err := yaml.Marshal(first)
+	if err != nil {
+		t.Fatal(err)
+	}
+	uploads := map[string]string{"source": "."}
+	if got := verdict(mustBuild(t, string(saved), args).Verify(uploads)); got != "" {
+		t.Errorf("the saved run alone: %q", got)
+	}
+	got := verdict(mustBuild(t, string(saved)+"\n"+files, args).Verify(uploads))
+	if !strings.HasPrefix(got, "the run in <stdin>:1") || !strings.Contains(got, "so your edits there do not apply") || strings.Count(got, "<stdin>") != 3 {
+		t.Errorf("with the definitions: %q", got)
 	}
 }
