@@ -50,6 +50,7 @@ type mountTask struct {
 	// unshared holds the paths at which the steps may mount different volumes.
 	unshared []string
 
+	showsImplicit  bool     // a sidecar mounts the volume of /workspace without the workspaces in it
 	templateMounts []string // the paths of the stepTemplate's volumeMounts
 }
 
@@ -169,7 +170,9 @@ func (t *mountTask) addSidecar(c chooser, name string, last object) {
 	last.add("volumeMounts", exchange)
 	t.spec.add("volumes", object{"name": name, "emptyDir": object{}})
 	if c.chance("implicitVolume", 20) {
-		sidecar.add("volumeMounts", object{"name": "tekton-internal-" + pick(c, "implicit", "workspace", "home"), "mountPath": "/mnt/implicit"})
+		implicit := pick(c, "implicit", "workspace", "home")
+		sidecar.add("volumeMounts", object{"name": "tekton-internal-" + implicit, "mountPath": "/mnt/implicit"})
+		t.showsImplicit = t.showsImplicit || implicit == "workspace"
 	}
 	if c.chance("workingDir", 20) {
 		sidecar["workingDir"] = pick(c, "dir", "/tmp/wd", "/data/wd")
@@ -301,10 +304,10 @@ func (t *mountTask) addWorkingDir(c chooser, step object, onlyStep bool) {
 		return
 	}
 	dirs := []string{"/tmp/wd", "/data", "/data/wd", "/tekton/home/wd"}
-	// Do not generate a workingDir below /workspace in a volume that another step lacks: Tekton and Millrace differ there.
+	// Do not generate a workingDir below /workspace in a volume that another container lacks: Tekton and Millrace differ there.
 	if onlyStep || !slices.ContainsFunc(t.unshared, func(at string) bool { return at == "/workspace" || at == "/workspace/src" }) {
 		dirs = append(dirs, "/workspace/wd")
-		if src := t.sourcePath(step); src != "" {
+		if src := t.sourcePath(step); src != "" && !t.showsImplicit {
 			dirs = append(dirs, src, src+"/wd", src+"/wd/wd/")
 		}
 	}
