@@ -27,7 +27,7 @@ func TestLocalRunLifecycle(t *testing.T) {
 }
 
 func (s space) localInput(name string) string {
-	text, err := os.ReadFile(filepath.Join("testdata/local", name+".yaml"))
+	text, err := os.ReadFile(filepath.Join("local", name+".yaml"))
 	if err != nil {
 		s.t.Fatal(err)
 	}
