@@ -58,7 +58,7 @@ type declaredWorkspace struct {
 	boundWorkspace
 
 	path     string
-	isolated bool // only the containers that list the workspace mount it
+	isolated bool // containers may list the workspace; if none does, all mount it
 }
 
 // addTask generates a task, and embeds it in the caller or refers to it.
@@ -192,10 +192,14 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 	taken := t.addMounts(c, container, alsoAt)
 	// Do not generate a step that inherits a mount, and lists a workspace at the path of its own or the stepTemplate's
 	// mount: Tekton and Millrace differ there.
-	mayConflict := isSidecar || len(t.shared)+len(t.templateMounts) == 0
+	lists := func(w declaredWorkspace) bool {
+		return w.isolated && c.at("workspaces").at(w.name[:3]).chance("listed", 65)
+	}
+	inherits := len(t.templateMounts) > 0 || slices.ContainsFunc(t.declared, func(w declaredWorkspace) bool { return w.binding != nil && !lists(w) })
+	mayConflict := isSidecar || !inherits
 	for _, w := range t.declared {
 		c, usage := c.at("workspaces").at(w.name[:3]), object{"name": w.name}
-		if w.isolated && c.chance("listed", 65) {
+		if lists(w) {
 			at := t.mountPath(c, w.readOnly, slices.Concat(t.shared, taken))
 			if c.chance("mountPath", 60) && (mayConflict || !slices.Contains(slices.Concat(taken, t.templateMounts), at)) && !t.differsAt(container, w, at) {
 				usage["mountPath"], t.unshared = at, append(t.unshared, at)
