@@ -106,7 +106,7 @@ func (r *mountRun) pipeline(c chooser) object {
 	for _, w := range r.workspaces {
 		spec.add("workspaces", object{"name": w.name, "optional": w.binding == nil})
 	}
-	var earlier []any
+	earlier := make([]any, 0, 2)
 	for _, short := range c.atLeastOne(90, "first", "second") {
 		c := c.at(short)
 		name := longName(c, short, 63)

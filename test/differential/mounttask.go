@@ -12,7 +12,8 @@ import (
 // name of every missing workingDir, because Tekton and Millrace differ there.
 const printView = `set +e; exec 2>/dev/null
 echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
-mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" { print $5, substr($6, 1, 2), $(NF-2) }' /proc/self/mountinfo; }
+mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" ` +
+	`{ print $5, substr($6, 1, 2), $(NF-2) }' /proc/self/mountinfo; }
 files() { find /workspace /src /data /config /etc/app.conf /mnt /root /tmp /tekton/home /tekton/results /tekton/creds* \
   \( -name '..*' -o -path '/mnt/image/*' \) -prune -o "$@" -print; }
 mounts | sed 's/^/mount /'
@@ -123,8 +124,8 @@ func (t *mountTask) addContainers(c chooser) {
 		t.account.addHome(c, template, t.sourcePath(nil), 40)
 		t.spec["stepTemplate"] = template
 	}
-	var steps []object
 	names := c.atLeastOne(60, "s1", "s2", "s3")
+	steps := make([]object, 0, len(names))
 	for _, name := range names {
 		steps = append(steps, t.step(c.at(name), name, steps))
 	}

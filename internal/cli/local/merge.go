@@ -302,8 +302,8 @@ func (m *merge) report() string {
 			"the run's version is in %s\n", summarize(m.conflicts), filepath.Join(kept, "downloaded"))
 	}
 	if len(m.credentials) > 0 {
-		fmt.Fprintf(&lines, "millrace: warning: %s may hold the ServiceAccount's credentials, so do not commit it; keep the steps' HOME outside the workspace\n",
-			summarize(m.credentials))
+		fmt.Fprintf(&lines, "millrace: warning: %s may hold the ServiceAccount's credentials, so do not commit it; "+
+			"keep the steps' HOME outside the workspace\n", summarize(m.credentials))
 	}
 	return lines.String()
 }

@@ -26,7 +26,8 @@ var (
 	// dependencyDir matches the directories of a workspace into which builds clone other projects.
 	dependencyDir = regexp.MustCompile(`^/(third[-_]?party|vendor|_?deps|external|tools|\.cache)(/|$)`)
 
-	cloneCommand = regexp.MustCompile(`\b((git|GIT\w*\}?"?)(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)|gh\s+repo\s+clone|hg\s+clone|svn\s+(co|checkout|export))\s[^;&|\n]*` +
+	cloneCommand = regexp.MustCompile(`\b((git|GIT\w*\}?"?)(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)` +
+		`|gh\s+repo\s+clone|hg\s+clone|svn\s+(co|checkout|export))\s[^;&|\n]*` +
 		`|\bgit["'],\s*["']clone\b|/git-init\b|(?s:\bgit\s[^\n]*\bfetch\b.*\bgit\s[^\n]*\b(checkout|reset|switch)\b)`)
 	copyCommand = regexp.MustCompile(`\b(cp|mv|rsync|tar)\s`)
 	wipeCommand = regexp.MustCompile(`(?m)(?:^|[;&]|-c)\s*rm\s+(?:-\S+\s+)+(\S+)`)

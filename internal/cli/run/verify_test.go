@@ -116,8 +116,9 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 			files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused + `; the source comes from task "first"`,
 		},
 		"--only is skipped": {
-			files: beforeTest(`taskRef: {name: lint}, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`), args: Arguments{Only: []string{"first"}},
-			want: "error: --only first: when expressions skip all that you named; pass the -p or --result values that let it run",
+			files: beforeTest(`taskRef: {name: lint}, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`),
+			args:  Arguments{Only: []string{"first"}},
+			want:  "error: --only first: when expressions skip all that you named; pass the -p or --result values that let it run",
 		},
 		"no user remains": {files: beforeTest(`taskRef: {name: lint}`), args: Arguments{Only: []string{"first"}}, want: unused},
 

@@ -56,7 +56,7 @@ func TestContainerNeverSilentlyLosesAWorkspaceThatItLists(t *testing.T) {
 		"another spelling":        {step("volumeMounts: [{name: v, mountPath: /x/}], " + listed), "/x=a, /workspace/b=b sub"},
 		"two spellings of two":    {step("workspaces: [{name: a, mountPath: /x/}, {name: b, mountPath: /x}]"), conflict("step", "b", "/x")},
 		"inherited subPath":       {step(strings.NewReplacer("a.volume", "b.volume", "name: a", "name: b").Replace(sameVolume)), "/x=b sub, /workspace/a=a"},
-		"another subPath":         {step("volumeMounts: [{name: $(workspaces.a.volume), mountPath: /x, subPath: other}], " + listed), conflict("step", "a", "/x")},
+		"another subPath":         {step(strings.Replace(sameVolume, "/x", "/x, subPath: other", 1)), conflict("step", "a", "/x")},
 		"over the template":       {"stepTemplate: {" + own + "}, " + step(listed), "/x=a, /workspace/b=b sub"},
 		"over a shared workspace": {step("workspaces: [{name: a, mountPath: /workspace/b}]"), "/workspace/b=a"},
 		"same volume in a step":   {step(sameVolume), "/x=a, /workspace/b=b sub"},
