@@ -126,7 +126,8 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
 
-	_, command = s.project(cli, runYAML("Pipeline", "guarded", `params: [{name: deploy, default: "no"}],
-		tasks: [{name: deploy, when: [{input: $(params.deploy), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
+	// Only the cluster can evaluate this expression. One that params decide is rejected before the run.
+	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
+		tasks: [{name: deploy, when: [{input: $(context.pipelineRun.name), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
 	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")
 }
