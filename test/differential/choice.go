@@ -31,7 +31,9 @@ func (c chooser) take() bool {
 	if !c.allowed(c.path) {
 		return false
 	}
-	c.taken = append(c.taken, c.path)
+	if !slices.Contains(c.taken, c.path) { // Shrink could never remove a choice that is listed twice
+		c.taken = append(c.taken, c.path)
+	}
 	return true
 }
 

@@ -2,6 +2,7 @@ package differential
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -80,6 +81,20 @@ func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	first := Generate(1, Options{}).YAML
 	if !bytes.Equal(first, Generate(1, Options{}).YAML) || bytes.Equal(first, Generate(2, Options{}).YAML) {
 		t.Error("want equal inputs for one seed, and different inputs for two")
+	}
+}
+
+// The profile Mounts makes some choices twice, which must not keep Shrink from removing them.
+func TestShrinkRemovesEveryChoiceOfAMountsInputThatAlwaysFails(t *testing.T) {
+	for seed := 1; seed <= 10; seed++ {
+		in := Generate(seed, Options{Profile: Mounts})
+		if unique := slices.Compact(slices.Sorted(slices.Values(in.choices))); len(unique) != len(in.choices) {
+			t.Fatalf("seed %d: only %d of %d choices are distinct", seed, len(unique), len(in.choices))
+		}
+		small := in.Shrink(func(Input) bool { return true })
+		if checkValid(t, small); len(small.choices) > 0 {
+			t.Errorf("seed %d: the choices %v remain", seed, small.choices)
+		}
 	}
 }
 
