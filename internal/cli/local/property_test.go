@@ -68,7 +68,7 @@ func contents(t *testing.T, dir string) map[string]string {
 
 // countdown is a context that is cancelled after its error was checked a number of times in the merge.
 type countdown struct {
-	context.Context //nolint:containedctx // it is a context
+	context.Context //nolint:containedctx // this type implements context.Context by wrapping one
 
 	left int
 }

@@ -21,7 +21,7 @@ const RoutineWait = 30 * time.Second
 var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"` +
 	`|^pod status "(Initialized|Ready|PodReadyToStart)`)
 
-// QuietPeriod returns how long a run waits with a condition before the user is told about it.
+// QuietPeriod returns how long a run must have a waiting condition before it is reported.
 func QuietPeriod(c crds.Condition) time.Duration {
 	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && routineMessage.MatchString(c.Message) {
 		return RoutineWait

@@ -19,8 +19,6 @@ var (
 	// cloneName matches names such as clone, git-clone-oci-ta and fetch-source, but not clone-database or test-checkout.
 	cloneName = regexp.MustCompile(`git-?(batch-)?clone|^(git-)?(clone|checkout)$` +
 		`|^(git-)?(clone|checkout|fetch|get|pull)(-(from|the|app))?(-(git|sources?|src|repo|repository|code))+$|^(source|src|repo)-(clone|checkout)$`)
-	// standardClone matches a reference to the catalog's or Konflux's task, by name, path or bundle.
-	standardClone = regexp.MustCompile(`(^|/)(task-)?git-clone(\.ya?ml$|[:@]|$)`)
 	// credentialWorkspace matches the workspaces that a clone only reads.
 	credentialWorkspace = regexp.MustCompile(`auth|ssh|ssl|tls|cert|cred|secret|netrc|config`)
 	// dependencyDir matches the directories of a workspace into which builds clone other projects.
@@ -60,9 +58,7 @@ func (t *sourceTask) cloneInto(workspace string) *clone {
 		return nil
 	}
 	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
-	if t.spec == nil {
-		found.deletes = slices.ContainsFunc(t.names[1:], standardClone.MatchString) && cmp.Or(t.param("deleteExisting"), "true") == "true"
-	} else {
+	if t.spec != nil { // a name proves nothing, so a Task that is not in the files is judged after the run
 		_, always := t.wipes(workspace)
 		found.deletes = always || t.param("deleteExisting") == "true"
 	}

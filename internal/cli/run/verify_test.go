@@ -55,6 +55,7 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 	localClone := func(spec string) string {
 		return beforeTest(catalogRef) + withSpec("Task", "git-clone", `workspaces: [{name: output}], `+spec)
 	}
+	catalogTask := withSpec("Task", "git-clone", `workspaces: [{name: output}], params: [{name: deleteExisting, default: "true"}], `+echo)
 	action := func(ref string) string {
 		return beforeTest(`workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}],
 			steps: [{name: s, ref: ` + ref + `, params: [{name: output-path, value: $(workspaces.source.path)}]}]}`)
@@ -64,33 +65,35 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		args        Arguments
 		want        string
 	}{
-		"Task in the cluster": {files: beforeTest(catalogRef), want: replaces},
-		"hub":                 {files: resolved("hub", "name", "git-clone"), want: replaces},
-		"git":                 {files: resolved("git", "pathInRepo", "task/git-clone/0.9/git-clone.yaml"), want: replaces},
-		"Konflux bundle":      {files: resolved("bundles", "bundle", "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"), want: replaces},
-		"above the upload":    {files: beforeTest(catalogRef), into: "app", want: replaces},
-		"local catalog Task":  {files: localClone(`params: [{name: deleteExisting, default: "true"}], ` + echo), want: replaces},
+		"Task in the cluster": {files: beforeTest(catalogRef), want: mayReplace},
+		"hub":                 {files: resolved("hub", "name", "git-clone"), want: mayReplace},
+		"git":                 {files: resolved("git", "pathInRepo", "task/git-clone/0.9/git-clone.yaml"), want: mayReplace},
+		"Konflux bundle":      {files: resolved("bundles", "bundle", "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"), want: mayReplace},
+		"above the upload":    {files: beforeTest(catalogRef) + catalogTask, into: "app", want: replaces},
+		"local catalog Task":  {files: beforeTest(catalogRef) + catalogTask, want: replaces},
 		"local Task that always deletes": {
 			files: localClone(`steps: [{image: i, script: "rm -rf $(workspaces.output.path)/*"}]`), want: replaces,
 		},
 		"local Task that may delete": {
 			files: localClone(`steps: [{image: i, script: "test -e go.mod && exit; rm -rf $(workspaces.output.path)/*"}]`), want: mayReplace,
 		},
-		"without deleteExisting": {files: beforeTest(catalogRef + `, params: [{name: deleteExisting, value: "false"}]`), want: mayReplace},
+		"without deleteExisting": {files: beforeTest(catalogRef+`, params: [{name: deleteExisting, value: "false"}]`) + catalogTask, want: mayReplace},
 		"another name":           {files: beforeTest(`taskRef: {name: fetch-source}, ` + toOutput), want: mayReplace},
-		"when is true":           {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: notin, values: ["yes"]}]`), want: replaces},
-		"when is false":          {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`)},
-		"when is unknown":        {files: beforeTest(catalogRef + `, when: [{cel: "'a' == 'a'"}]`), want: mayReplace},
-		"git clone":              {files: beforeTest(inline("git -c a=b clone \\\n https://example.test/r .")), want: mayReplace},
-		"script in a param":      {files: beforeTest(`taskRef: {name: git-cli}, params: [{name: s, value: git clone url .}], ` + toOutput), want: mayReplace},
-		"git fetch":              {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
-		"clone and copy":         {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
-		"delete and download":    {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayDelete},
-		"delete in a variable":   {files: beforeTest(inline("cd \"$DIR\"; rm -rf *")), want: mayDelete},
-		"git in a variable":      {files: beforeTest(inline("$GIT clone https://example.test/r .")), want: mayReplace},
-		"git from Python":        {files: beforeTest(inline(`subprocess.run(["git", "clone", url, "."])`)), want: mayReplace},
-		"git's image":            {files: beforeTest(strings.Replace(inline(""), "image: i", "image: alpine/git, args: [clone, url, .]", 1)), want: mayReplace},
-		"remote StepAction":      {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
+		"when is true": {
+			files: beforeTest(catalogRef+`, when: [{input: $(params.fetch), operator: notin, values: ["yes"]}]`) + catalogTask, want: replaces,
+		},
+		"when is false":        {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`)},
+		"when is unknown":      {files: beforeTest(catalogRef+`, when: [{cel: "'a' == 'a'"}]`) + catalogTask, want: mayReplace},
+		"git clone":            {files: beforeTest(inline("git -c a=b clone \\\n https://example.test/r .")), want: mayReplace},
+		"script in a param":    {files: beforeTest(`taskRef: {name: git-cli}, params: [{name: s, value: git clone url .}], ` + toOutput), want: mayReplace},
+		"git fetch":            {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
+		"clone and copy":       {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
+		"delete and download":  {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayDelete},
+		"delete in a variable": {files: beforeTest(inline("cd \"$DIR\"; rm -rf *")), want: mayDelete},
+		"git in a variable":    {files: beforeTest(inline("$GIT clone https://example.test/r .")), want: mayReplace},
+		"git from Python":      {files: beforeTest(inline(`subprocess.run(["git", "clone", url, "."])`)), want: mayReplace},
+		"git's image":          {files: beforeTest(strings.Replace(inline(""), "image: i", "image: alpine/git, args: [clone, url, .]", 1)), want: mayReplace},
+		"remote StepAction":    {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
 		"local StepAction": {
 			files: action(`{name: git-clone}`) + withSpec("StepAction", "git-clone", `params: [{name: output-path}], image: i, args: [$(params.output-path)]`),
 			want:  mayReplace,
@@ -101,7 +104,7 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 				`and upload with -w source=DIR,into=src; --allow-clone runs it as it is`,
 		},
 		"nested": {
-			files: beforeTest(`pipelineRef: {name: inner}, workspaces: [{name: w, workspace: source}]`) +
+			files: beforeTest(`pipelineRef: {name: inner}, workspaces: [{name: w, workspace: source}]`) + catalogTask +
 				withSpec("Pipeline", "inner", `workspaces: [{name: w}],
 					tasks: [{name: c, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: w}]}]`),
 			want: `error: task "first/c" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
@@ -180,7 +183,13 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		only                     []string
 		want                     string
 	}{
-		"guarded clone ran":         {files: guarded, status: bothRan, firstTask: catalog, want: replaces},
+		"guarded clone ran":                      {files: guarded, status: bothRan, firstTask: catalog, want: replaces},
+		"cluster's git-clone deletes":            {files: beforeTest(catalogRef), status: bothRan, firstTask: catalog, want: replaces},
+		"cluster's git-clone may keep the files": {files: beforeTest(catalogRef), status: bothRan, firstTask: `{steps: [{image: i}]}`, want: mayReplace},
+		"resolved git-clone deletes": {
+			files:  beforeTest(`taskRef: {resolver: bundles, params: [{name: bundle, value: b}, {name: name, value: git-clone}]}, ` + toOutput),
+			status: bothRan, firstTask: catalog, want: replaces,
+		},
 		"guarded clone was skipped": {files: guarded, status: testRan},
 		"cluster's Task clones": {
 			files: beforeTest(`taskRef: {name: prepare}, ` + toOutput), status: bothRan,
