@@ -47,6 +47,7 @@ const (
 	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
 	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs" // the WorkspaceDigests after a run or its last failed attempt
 	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds" // how long a TaskRun's last pod moved files; read by describe
+	StatusWorkspaceWarning      = "millrace.dev/workspace-warning" // how the files that a TaskRun got may differ from a PVC's; read by describe and run
 )
 
 // The command run writes these annotations on a run, and its children inherit them. See PreventSigning.

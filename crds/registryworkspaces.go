@@ -17,6 +17,8 @@ const NoWorkspaceRepository = "none"
 type RegistryWorkspaces struct {
 	Repository string              `json:"repository"`
 	Workspaces []RegistryWorkspace `json:"workspaces,omitempty"`
+	// AllowIncomplete lets the run's steps start although files conflict or are lost, as cleanup and downloads must.
+	AllowIncomplete bool `json:"allowIncomplete,omitempty"`
 }
 
 // A RegistryWorkspace stands for one volumeClaimTemplate of a top-level run.

@@ -22,9 +22,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/name"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
-
 	"millrace/internal/layers"
 )
 
@@ -65,22 +62,19 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		t.workspaces = append(t.workspaces, value)
 		return nil
 	})
-	repositoryName := flags.String("repository", "", "the OCI `repository`")
 	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
 	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
-	logins := addCredentialFlags(flags)
+	connect := addRepositoryFlags(flags)
 	if err := flags.Parse(args); err != nil {
 		return "", err
 	}
 	if *group >= 0 {
 		t.group = &layers.FSGroup{ID: *group, OnRootMismatch: *onRootMismatch}
 	}
-	repository, err := name.NewRepository(*repositoryName)
-	if err != nil {
+	var err error
+	if t.repository, err = connect(); err != nil {
 		return "", err
 	}
-	logins.repository = repository
-	t.repository = layers.NewRepository(repository, log.Printf, remote.WithAuth(logins))
 	switch flags.Arg(0) {
 	case "pull":
 		return "", t.pull(ctx)
@@ -143,21 +137,4 @@ func (t transfer) push(ctx context.Context) (string, error) {
 	}
 	report, err := json.Marshal(map[string]any{"outputs": outputs, "seconds": (before.Elapsed + time.Since(start)).Round(time.Millisecond).Seconds()})
 	return string(report), err
-}
-
-func (t transfer) awaitLastStep(ctx context.Context) error {
-	poll := time.NewTicker(25 * time.Millisecond)
-	defer poll.Stop()
-	for {
-		for _, file := range []string{t.waitFile, t.waitFile + ".err"} {
-			if _, err := os.Stat(file); err == nil {
-				return nil
-			}
-		}
-		select {
-		case <-poll.C:
-		case <-ctx.Done():
-			return errors.New("the pod was stopped before its last step completed")
-		}
-	}
 }

@@ -1,7 +1,6 @@
 package pod
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,25 +73,4 @@ func fsGroupFlags(pod *corev1.PodSecurityContext) []string {
 		flags = append(flags, "-on_root_mismatch")
 	}
 	return flags
-}
-
-// transferSecurityContext lets the transfer run as root, which can read and restore every user's files, unless the pod
-// asks to be non-root. It then runs as the steps' user.
-func transferSecurityContext(config Config, inputs resolvedPodInputs) *corev1.SecurityContext {
-	context, pod := restrictedContext(crds.PodTemplate{}), cmp.Or(inputs.template.SecurityContext, &corev1.PodSecurityContext{})
-	isTrue := func(value *bool) bool { return value != nil && *value }
-	nonRoot := config.SetSecurityContext || isTrue(pod.RunAsNonRoot)
-	for _, step := range slices.Backward(inputs.steps) {
-		if own := step.container.SecurityContext; own != nil {
-			nonRoot = nonRoot || isTrue(own.RunAsNonRoot)
-			context.RunAsUser = cmp.Or(own.RunAsUser, context.RunAsUser)
-		}
-	}
-	if !nonRoot {
-		context.RunAsUser, context.RunAsNonRoot = new(int64), new(false)
-		context.Capabilities.Add = []corev1.Capability{"CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"}
-	} else if user := cmp.Or(context.RunAsUser, pod.RunAsUser); user != nil && *user == 0 {
-		context.RunAsUser = new(nonRootUser)
-	}
-	return context
 }

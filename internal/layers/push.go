@@ -1,0 +1,82 @@
+package layers
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/partial"
+	"github.com/google/go-containerregistry/pkg/v1/types"
+)
+
+// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. It returns ""
+// if the inputs still describe the workspace.
+func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
+	err := w.withTempFile(func(file *os.File) (err error) {
+		var descriptor v1.Descriptor
+		if err := r.retry(ctx, func() (err error) {
+			if descriptor, err = pack(state, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
+				return permanentError{err}
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+		if descriptor.Size == 0 {
+			if state.Inputs > maxInputs {
+				digest, err = r.upload(ctx, state.Layers)
+			}
+			return err
+		}
+		descriptor.Annotations = map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")}
+		layer, err := partial.CompressedToLayer(layerFile{descriptor, file.Name()})
+		if err == nil {
+			digest, err = r.upload(ctx, append(slices.Clip(state.Layers), descriptor), layer)
+		}
+		return err
+	})
+	return digest, err
+}
+
+// pack replaces the content of file with the layer that turns before into dir. Its size is 0 if nothing has changed.
+func pack(before *State, dir string, file *os.File) (none v1.Descriptor, _ error) {
+	after, err := takeSnapshot(dir)
+	if err != nil {
+		return none, err
+	}
+	root, err := openTree(dir)
+	if err != nil {
+		return none, err
+	}
+	defer root.Close()
+	restoreUnchanged(root, before, after)
+	entries := diff(before.Files, after)
+	if len(entries) == 0 {
+		return none, nil
+	}
+	out, hash := io.NewOffsetWriter(file, 0), sha256.New()
+	if err := writeLayer(io.MultiWriter(out, hash), root, entries); err != nil {
+		return none, err
+	}
+	size, err := out.Seek(0, io.SeekCurrent)
+	digest := v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(hash.Sum(nil))}
+	return v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
+}
+
+// A layerFile is a compressed layer on disk.
+type layerFile struct {
+	descriptor v1.Descriptor
+	name       string
+}
+
+func (f layerFile) Digest() (v1.Hash, error)            { return f.descriptor.Digest, nil }
+func (f layerFile) Size() (int64, error)                { return f.descriptor.Size, nil }
+func (f layerFile) MediaType() (types.MediaType, error) { return f.descriptor.MediaType, nil }
+func (f layerFile) Compressed() (io.ReadCloser, error)  { return os.Open(f.name) }
