@@ -35,6 +35,7 @@ const (
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.
 const (
 	AnnotationWorkspaceRepository = "millrace.dev/workspace-repository" // the OCI repository that replaces the run's volumeClaimTemplates
+	AnnotationWorkspaceExclude    = "millrace.dev/workspace-exclude"    // patterns of the paths whose changes do not go to that repository
 	AnnotationReserveLargestStep  = "millrace.dev/reserve-largest-step" // "true" makes a pod request only what its largest step does
 )
 

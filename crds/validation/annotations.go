@@ -70,7 +70,7 @@ func InFlight(object metav1.Object) bool {
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
 		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart,
-		crds.AnnotationWorkspaceRepository, crds.AnnotationReserveLargestStep)
+		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep)
 }
 
 // writtenByController reports whether the controller or the CLI puts an annotation on runs, so that
@@ -164,6 +164,8 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {
 			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a tag, or %q", crds.NoWorkspaceRepository)
 		}
+	case crds.AnnotationWorkspaceExclude:
+		r.validateExcludedPaths(fldPath, value)
 	case crds.AnnotationReserveLargestStep:
 		if known := []string{"true", "false"}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)

@@ -3,10 +3,12 @@
 //	transfer FLAGS pull   as an init container: gets the ancestors' files, and notes their state
 //	transfer FLAGS push   beside the steps: waits for the last one, and pushes what has changed
 //
-// The termination message holds the error, or after a push the new digests and the time that both commands took.
+// The termination message holds the error. Otherwise it is JSON: after a pull, what could not be merged exactly, if
+// anything, and after a push, the new digests and the time that both commands took.
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/gob"
 	"encoding/json"
@@ -30,6 +32,8 @@ type transfer struct {
 	dir, author, waitFile string
 	workspaces            []string // NAME=DIGEST,DIGEST
 	group                 *layers.FSGroup
+	exclude               string
+	allowConflicts        bool
 	repository            *layers.Repository
 }
 
@@ -62,6 +66,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		t.workspaces = append(t.workspaces, value)
 		return nil
 	})
+	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
+	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
 	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
 	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	connect := addRepositoryFlags(flags)
@@ -77,7 +83,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	}
 	switch flags.Arg(0) {
 	case "pull":
-		return "", t.pull(ctx)
+		return t.pull(ctx)
 	case "push":
 		return t.push(ctx)
 	default:
@@ -86,28 +92,52 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 }
 
 func (t transfer) volume(i int) layers.Workspace {
-	return layers.Workspace{Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()), Group: t.group}
+	return layers.Workspace{
+		Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()),
+		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), AllowConflicts: t.allowConflicts,
+	}
 }
 
 func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }
 
-func (t transfer) pull(ctx context.Context) error {
+// A pullReport holds the first conflict and warning of all workspaces. The kubelet may truncate it, so the conflict comes first.
+type pullReport struct {
+	Conflict string `json:"conflict,omitempty"`
+	Warning  string `json:"warning,omitempty"`
+}
+
+func (t transfer) pull(ctx context.Context) (string, error) {
 	var result pulled
+	var report pullReport
 	start := time.Now()
 	for i, workspace := range t.workspaces {
 		name, digests, _ := strings.Cut(workspace, "=")
 		state, err := t.repository.Pull(ctx, strings.FieldsFunc(digests, func(r rune) bool { return r == ',' }), t.volume(i))
 		if err != nil {
-			return fmt.Errorf("workspace %q: %w", name, err)
+			return "", fmt.Errorf("workspace %q: %w", name, err)
 		}
 		result.States = append(result.States, state)
+		report.Conflict, report.Warning = cmp.Or(report.Conflict, warn(name, state.Conflict)), cmp.Or(report.Warning, warn(name, state.Warning))
 	}
 	result.Elapsed = time.Since(start)
 	file, err := os.Create(t.stateFile())
 	if err != nil {
-		return err
+		return "", err
 	}
-	return errors.Join(gob.NewEncoder(file).Encode(result), file.Close())
+	if err := errors.Join(gob.NewEncoder(file).Encode(result), file.Close()); err != nil || report == (pullReport{}) {
+		return "", err
+	}
+	message, err := json.Marshal(report)
+	return string(message), err
+}
+
+// warn logs a text about a workspace and returns it, unless it is empty.
+func warn(workspace, text string) string {
+	if text != "" {
+		text = fmt.Sprintf("workspace %q: %s", workspace, text)
+		log.Print("warning: ", text)
+	}
+	return text
 }
 
 func (t transfer) push(ctx context.Context) (string, error) {

@@ -2,8 +2,11 @@ package layers
 
 import (
 	"archive/tar"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"io/fs"
 	"maps"
@@ -12,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/sys/unix"
 )
@@ -23,6 +27,8 @@ type stat struct {
 	Size, Modified, Changed int64
 }
 
+func (s stat) isRegular() bool { return s.Mode&unix.S_IFMT == unix.S_IFREG }
+
 func (s stat) sameAccess(other stat) bool {
 	return s.Mode == other.Mode && s.UID == other.UID && s.GID == other.GID
 }
@@ -30,7 +36,7 @@ func (s stat) sameAccess(other stat) bool {
 // A snapshot holds the files, directories and symlinks of a workspace, by name. The root is ".".
 type snapshot map[string]stat
 
-func takeSnapshot(dir string) (snapshot, error) {
+func takeSnapshot(dir string, exclude Exclusion) (snapshot, error) {
 	files := snapshot{}
 	return files, filepath.WalkDir(dir, func(file string, _ fs.DirEntry, err error) error {
 		var s unix.Stat_t
@@ -40,15 +46,21 @@ func takeSnapshot(dir string) (snapshot, error) {
 		switch kind := s.Mode & unix.S_IFMT; {
 		case errors.Is(err, fs.ErrNotExist) && file != dir: // a sidecar may still be running
 			return nil
+		case errors.Is(err, fs.ErrPermission):
+			return fmt.Errorf("%w; make the directory readable, or run all tasks as its owner", err)
 		case err != nil:
 			return err
 		case kind != unix.S_IFREG && kind != unix.S_IFDIR && kind != unix.S_IFLNK:
 			return nil
 		case len(files) >= maxFiles:
-			return fmt.Errorf("it has more than %d files; delete some, or use a PVC", maxFiles)
+			return fmt.Errorf("it has more than %d files; delete or exclude some, or use a PVC", maxFiles)
 		}
 		name, err := filepath.Rel(dir, file)
-		files[name] = stat{s.Mode, s.Uid, s.Gid, s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()}
+		if isDir := s.Mode&unix.S_IFMT == unix.S_IFDIR; !exclude.matches(name, isDir) {
+			files[name] = stat{uint32(s.Mode), s.Uid, s.Gid, s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()} //nolint:unconvert // the type differs on macOS
+		} else if isDir {
+			return fs.SkipDir
+		}
 		return err
 	})
 }
@@ -99,27 +111,50 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 // errStillChanging is usually temporary, because a sidecar may stop while the layer is written.
 var errStillChanging = errors.New("it was deleted or truncated after the last step; stop the sidecar that writes to it")
 
-func writeLayer(w io.Writer, root *tree, entries []*tar.Header) error {
-	var size int64
+// exceedsLimit opens the files only if their holes decide.
+func exceedsLimit(root *tree, entries []*tar.Header) bool {
+	var size, data int64
 	for _, header := range entries {
-		if size += header.Size; size > maxLayerBytes {
-			return fmt.Errorf("the task changed more than %d GiB; delete what later tasks do not need, or use a PVC", maxLayerBytes>>30)
+		size += min(header.Size, maxLayerBytes+1)
+	}
+	for _, header := range entries {
+		if size <= maxLayerBytes || header.Size == 0 {
+			continue
 		}
+		if file, err := root.open(header.Name); err == nil { // writeEntry reports an error
+			extents, length := extentsOf(file, header.Size)
+			data += length + int64(len(extents)+1)*extentBytes
+			_ = file.Close()
+		}
+	}
+	return data > maxLayerBytes
+}
+
+// writeLayer returns the digest of the layer before compression.
+func writeLayer(w io.Writer, root *tree, entries []*tar.Header) (none v1.Hash, _ error) {
+	if exceedsLimit(root, entries) {
+		return none, fmt.Errorf("the task changed more than %d GiB; delete or exclude what later tasks do not need, or use a PVC", maxLayerBytes>>30)
 	}
 	compressor, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(windowSize), zstd.WithEncoderConcurrency(2))
 	if err != nil {
-		return err
+		return none, err
 	}
 	defer compressor.Close()
-	archive, buffer := tar.NewWriter(compressor), make([]byte, 128<<10)
+	hash := sha256.New()
+	archive, buffer := tar.NewWriter(io.MultiWriter(compressor, hash)), make([]byte, 128<<10)
 	for _, header := range entries {
 		if err := writeEntry(archive, root, header, buffer); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s: %w", header.Name, errStillChanging)
+			return none, fmt.Errorf("%s: %w", header.Name, errStillChanging)
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", header.Name, err)
+			return none, fmt.Errorf("%s: %w", header.Name, err)
 		}
 	}
-	return errors.Join(archive.Close(), compressor.Close())
+	err = errors.Join(archive.Close(), compressor.Close())
+	return digestOf(hash), err
+}
+
+func digestOf(h hash.Hash) v1.Hash {
+	return v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(h.Sum(nil))}
 }
 
 // writeEntry follows no symlink, because a sidecar could swap a file for a link to the container's credentials.
@@ -146,12 +181,5 @@ func writeEntry(archive *tar.Writer, root *tree, header *tar.Header, buffer []by
 		return err
 	}
 	defer file.Close()
-	if err := archive.WriteHeader(header); err != nil {
-		return err
-	}
-	// A file that is still growing, such as a sidecar's log, is copied as it was after the last step.
-	if n, err := io.CopyBuffer(archive, io.LimitReader(file, header.Size), buffer); err != nil || n == header.Size {
-		return err
-	}
-	return errStillChanging
+	return writeFile(archive, header, file, buffer)
 }

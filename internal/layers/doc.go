@@ -4,14 +4,16 @@
 //
 // A layer holds one attempt's changes, as tar compressed with zstd. A manifest lists that layer after those of all its
 // ancestors, so one request describes a whole workspace, and the registry keeps the layers as long as the manifest.
+// A list that is too long for one manifest is split over several.
 //
 // # Guarantees
 //
-//  1. After Pull, a directory has the contents, deletions, modes, owners, modification times and symlinks that the
+//  1. After Pull, a directory has the contents, deletions, modes, owners, modification times, holes and symlinks that the
 //     ancestors would have left on a shared volume, with the pod's FSGroup applied. Hard links become copies, and special
 //     files and extended attributes are lost.
-//  2. Pull fails if two layers, of which neither is an ancestor of the other, change a path differently. The order of the
-//     inputs decides only a time that both set, and the owner of a directory that both created with mode 777.
+//  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It warns if they
+//     write the same content. The order of the inputs decides only a time that both set, and the mode and owner of a
+//     directory that one of them created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
 //  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.
@@ -37,6 +39,7 @@ const changeRecord = "MILLRACE.change"
 
 // The values of changeRecord.
 const (
-	deleted = "deleted"
-	touched = "touched" // the task did not choose the directory's mode and owner, so a parallel task may
+	deleted  = "deleted"
+	appended = "appended" // the task added to the end of a file that it got
+	touched  = "touched"  // the task did not choose the directory's mode and owner, so a parallel task may
 )

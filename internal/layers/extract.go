@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/klauspost/compress/zstd"
@@ -38,14 +39,23 @@ func newExtractor(w Workspace) (*extractor, error) {
 	}, err
 }
 
-// apply extracts one layer. If record is not nil, it receives each change.
-func (e *extractor) apply(layer io.Reader, record func(name string, c change) error) error {
+// apply extracts one layer, and passes each change to record. It adds annotationDiffID to the layer's annotations.
+func (e *extractor) apply(layer io.Reader, annotations map[string]string, record func(name string, c change) error) error {
 	decompressor, err := zstd.NewReader(layer, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxWindow(8*windowSize))
 	if err != nil {
 		return err
 	}
 	defer decompressor.Close()
-	archive := tar.NewReader(decompressor)
+	if annotations[annotationDiffID] != "" {
+		return e.applyArchive(tar.NewReader(decompressor), record)
+	}
+	hash := sha256.New()
+	err = e.applyArchive(tar.NewReader(io.TeeReader(decompressor, hash)), record)
+	annotations[annotationDiffID] = digestOf(hash).String()
+	return err
+}
+
+func (e *extractor) applyArchive(archive *tar.Reader, record func(name string, c change) error) error {
 	for entries, size := 0, int64(0); ; entries++ {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
@@ -57,26 +67,37 @@ func (e *extractor) apply(layer io.Reader, record func(name string, c change) er
 			return errors.New("the layer exceeds the size limits")
 		}
 		e.group.apply(header)
-		hash := sha256.New()
-		content := io.TeeReader(archive, hash)
-		if err = e.applyEntry(header, content); header.Typeflag == tar.TypeReg {
-			e.checksums[header.Name] = checksumOf(hash)
-			if isGitIndex(header.Name) {
-				e.checksums[header.Name], _ = readChecksum(e.tree, header.Name) // one that cannot be read never counts as unchanged
-			}
-		}
-		if record != nil {
-			// A conflict explains a failure better: a parallel layer may have removed the entry's directory.
-			_, readErr := io.Copy(io.Discard, content)
-			if readErr == nil {
-				err = cmp.Or(record(header.Name, newChange(header, hash)), err)
-			}
-			err = cmp.Or(err, readErr)
+		c, err := e.changeFor(header, archive)
+		if err == nil {
+			err = record(header.Name, c)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", header.Name, err)
 		}
 	}
+}
+
+// changeFor applies an entry and describes it. A missing directory is no error yet, because a parallel layer may have removed it.
+func (e *extractor) changeFor(header *tar.Header, content io.Reader) (c change, err error) {
+	delete(e.checksums, header.Name)
+	missing := e.applyEntry(header, content)
+	switch {
+	case missing == nil:
+		return newChange(header, e.checksums[header.Name]), nil
+	case !isMissingDir(missing):
+		return c, missing
+	}
+	var sum checksum
+	if isFile(header) {
+		sum, err = readFile(nil, header, content, e.buffer)
+	}
+	c = newChange(header, sum)
+	c.err = missing
+	return c, err
+}
+
+func isMissingDir(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
 func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
@@ -85,9 +106,8 @@ func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
 	}
 	parent, name, err := e.parentOf(header.Name)
 	switch {
-	case header.PAXRecords[changeRecord] == deleted && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)):
-		delete(e.dirs, header.Name) // its directory has been deleted or replaced
-		return nil
+	case header.PAXRecords[changeRecord] == deleted && isMissingDir(err):
+		return nil // its directory has been deleted or replaced
 	case err != nil:
 		return err
 	case header.PAXRecords[changeRecord] == deleted:
@@ -96,7 +116,7 @@ func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
 	switch header.Typeflag {
 	case tar.TypeDir:
 		return e.createDir(parent, name, header)
-	case tar.TypeReg:
+	case tar.TypeReg, typeSparse:
 		return e.replace(header.Name, func() error { return e.createFile(parent, name, header, content) })
 	case tar.TypeSymlink:
 		if err := e.replace(header.Name, func() error { return unix.Symlinkat(header.Linkname, parent, name) }); err != nil {
@@ -110,7 +130,12 @@ func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
 
 // remove deletes a name whose parent has just been opened, so its path contains no symlink.
 func (e *extractor) remove(name string) error {
-	delete(e.dirs, name)
+	if e.dirs[name] != nil {
+		_ = filepath.WalkDir(filepath.Join(e.dir, name), func(file string, _ fs.DirEntry, _ error) error { // RemoveAll reports an error
+			delete(e.dirs, name+strings.TrimPrefix(file, filepath.Join(e.dir, name)))
+			return nil
+		})
+	}
 	return os.RemoveAll(filepath.Join(e.dir, name))
 }
 
@@ -147,9 +172,17 @@ func (e *extractor) createFile(parent int, name string, header *tar.Header, cont
 		return err
 	}
 	file := os.NewFile(uintptr(fd), name)
-	_, err = io.CopyBuffer(struct{ io.Writer }{file}, content, e.buffer) // the wrapper hides ReadFrom, which would allocate a buffer
+	if header.Size == 0 {
+		markEmpty(file)
+	}
+	e.checksums[header.Name], err = readFile(file, header, content, e.buffer)
+	if isGitIndex(header.Name) {
+		if sum, err := readChecksum(e.tree, header.Name, header.Size); err == nil {
+			e.checksums[header.Name] = sum
+		}
+	}
 	// A change of the owner clears the setuid bit, so the mode comes second.
-	return errors.Join(err, chown(parent, name, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), file.Close(), setTime(parent, name, header))
+	return cmp.Or(err, chown(parent, name, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), file.Close(), setTime(parent, name, header))
 }
 
 // finish gives the directories their owners, modes and times, children first.
@@ -162,9 +195,10 @@ func (e *extractor) finish() error {
 		}
 		fd, err := unix.Openat(parent, base, openDirFlags, 0)
 		if err == nil {
-			err = errors.Join(setTime(parent, base, header), chown(parent, base, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), unix.Close(fd))
+			err = cmp.Or(chown(parent, base, header), setTime(parent, base, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), unix.Close(fd))
 		}
-		if err != nil {
+		// The root of an emptyDir belongs to root and is open to all. Another user cannot change that, and need not.
+		if err != nil && (name != "." || !errors.Is(err, syscall.EPERM)) {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -182,7 +216,7 @@ func chown(parent int, name string, header *tar.Header) error {
 		return nil
 	default:
 		return fmt.Errorf("it belongs to user %d, and this container may not run as root; "+
-			"set runAsUser in the pod template to one non-root user for all tasks", header.Uid)
+			"chown the files to user %d in the task that writes them, or give all tasks one runAsUser", header.Uid, os.Geteuid())
 	}
 }
 

@@ -1,11 +1,11 @@
 package layers
 
 import (
-	"archive/tar"
 	"fmt"
-	"hash"
 	"math/big"
+	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
@@ -15,17 +15,21 @@ const (
 	annotationID      = "dev.millrace.id" // unique, because two tasks can produce the same bytes
 	annotationTask    = "dev.millrace.task"
 	annotationParents = "dev.millrace.parents" // the IDs of the newest layers that the task saw, separated by commas
+	annotationDiffID  = "dev.millrace.diff-id" // the digest before compression; Pull computes it if it is missing
 )
 
-// A history is the union of several manifests. It finds the conflicts between their layers.
+// sameParents precedes an ID in annotationParents to stand for that layer's parents.
+const sameParents = "="
+
+// A history is the union of several manifests.
 type history struct {
 	layers    []v1.Descriptor // ancestors first
 	index     map[string]int  // by ID
 	ancestors []*big.Int      // for each layer, the set of its ancestors' indexes
-	changes   map[string][]change
+	created   time.Time       // of the newest manifest
 }
 
-func newHistory() *history { return &history{index: map[string]int{}, changes: map[string][]change{}} }
+func newHistory() *history { return &history{index: map[string]int{}} }
 
 func (h *history) add(manifest []v1.Descriptor) error {
 	for _, layer := range manifest {
@@ -39,8 +43,13 @@ func (h *history) add(manifest []v1.Descriptor) error {
 		if len(h.layers) >= maxLayers {
 			return fmt.Errorf("more than %d tasks and attempts have changed it; use a PVC", maxLayers)
 		}
+		if other, shared := strings.CutPrefix(layer.Annotations[annotationParents], sameParents); shared {
+			if i, known := h.index[other]; known {
+				layer.Annotations[annotationParents] = h.layers[i].Annotations[annotationParents]
+			}
+		}
 		ancestors := new(big.Int)
-		for parent := range strings.FieldsFuncSeq(layer.Annotations[annotationParents], func(r rune) bool { return r == ',' }) {
+		for _, parent := range splitList(layer.Annotations[annotationParents]) {
 			i, known := h.index[parent]
 			if !known {
 				return fmt.Errorf("layer %s is listed before its parent", layer.Digest)
@@ -63,61 +72,13 @@ func (h *history) heads() (ids []string) {
 			ids = append(ids, layer.Annotations[annotationID])
 		}
 	}
+	slices.Sort(ids) // so that tasks with the same inputs can share the list
 	return ids
 }
+
+func (h *history) task(layer int) string { return h.layers[layer].Annotations[annotationTask] }
 
 // parallel reports whether two layers differ and neither is an ancestor of the other.
 func (h *history) parallel(a, b int) bool {
 	return a != b && h.ancestors[a].Bit(b) == 0 && h.ancestors[b].Bit(a) == 0
-}
-
-// A change is what one layer did to one path. Times are left out, so that two tasks can write the same file.
-type change struct {
-	layer   int
-	isDir   bool
-	touched bool
-	sum     checksum
-}
-
-// newChange describes an entry. content has received the entry's content.
-func newChange(header *tar.Header, content hash.Hash) change {
-	_, _ = fmt.Fprintf(content, "\x00%d %o %d %d %s %s", header.Typeflag, header.Mode, header.Uid, header.Gid, header.PAXRecords[changeRecord], header.Linkname)
-	return change{isDir: header.Typeflag == tar.TypeDir, touched: header.PAXRecords[changeRecord] == touched, sum: checksumOf(content)}
-}
-
-func (c change) agreesWith(other change) bool {
-	return c.sum == other.sum || c.isDir && other.isDir && (c.touched || other.touched)
-}
-
-// recorder returns the function that checks each change of a layer, or nil if no other layer is parallel to it.
-// A task that adds to a directory also touches it, so that conflicts with a deletion of the directory.
-func (h *history) recorder(layer int) func(string, change) error {
-	alone := true
-	for other := range h.layers {
-		alone = alone && !h.parallel(layer, other)
-	}
-	if alone {
-		return nil
-	}
-	return func(name string, c change) error {
-		c.layer = layer
-		for _, other := range h.changes[name] {
-			if h.parallel(layer, other.layer) && !c.agreesWith(other) {
-				return h.conflict(name, other.layer, layer)
-			}
-		}
-		h.changes[name] = append(h.changes[name], c)
-		return nil
-	}
-}
-
-// A ConflictError means that parallel tasks changed a path differently.
-type ConflictError struct{ Path, First, Second string }
-
-func (e ConflictError) Error() string {
-	return fmt.Sprintf("the parallel tasks %q and %q changed %q differently; order them with runAfter, or give each its own path", e.First, e.Second, e.Path)
-}
-
-func (h *history) conflict(name string, a, b int) error {
-	return ConflictError{name, h.layers[a].Annotations[annotationTask], h.layers[b].Annotations[annotationTask]}
 }

@@ -39,6 +39,8 @@ type testRegistry struct {
 	handler  http.Handler
 	requests []string
 	tamper   func(request string, response *http.Response)
+	options  Workspace // of each task, apart from the directories
+	pulled   *State    // by the last task
 }
 
 func newTestRegistry(t *testing.T) *testRegistry {
@@ -64,9 +66,10 @@ func (r *testRegistry) RoundTrip(request *http.Request) (*http.Response, error) 
 
 // task pulls the inputs, lets change modify the files, and returns the task's outputs.
 func (r *testRegistry) task(name string, change func(dir string), inputs ...string) ([]string, error) {
-	w := Workspace{Dir: r.t.TempDir(), TempDir: r.t.TempDir()}
+	w := r.options
+	w.Dir, w.TempDir = r.t.TempDir(), r.t.TempDir()
 	state, err := r.Pull(r.t.Context(), inputs, w)
-	if err != nil {
+	if r.pulled = state; err != nil {
 		return nil, err
 	}
 	change(w.Dir)
@@ -148,7 +151,8 @@ func TestJoinFailsOnlyForDifferentChanges(t *testing.T) {
 	if _, err := r.task("join", func(string) {}, left[0], same[0], base[0]); err != nil {
 		t.Errorf("equal changes: %v", err)
 	}
-	const want = `the parallel tasks "left" and "right" changed "file" differently; order them with runAfter, or give each its own path`
+	const want = `the parallel tasks "left" and "right" changed "file" differently; order them with runAfter, give each its own path, ` +
+		"or list the path in the annotation millrace.dev/workspace-exclude"
 	if _, err := r.task("join", func(string) {}, left[0], right[0]); err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
@@ -158,11 +162,11 @@ func TestFileThatASidecarDeletesOrTruncatesIsWorthARetry(t *testing.T) {
 	for _, change := range []func(string) error{os.Remove, func(file string) error { return os.Truncate(file, 1) }} {
 		dir := t.TempDir()
 		must(t, os.WriteFile(dir+"/lock", []byte("text"), 0o644))
-		files, err := takeSnapshot(dir)
+		files, err := takeSnapshot(dir, nil)
 		root, openErr := openTree(dir)
 		must(t, errors.Join(err, openErr, change(dir+"/lock")))
 		t.Cleanup(func() { _ = root.Close() })
-		if err := writeLayer(io.Discard, root, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
+		if _, err := writeLayer(io.Discard, root, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
 			t.Errorf("got %v, want lock: %v", err, errStillChanging)
 		}
 	}
@@ -170,7 +174,11 @@ func TestFileThatASidecarDeletesOrTruncatesIsWorthARetry(t *testing.T) {
 
 func TestLayerOverTheSizeLimitIsRejectedBeforeItIsRead(t *testing.T) {
 	_, err := newTestRegistry(t).task("big", func(dir string) {
-		must(t, errors.Join(os.WriteFile(dir+"/sparse", nil, 0o644), os.Truncate(dir+"/sparse", maxLayerBytes+1)))
+		const size = 8 << 20
+		must(t, os.WriteFile(dir+"/file", bytes.Repeat([]byte{1}, size), 0o644))
+		for i := range maxLayerBytes / size {
+			must(t, os.Link(dir+"/file", fmt.Sprint(dir, "/", i)))
+		}
 	})
 	if err == nil || !strings.Contains(err.Error(), "changed more than 20 GiB") {
 		t.Errorf("got %v", err)
@@ -226,7 +234,7 @@ func FuzzExtractorStaysInsideTheWorkspace(f *testing.F) {
 		e, err := newExtractor(Workspace{Dir: base + "/workspace"})
 		must(t, err)
 		defer e.Close()
-		if e.apply(bytes.NewReader(forge(t, strings.Split(entries, ";"))), nil) == nil {
+		if e.apply(bytes.NewReader(forge(t, strings.Split(entries, ";"))), map[string]string{}, func(string, change) error { return nil }) == nil {
 			_ = e.finish()
 		}
 		if diff := cmp.Diff(before, outside()); diff != "" {

@@ -6,17 +6,21 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
 // State is what Push needs to know about an earlier Pull. It can be encoded with gob.
 type State struct {
-	Inputs    int // the number of manifests
+	Inputs    int       // the number of manifests
+	Created   time.Time // of the newest one
 	Layers    []v1.Descriptor
 	Heads     []string
 	Files     snapshot
 	Checksums map[string]checksum
+	// Warning names equal changes of parallel tasks that were merged. Conflict is the error that AllowConflicts suppressed.
+	Warning, Conflict string
 }
 
 // A Workspace is the directory that Pull fills and Push reads.
@@ -25,17 +29,16 @@ type Workspace struct {
 	// TempDir holds one compressed layer at a time.
 	TempDir string
 	Group   *FSGroup // nil if the pod has none
+	Exclude Exclusion
+	// AllowConflicts makes Pull keep one of the versions of a path that cannot be merged.
+	AllowConflicts bool
 }
 
 // Pull fills an empty workspace from the manifests with the given digests.
 func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*State, error) {
 	h := newHistory()
 	for _, digest := range digests {
-		manifest, err := r.getManifest(ctx, digest)
-		if err != nil {
-			return nil, r.explain(err, "an earlier task", digest)
-		}
-		if err := h.add(manifest.Layers); err != nil {
+		if err := r.addManifest(ctx, h, digest); err != nil {
 			return nil, err
 		}
 	}
@@ -44,22 +47,29 @@ func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*
 		return nil, err
 	}
 	defer e.Close()
+	m := newMerge(h)
 	for i, layer := range h.layers {
 		if err := w.withTempFile(func(file *os.File) error {
 			if err := r.retry(ctx, func() error { return r.download(ctx, layer, file) }); err != nil {
 				return err
 			}
-			return e.apply(io.NewSectionReader(file, 0, layer.Size), h.recorder(i))
+			return e.apply(io.NewSectionReader(file, 0, layer.Size), layer.Annotations, m.recorder(i))
 		}); err != nil {
 			return nil, r.explain(err, fmt.Sprintf("task %q", layer.Annotations[annotationTask]), layer.Digest.String())
 		}
 	}
+	state := &State{Inputs: len(digests), Created: h.created, Layers: h.layers, Heads: h.heads(), Checksums: e.checksums}
+	if state.Warning, err = m.check(); w.AllowConflicts && errors.As(err, new(ConflictError)) {
+		state.Conflict = err.Error()
+	} else if err != nil {
+		return nil, err
+	}
 	if err := e.finish(); err != nil {
 		return nil, err
 	}
-	files, err := takeSnapshot(w.Dir)
-	files.awaitNextTick()
-	return &State{Inputs: len(digests), Layers: h.layers, Heads: h.heads(), Files: files, Checksums: e.checksums}, err
+	state.Files, err = takeSnapshot(w.Dir, w.Exclude)
+	state.Files.awaitNextTick()
+	return state, err
 }
 
 func (w Workspace) withTempFile(use func(*os.File) error) error {

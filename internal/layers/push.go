@@ -4,12 +4,13 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/partial"
@@ -22,7 +23,7 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 	err := w.withTempFile(func(file *os.File) (err error) {
 		var descriptor v1.Descriptor
 		if err := r.retry(ctx, func() (err error) {
-			if descriptor, err = pack(state, w.Dir, file); err != nil && !errors.Is(err, errStillChanging) {
+			if descriptor, err = pack(state, w, file); err != nil && !errors.Is(err, errStillChanging) {
 				return permanentError{err}
 			}
 			return err
@@ -31,27 +32,27 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 		}
 		if descriptor.Size == 0 {
 			if state.Inputs > maxInputs {
-				digest, err = r.upload(ctx, state.Layers)
+				digest, err = r.upload(ctx, state.Created, state.Layers) // all tasks with these inputs get the same digest
 			}
 			return err
 		}
-		descriptor.Annotations = map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")}
+		maps.Copy(descriptor.Annotations, map[string]string{annotationID: rand.Text(), annotationTask: task, annotationParents: strings.Join(state.Heads, ",")})
 		layer, err := partial.CompressedToLayer(layerFile{descriptor, file.Name()})
 		if err == nil {
-			digest, err = r.upload(ctx, append(slices.Clip(state.Layers), descriptor), layer)
+			digest, err = r.upload(ctx, time.Now(), append(slices.Clip(state.Layers), descriptor), layer)
 		}
 		return err
 	})
 	return digest, err
 }
 
-// pack replaces the content of file with the layer that turns before into dir. Its size is 0 if nothing has changed.
-func pack(before *State, dir string, file *os.File) (none v1.Descriptor, _ error) {
-	after, err := takeSnapshot(dir)
+// pack replaces the content of file with the layer that turns before into the workspace. Its size is 0 if nothing has changed.
+func pack(before *State, w Workspace, file *os.File) (none v1.Descriptor, _ error) {
+	after, err := takeSnapshot(w.Dir, w.Exclude)
 	if err != nil {
 		return none, err
 	}
-	root, err := openTree(dir)
+	root, err := openTree(w.Dir)
 	if err != nil {
 		return none, err
 	}
@@ -61,13 +62,19 @@ func pack(before *State, dir string, file *os.File) (none v1.Descriptor, _ error
 	if len(entries) == 0 {
 		return none, nil
 	}
+	for _, header := range entries {
+		if name := header.Name; wasAppendedTo(root, name, before.Files[name], after[name], before.Checksums[name]) {
+			header.PAXRecords = map[string]string{changeRecord: appended}
+		}
+	}
 	out, hash := io.NewOffsetWriter(file, 0), sha256.New()
-	if err := writeLayer(io.MultiWriter(out, hash), root, entries); err != nil {
+	diffID, err := writeLayer(io.MultiWriter(out, hash), root, entries)
+	if err != nil {
 		return none, err
 	}
 	size, err := out.Seek(0, io.SeekCurrent)
-	digest := v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(hash.Sum(nil))}
-	return v1.Descriptor{MediaType: layerType, Size: size, Digest: digest}, errors.Join(err, file.Truncate(size))
+	annotations := map[string]string{annotationDiffID: diffID.String()}
+	return v1.Descriptor{MediaType: layerType, Size: size, Digest: digestOf(hash), Annotations: annotations}, errors.Join(err, file.Truncate(size))
 }
 
 // A layerFile is a compressed layer on disk.

@@ -4,30 +4,23 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
-	"hash"
 	"io"
 	"path"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing/format/index"
-	"golang.org/x/sys/unix"
 )
-
-// A checksum identifies the content of a file.
-type checksum [16]byte
-
-func checksumOf(h hash.Hash) checksum { return checksum(h.Sum(nil)) }
 
 // restoreUnchanged gives the files that only look changed their earlier stat, so that they are not uploaded and cannot
 // conflict. A new hard link, or a chown to the same owner, changes nothing but the ctime.
 func restoreUnchanged(root *tree, before *State, after snapshot) {
 	for name, is := range after {
 		was := before.Files[name]
-		if was == is || is.Mode&unix.S_IFMT != unix.S_IFREG || !was.sameAccess(is) {
+		if was == is || !is.isRegular() || !was.sameAccess(is) {
 			continue
 		}
 		if isGitIndex(name) || was.Size == is.Size && was.Modified == is.Modified {
-			if sum, err := readChecksum(root, name); err == nil && sum == before.Checksums[name] {
+			if sum, err := readChecksum(root, name, is.Size); err == nil && sum == before.Checksums[name] {
 				after[name] = was
 			}
 		}
@@ -41,23 +34,21 @@ func isGitIndex(name string) bool {
 
 // readChecksum leaves out the inode numbers and times that a Git index caches. They differ in each pod, so git status
 // rewrites them, and go build runs git status. Every pair of parallel builds would otherwise conflict.
-func readChecksum(root *tree, name string) (checksum, error) {
+func readChecksum(root *tree, name string, size int64) (checksum, error) {
 	file, err := root.open(name)
 	if err != nil {
 		return checksum{}, err
 	}
 	defer file.Close()
-	h := sha256.New()
 	if !isGitIndex(name) {
-		_, err := io.Copy(h, file)
-		return checksumOf(h), err
+		return fileChecksum(file, size)
 	}
 	var staged index.Index
 	var raw bytes.Buffer
 	if err := index.NewDecoder(io.TeeReader(file, &raw)).Decode(&staged); err != nil {
 		return checksum{}, err
 	}
-	rest := raw.Bytes()
+	h, rest := sha256.New(), raw.Bytes()
 	for _, e := range staged.Entries {
 		// The library omits the flag assume-unchanged. The byte that holds it and the stage follows the entry's hash.
 		_, rest, _ = bytes.Cut(rest, e.Hash[:])

@@ -1,0 +1,37 @@
+package layers
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// An Exclusion holds the patterns of the paths whose changes a task does not push. They are those of .gitignore, without
+// negation, and with ** only at the start or end.
+type Exclusion []string
+
+// ParseExclusion reads patterns that are separated by commas or line breaks.
+func ParseExclusion(text string) (e Exclusion) {
+	for pattern := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '\n' }) {
+		if pattern = strings.TrimSpace(pattern); pattern != "" && pattern[0] != '#' {
+			e = append(e, pattern)
+		}
+	}
+	return e
+}
+
+// matches reports whether a pattern selects a name itself. The caller skips what is inside a selected directory.
+func (e Exclusion) matches(name string, isDir bool) bool {
+	return name != "." && slices.ContainsFunc(e, func(pattern string) bool {
+		pattern, onlyDirs := strings.CutSuffix(pattern, "/")
+		pattern, anyDepth := strings.CutPrefix(pattern, "**/")
+		anyDepth = anyDepth || !strings.Contains(pattern, "/")
+		for rest, more := name, isDir || !onlyDirs; more; more = more && anyDepth {
+			if matched, _ := path.Match(strings.TrimPrefix(pattern, "/"), rest); matched { // admission rejects an invalid pattern
+				return true
+			}
+			_, rest, more = strings.Cut(rest, "/")
+		}
+		return false
+	})
+}

@@ -1,0 +1,113 @@
+package layers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// branches runs base, and then each branch after it. A branch is a chain of scripts separated by " THEN ".
+func (r *testRegistry) branches(base string, branches ...string) (heads []string) {
+	start, _, err := r.script("base", base)
+	must(r.t, err)
+	for i, branch := range branches {
+		outputs := start
+		for j, script := range strings.Split(branch, " THEN ") {
+			outputs, _, err = r.script(fmt.Sprintf("%c%d", 'a'+i, j+1), script, outputs...)
+			must(r.t, err)
+		}
+		heads = append(heads, outputs...)
+	}
+	return heads
+}
+
+func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
+	const (
+		differently = `changed "f" differently`
+		lostLines   = `both appended to "f", so lines would be lost`
+		same        = `wrote the same content to "f", which was kept once`
+		config      = "git config user.name ci; git config user.email ci@example.com"
+	)
+	for _, test := range []struct{ base, a, b, files, warning, conflict string }{
+		{a: "echo a >f THEN rm f; touch a", b: "echo b >f THEN rm f; touch b", files: "a b"},
+		{a: "echo a >f THEN echo 1 >f", b: "echo 1 >f", files: "f:1", warning: same},
+		{a: "mkdir f; echo 1 >f/g THEN echo 2 >f/g THEN rm -r f", b: "echo b >f THEN rm f", files: ""},
+		{a: "mkdir f THEN rmdir f THEN mkdir f; touch f/g", b: "mkdir f; touch f/g", files: "f/g"},
+		{a: "echo a >f THEN rm f", b: "echo b >f", conflict: differently},
+		{a: "echo 1 >f THEN echo 2 >f", b: "echo 1 >f", conflict: differently},
+		{a: "mkdir f THEN rmdir f THEN mkdir f", b: "mkdir f; touch f/g", conflict: `changed "f/g" differently`},
+		{base: "mkdir f", a: "chmod 700 f THEN touch f/a", b: "chmod 750 f THEN touch f/b", conflict: differently},
+		{base: "mkdir f; echo 0 >f/g", a: "rm -r f", b: "echo 1 >f/g", conflict: `changed "f/g" differently`},
+		{a: "echo a | tee f g h", b: "echo b | tee f g h", conflict: `changed "f" (and 2 more) differently`},
+
+		{base: ": >f", a: "echo FAIL >>f", b: "echo FAIL >>f", conflict: lostLines},
+		{base: "echo 0 >f", a: "echo FAIL >>f", b: "echo FAIL >>f", conflict: lostLines},
+		{base: "echo 0 >f", a: "echo a >>f", b: "echo b >>f", conflict: lostLines},
+		{base: "echo 0 >f", a: "echo 1 >>f THEN echo 2 >>f", b: "echo 1 >>f; echo 2 >>f", conflict: lostLines},
+		{base: "echo 0 >f", a: "echo 1 >>f THEN rm f", b: "echo 1 >>f THEN rm f", files: ""},
+		{base: "echo 0 >f", a: "echo 1 >>f", b: "touch b", files: "b f:0,1"},
+		{base: ": >f", a: "echo ok >f", b: "echo ok >f", files: "f:ok", warning: same},
+		{base: "echo old >f", a: "echo newer >f", b: "echo newer >f", files: "f:newer", warning: same},
+		{a: "echo FAIL >>f", b: "echo FAIL >>f", files: "f:FAIL", warning: same},
+		{a: "echo 1 >f THEN echo 2 >>f", b: "echo 1 >f THEN echo 2 >>f", files: "f:1,2", warning: same},
+		{base: "git init -q", a: config, b: config, files: "", warning: `the same content to ".git/config"`},
+		{a: "truncate -s 1M f", b: "head -c 1048576 /dev/zero >f", files: "f", warning: same},
+	} {
+		r := newTestRegistry(t)
+		heads := r.branches(test.base, test.a, test.b)
+		for range 2 {
+			slices.Reverse(heads)
+			const list = `find . -name .git -prune -o -type f -print | cut -c3- | sort | while read f; do echo "$f:$(tr -d '\0' <$f | paste -sd,)"; done`
+			_, files, err := r.script("join", list+" | sed 's/:$//' | xargs", heads...)
+			if test.conflict != "" || err != nil {
+				if test.conflict == "" || !strings.Contains(fmt.Sprint(err), test.conflict) {
+					t.Errorf("%+v: got the error %v", test, err)
+				}
+			} else if warning := r.pulled.Warning; files != test.files || !strings.Contains(warning, test.warning) || (warning == "") != (test.warning == "") {
+				t.Errorf("%+v: got the files %q and the warning %q", test, files, warning)
+			}
+		}
+	}
+}
+
+func TestWarningIsNotRepeatedAfterTheJoin(t *testing.T) {
+	r := newTestRegistry(t)
+	joined := r.write("join", "other", "text", r.branches("", "echo 1 >f", "echo 1 >f")...)
+	first := r.pulled.Warning
+	if r.write("later", "other", "new", joined...); first == "" || r.pulled.Warning != "" {
+		t.Errorf("got the warnings %q and %q, want only the first", first, r.pulled.Warning)
+	}
+}
+
+func TestAllowedConflictKeepsEveryOtherFile(t *testing.T) {
+	r := newTestRegistry(t)
+	heads := r.branches("echo 42 >id; mkdir -p d/e", "echo a >f; echo a >a; touch d/e/a", "echo b >f; echo b >b; rm -r d; touch d")
+	r.options.AllowConflicts = true
+	for _, want := range []string{"42 a b b", "42 a b a"} {
+		_, got, err := r.script("cleanup", "cat id a b f | xargs", heads...)
+		if must(t, err); got != want || !strings.Contains(r.pulled.Conflict, `changed "d/e" (and 2 more) differently`) {
+			t.Errorf("got %q and the conflict %q, want %q", got, r.pulled.Conflict, want)
+		}
+		slices.Reverse(heads)
+	}
+}
+
+func TestExcludedChangesStayInTheirTask(t *testing.T) {
+	r := newTestRegistry(t)
+	base, _, err := r.script("upload", "echo 0 >old.pyc")
+	must(t, err)
+	r.options.Exclude = ParseExclusion("node_modules/.cache, *.pyc\n# comment\n build/,/top\n**/x/y, out/**")
+	const write = `for f in node_modules/.cache/index a/b.pyc old.pyc a/build/f top a/x/y out/f; do mkdir -p $(dirname $f); echo $v >$f; done
+		mkdir -p a/node_modules; touch a/node_modules/.cache build a/top`
+	var heads []string
+	for _, task := range []string{"lint", "test"} {
+		outputs, _, err := r.script(task, "v="+task+"; "+write, base...)
+		must(t, err)
+		heads = append(heads, outputs...)
+	}
+	_, got, err := r.script("join", "{ find . -type f | cut -c3- | sort; cat old.pyc; } | xargs", heads...)
+	if want := "a/node_modules/.cache a/top build old.pyc 0"; err != nil || got != want {
+		t.Errorf("got %q and the error %v, want %q", got, err, want)
+	}
+}
