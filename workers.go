@@ -85,6 +85,8 @@ func (a *app) addTaskRunWorkers() {
 		Resolver:        a.isExternalResolver,
 		Namespace:       a.Config.WatchNamespace,
 		Release:         config.Commit(a.Config.Version),
+
+		RegistryCertificates: a.API.RegistryCertificates,
 	}
 	a.taskRunReconciler = taskrun.New(cfg, taskrun.Parts{
 		Caches: taskrun.Caches{

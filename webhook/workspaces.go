@@ -1,11 +1,13 @@
 package webhook
 
 import (
+	"cmp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 )
 
 // defaultWorkspaceRepository writes the cluster's default on a new run, so that a later change of the setting cannot
@@ -24,6 +26,23 @@ func defaultWorkspaceRepository(repository string, object any) {
 	}
 	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a copy of a run has the default of its time
 	if repository != "" {
-		metav1.SetMetaDataAnnotation(meta, crds.AnnotationDefaultRepository, repository)
+		metav1.SetMetaDataAnnotation(meta, crds.AnnotationDefaultRepository, crds.ExpandRepository(repository, meta.Namespace))
 	}
+}
+
+// repositoryWarnings returns the warnings about a new object's workspace repository. A child run has none, because its
+// parent has had them.
+func repositoryWarnings(object any, o validation.Options) []string {
+	meta, ok := object.(metav1.Object)
+	if !ok || o.RepositoryWarning == nil {
+		return nil
+	}
+	if parent := metav1.GetControllerOfNoCopy(meta); parent != nil && parent.Kind == crds.KindPipelineRun {
+		return nil
+	}
+	repository := cmp.Or(meta.GetAnnotations()[crds.AnnotationWorkspaceRepository], meta.GetAnnotations()[crds.AnnotationDefaultRepository])
+	if warning := o.RepositoryWarning(crds.ExpandRepository(repository, meta.GetNamespace())); warning != "" {
+		return []string{warning}
+	}
+	return nil
 }

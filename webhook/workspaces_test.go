@@ -2,11 +2,14 @@ package webhook
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 )
 
 func TestDefaultRepositoryAppliesOnlyToTemplatesWithoutAChoice(t *testing.T) {
@@ -20,15 +23,30 @@ func TestDefaultRepositoryAppliesOnlyToTemplatesWithoutAChoice(t *testing.T) {
 		{template, setting, crds.NoWorkspaceRepository, ""},
 		{template, setting, own, own},
 		{template, "", "", ""},
+		{template, "r.example/$(context.namespace)/ci", "", "r.example/team/ci"},
 		{crds.WorkspaceBinding{Name: "w", EmptyDir: &corev1.EmptyDirVolumeSource{}}, setting, "", ""},
 	} {
 		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Workspaces: []crds.WorkspaceBinding{test.binding}}}
-		run.Annotations = map[string]string{crds.AnnotationDefaultRepository: "r.example/copied"}
+		run.Namespace, run.Annotations = "team", map[string]string{crds.AnnotationDefaultRepository: "r.example/copied"}
 		defaultWorkspaceRepository(test.setting, run)
 		annotations := map[string]string{crds.AnnotationWorkspaceRepository: test.inherited}
 		maps.Copy(annotations, run.Annotations) // a run's annotations override its Pipeline's
 		if got, err := crds.RegistryWorkspacesOf(annotations, run.Spec.Workspaces); got.Repository != test.want || err != nil {
 			t.Errorf("with the setting %q and the annotation %q: got %q (%v), want %q", test.setting, test.inherited, got.Repository, err, test.want)
 		}
+	}
+}
+
+func TestOnlyATopLevelRunIsWarnedAboutItsRepository(t *testing.T) {
+	o := validation.Options{RepositoryWarning: func(repository string) string { return repository }}
+	run := &crds.TaskRun{Spec: crds.TaskRunSpec{Workspaces: []crds.WorkspaceBinding{{VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}}}}
+	run.Namespace = "team"
+	defaultWorkspaceRepository("r.example/$(context.namespace)", run)
+	if got := repositoryWarnings(run, o); !slices.Equal(got, []string{"r.example/team"}) {
+		t.Errorf("got the warnings %q, want one for r.example/team", got)
+	}
+	run.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}
+	if got := repositoryWarnings(run, o); got != nil {
+		t.Errorf("a child got the warnings %q", got)
 	}
 }

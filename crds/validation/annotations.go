@@ -162,7 +162,8 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationWorkspaceRepository:
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {
-			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a tag, or %q", crds.NoWorkspaceRepository)
+			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a tag, or %q; the only variable is %s",
+				crds.NoWorkspaceRepository, crds.RepositoryNamespaceVariable)
 		}
 	case crds.AnnotationWorkspaceExclude:
 		r.validateExcludedPaths(fldPath, value)
@@ -179,10 +180,11 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 	}
 }
 
-// IsRepository reports whether text names an OCI repository, including its registry.
+// IsRepository reports whether text names an OCI repository, including its registry. It may contain crds.RepositoryNamespaceVariable.
 func IsRepository(text string) bool {
+	text = crds.ExpandRepository(text, "namespace")
 	_, err := ociname.NewRepository(text, ociname.StrictValidation)
-	return err == nil
+	return err == nil && !strings.Contains(text, "$") // the library accepts it in a host name
 }
 
 // validateRerunUnchanged rejects an update that adds or changes the rerun-of annotation.

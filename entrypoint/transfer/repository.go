@@ -8,16 +8,23 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"millrace/internal/layers"
+	"millrace/internal/registry/plainhttp"
 )
 
 // addRepositoryFlags accepts the flags that say how to reach the registry. Call connect after they are parsed.
 func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository, error)) {
+	var connection layers.Connection
 	repositoryName := flags.String("repository", "", "the OCI `repository`")
+	flags.StringVar(&connection.Certificates, "ca_certificates", "", "the CAs to trust in addition to the system's, as `PEM`")
+	flags.Func("plain_http", "the `hosts` that may be reached without TLS, auto or none (default auto)", func(value string) (err error) {
+		connection.PlainHTTP, err = plainhttp.Parse(value)
+		return err
+	})
 	logins := addCredentialFlags(flags)
 	return func() (_ *layers.Repository, err error) {
 		if logins.repository, err = name.NewRepository(*repositoryName); err != nil {
 			return nil, err
 		}
-		return layers.NewRepository(logins.repository, log.Printf, remote.WithAuth(logins)), nil
+		return connection.Open(logins.repository, log.Printf, remote.WithAuth(logins))
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"net/http"
 	"os"
 	"time"
 
@@ -23,6 +21,9 @@ import (
 // attempts is how often a request is sent. The delay starts at a second and doubles, so they span about a minute.
 const attempts = 7
 
+// maxRetryAfter limits the delay that a server can request.
+const maxRetryAfter = 5 * time.Minute
+
 // A Repository holds the layers of workspaces.
 type Repository struct {
 	name   name.Repository
@@ -34,10 +35,7 @@ type Repository struct {
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
 	// The library does not retry a download that breaks, and remembers a failed login. So retry starts over instead.
-	opts = append([]remote.Option{
-		remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(),
-		remote.WithTransport(newTransport((&net.Dialer{Timeout: 30 * time.Second}).DialContext)),
-	}, opts...)
+	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
 	return &Repository{name: repository, opts: opts, logf: logf}
 }
 
@@ -76,7 +74,7 @@ func (r *Repository) explain(err error, author, digest string) error {
 	if conflict, ok := errors.AsType[ConflictError](err); ok {
 		return conflict
 	}
-	if statusOf(err) == http.StatusNotFound {
+	if isMissing(err) {
 		return fmt.Errorf("the files of %s are no longer in the registry, so run the whole pipeline again: %s@%s is missing", author, r.name, digest)
 	}
 	return fmt.Errorf("get the files of %s: %w", author, err)
@@ -87,7 +85,8 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 	sum := sha256.Sum256(manifest)
 	// Some registries soon delete a manifest without a tag, and expiry policies select by tag.
 	tag := r.name.Tag("workspace-" + hex.EncodeToString(sum[:16]))
-	err := r.retry(ctx, func() error {
+	digest := "sha256:" + hex.EncodeToString(sum[:])
+	return digest, r.retryOperation(ctx, push, func() error {
 		pusher, err := remote.NewPusher(r.opts...)
 		for _, blob := range blobs {
 			if err == nil {
@@ -97,9 +96,20 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 		if err != nil {
 			return err
 		}
-		return pusher.Put(ctx, tag, rawManifest(manifest))
+		if err = pusher.Put(ctx, tag, rawManifest(manifest)); !isRejection(statusOf(err)) {
+			return err
+		}
+		// An immutable tag cannot be pushed again, as after a lost response. Each registry rejects that with another status.
+		stored, headErr := r.puller.Head(ctx, tag)
+		switch {
+		case headErr == nil && stored.Digest.String() == digest:
+			return nil
+		case headErr == nil || isRejection(statusOf(headErr)):
+			return err
+		default:
+			return headErr
+		}
 	})
-	return "sha256:" + hex.EncodeToString(sum[:]), err
 }
 
 // A permanentError is an error that another attempt would repeat.
@@ -107,23 +117,29 @@ type permanentError struct{ error }
 
 func (e permanentError) Unwrap() error { return e.error }
 
-func (r *Repository) retry(ctx context.Context, try func() error) (err error) {
-	for attempt, delay := 1, time.Second; ; attempt, delay = attempt+1, 2*delay {
+func (r *Repository) retry(ctx context.Context, try func() error) error {
+	return r.retryOperation(ctx, pull, try)
+}
+
+func (r *Repository) retryOperation(ctx context.Context, op operation, try func() error) (err error) {
+	for attempt, backoff := 1, time.Second; ; attempt, backoff = attempt+1, 2*backoff {
 		if r.puller == nil {
 			if r.puller, err = remote.NewPuller(r.opts...); err != nil {
 				return err
 			}
 		}
-		err = try()
-		switch status := statusOf(err); {
-		case status == http.StatusUnauthorized || status == http.StatusForbidden:
-			return fmt.Errorf("%w; list a Secret that can push to %s in the secrets of the run's ServiceAccount", err, r.name)
-		case err == nil, attempt == attempts, ctx.Err() != nil, errors.As(err, new(permanentError)),
-			status >= 400 && status < 500 && status != http.StatusRequestTimeout && status != http.StatusTooManyRequests:
+		if err = try(); err == nil || ctx.Err() != nil {
 			return err
 		}
-		r.logf("retrying in %s: %v", delay, err)
 		r.puller = nil
+		if err = diagnose(err, op, r.name); attempt == attempts || errors.As(err, new(permanentError)) {
+			return err
+		}
+		delay := backoff
+		if requested, ok := errors.AsType[retryAfterError](err); ok {
+			delay = max(backoff, min(requested.delay, maxRetryAfter))
+		}
+		r.logf("retrying in %s: %s", delay, oneLine(err.Error()))
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():

@@ -61,6 +61,8 @@ type Clients struct {
 	initialConfigMaps map[string]*corev1.ConfigMap // the settings ConfigMaps as read at startup
 	EntrypointImage   string
 	EntrypointMode    taskrun.Mode
+
+	RegistryCertificates string // the private CAs for pods, as PEM
 }
 
 // newClients builds the clients without sending a request.
@@ -135,6 +137,7 @@ func (c *Clients) startupSteps(cfg config.Config, registry *metrics.Registry) []
 		{"the settings", func(ctx context.Context) (err error) {
 			if c.initialConfigMaps, err = GetConfigMaps(ctx, cfg.Namespace, c.CoreV1); err == nil {
 				c.Settings = newSettings(ctx, cfg.Namespace, c.initialConfigMaps, registry, c.Recorder)
+				c.RegistryCertificates = registryCertificates(ctx)
 			}
 			return err
 		}},

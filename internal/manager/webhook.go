@@ -72,7 +72,9 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 	watch(queue)
 	h.certificateQueue = queue
 	h.cfg = webhook.Config{Options: func() validation.Options {
-		o := AdmissionOptions(cfg, api.Settings.Now())
+		values := api.Settings.Now()
+		o := AdmissionOptions(cfg, values)
+		o.RepositoryWarning = func(repository string) string { return plainHTTPWarning(values.WorkspacePlainHTTP, repository) }
 		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
 		return o
 	}, Trace: registry.Webhook()}

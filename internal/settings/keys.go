@@ -9,8 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/internal/config/option"
+	"millrace/internal/registry/plainhttp"
 	"millrace/internal/trust"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/taskrun"
@@ -126,8 +128,10 @@ func (v *Values) bindKeys() []Key {
 		{defaults, "default-affinity-assistant-pod-template", NextRun, "pod template defaults for affinity assistants", yamlOption(&v.AssistantTemplate)},
 		{defaults, "default-container-resource-requirements", NextPod,
 			"resources for containers without any, keyed by container name, prefix-NAME or default", yamlOption(&v.ContainerResources)},
-		{defaults, "default-workspace-repository", Created, "OCI repository that replaces volumeClaimTemplates",
+		{defaults, "default-workspace-repository", Created, "OCI repository that replaces volumeClaimTemplates; may contain `$(context.namespace)`",
 			option.Of(&v.WorkspaceRepository, "", "string", parseRepository, func(text string) string { return text })},
+		{defaults, plainhttp.Setting, NextPod, "hosts that registry workspaces may reach without TLS; none requires TLS",
+			option.Of(&v.WorkspacePlainHTTP, plainhttp.Policy{}, "list", plainhttp.Parse, plainhttp.Policy.String)},
 		{defaults, "default-task-run-workspace-binding", NextPod, "binding for required workspaces that a run leaves unbound", yamlOption(&v.WorkspaceBinding)},
 	}, v.observabilityKeys()...)
 }
@@ -191,7 +195,7 @@ func formatMinutes(d time.Duration) string {
 
 func parseRepository(text string) (string, error) {
 	if text != "" && !validation.IsRepository(text) {
-		return "", errors.New("want REGISTRY/PATH without a tag")
+		return "", errors.New("want REGISTRY/PATH without a tag; the only variable is " + crds.RepositoryNamespaceVariable)
 	}
 	return text, nil
 }

@@ -353,3 +353,22 @@ func TestFlagToKeepDescriptionsInStatusAppliesToTaskRunsAndPipelineRuns(t *testi
 		}
 	}
 }
+
+func TestRegistrySettingsRejectTyposAndNameTheFix(t *testing.T) {
+	const repository, plainHTTP, variable = "default-workspace-repository", "workspace-plain-http", "the only variable is $(context.namespace)"
+	for _, c := range []struct{ key, value, want string }{
+		{repository, "r.example/ci/$(context.namespace)", ""},
+		{repository, "registry.$(context.namespace).svc:5000/ci", ""},
+		{repository, "r.example/ci/$(namespace)", variable},
+		{repository, "$(namespace).r.example/ci", variable},
+		{repository, "$(context.namespace)/ci", "want REGISTRY/PATH"},
+		{plainHTTP, "registry.ci.svc:5000", ""},
+		{plainHTTP, "false", "want none by itself"},
+	} {
+		runs, _, complaints := load(nil, map[string]string{c.key: c.value})
+		if (len(complaints) == 0) != (c.want == "") || !strings.Contains(fmt.Sprint(complaints), c.want) ||
+			c.key == plainHTTP && c.want == "" && runs.WorkspacePlainHTTP != c.value {
+			t.Errorf("%s: got %v and the policy %q, want %q", c.value, complaints, runs.WorkspacePlainHTTP, c.want)
+		}
+	}
+}

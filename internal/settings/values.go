@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/registry/plainhttp"
 	"millrace/internal/trust"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/pipelinerun"
@@ -60,6 +61,7 @@ type Values struct {
 	ContainerResources          map[string]corev1.ResourceRequirements
 	WorkspaceBinding            *crds.WorkspaceBinding
 	WorkspaceRepository         string
+	WorkspacePlainHTTP          plainhttp.Policy
 
 	Metrics Metrics
 	Events  Events
@@ -108,6 +110,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.PodTemplate = v.PodTemplate
 	c.ContainerResources = v.ContainerResources
 	c.WorkspaceBinding = v.WorkspaceBinding
+	c.WorkspacePlainHTTP = v.WorkspacePlainHTTP.String()
 }
 
 // PipelineRuns copies the settings into the PipelineRun reconciler's configuration.

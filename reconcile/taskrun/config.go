@@ -98,6 +98,10 @@ type Config struct {
 	SetSecurityContext bool
 	// ReserveLargestStep makes a pod request the CPU and memory of its largest step, unless its run has an annotation.
 	ReserveLargestStep bool
+	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pass workspaces through a registry.
+	RegistryCertificates string
+	// WorkspacePlainHTTP lists the hosts that those pods may reach without TLS (workspace-plain-http). Default: auto.
+	WorkspacePlainHTTP string
 	// SurfacePodEvents reports a pending pod's warning event in Tekton's words (surface-pod-events).
 	SurfacePodEvents bool
 	// Resolver reports whether a resolver is external. An external resolver is called through a
@@ -177,6 +181,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 			NativeSidecars: c.NativeSidecars, CannotMarkPodReady: c.cannotMarkPodReady,
 			DisableCredentials: c.DisableCredentials, RequireKnownHosts: c.RequireKnownHosts,
 			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext, ReserveLargestStep: c.ReserveLargestStep,
+			RegistryCertificates: c.RegistryCertificates, WorkspacePlainHTTP: c.WorkspacePlainHTTP,
 		},
 		GracePeriods:        status.GracePeriods{ImagePull: c.ImagePullBackOffTimeout, CreateContainer: c.CreateContainerErrorTimeout},
 		DefaultTimeout:      defaults.RunTimeout(),

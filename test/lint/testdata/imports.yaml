@@ -33,10 +33,11 @@ crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/grap
 entrypoint: []
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/archive]
-entrypoint/transfer: [internal/layers, internal/registry/logins]
+entrypoint/transfer: [internal/layers, internal/registry/logins, internal/registry/plainhttp]
 internal/archive: []
-internal/layers: []
+internal/layers: [internal/registry/plainhttp]
 internal/registry/logins: []
+internal/registry/plainhttp: []
 webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/fastjson, reconcile/variables, webhook/certificate]
 webhook/certificate: [crds]
 
@@ -89,9 +90,9 @@ reconcile/taskrun/internal/layout: [crds, internal/pure]
 reconcile/taskrun/internal/plan: [crds, internal/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/describe,
   reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod,
   reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/testing/cputime, reconcile/resolution,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  reconcile/variables]
+reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/registry/plainhttp, internal/testing/cputime,
+  reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec,
+  reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/status: [crds, internal/pure, reconcile/controls, reconcile/internal/describe, reconcile/taskrun/internal/failure,
   reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/pure,
@@ -158,9 +159,9 @@ internal/jsontree: [crds]
 internal/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, wire, workqueue]
 internal/leader: [internal/config, internal/testing/race, reconcile, shard]
 internal/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/config, internal/dryrun, internal/egress, internal/guard,
-  internal/inspect, internal/leader, internal/manager/events, internal/metrics, internal/resolver, internal/runs, internal/runs/cloudevents,
-  internal/runs/prune, internal/settings, internal/tracing, reconcile, reconcile/call, reconcile/pipelinerun, reconcile/resolution, reconcile/taskrun,
-  reflector, shard, transform, webhook, webhook/certificate, wire, workqueue]
+  internal/inspect, internal/leader, internal/manager/events, internal/metrics, internal/registry, internal/registry/plainhttp,
+  internal/resolver, internal/runs, internal/runs/cloudevents, internal/runs/prune, internal/settings, internal/tracing, reconcile, reconcile/call,
+  reconcile/pipelinerun, reconcile/resolution, reconcile/taskrun, reflector, shard, transform, webhook, webhook/certificate, wire, workqueue]
 internal/manager/events: [reconcile/call]
 internal/metrics: [crds, fifo, handler, indexer, internal/runs, internal/runs/cloudevents, internal/runs/prune, internal/settings,
   internal/testing/released, internal/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart, reconcile/taskrun, reflector, shard, webhook,
@@ -174,8 +175,8 @@ internal/runs: [crds, fifo, handler, indexer, reconcile/pipelinerun, wire, workq
 internal/runs/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
 internal/runs/prune: [crds, fifo, indexer, internal/testing/released, internal/testing/simulation/apiserver, internal/yamlread, reconcile,
   reconcile/call, wire]
-internal/settings: [crds, crds/validation, internal/config/option, internal/trust, internal/yamlread, reconcile/coschedule, reconcile/pipelinerun,
-  reconcile/taskrun, transform]
+internal/settings: [crds, crds/validation, internal/config/option, internal/registry/plainhttp, internal/trust, internal/yamlread,
+  reconcile/coschedule, reconcile/pipelinerun, reconcile/taskrun, transform]
 internal/tracing: [crds, fifo, handler, indexer, internal/hook, internal/testing/tracetest, reconcile, reconcile/pipelinerun, reconcile/taskrun,
   reflector, wire, workqueue]
 internal/trust: [crds, crds/defaulting, reconcile/resolution]

@@ -44,6 +44,8 @@ type Config struct {
 	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
 
 	ReserveLargestStep bool
+
+	RegistryCertificates, WorkspacePlainHTTP string
 }
 
 // Input holds everything that Build needs to build the pod of an attempt.

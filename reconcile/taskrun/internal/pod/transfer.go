@@ -27,7 +27,7 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 	shared := corev1.Container{
 		Image: b.Config.EntrypointImage, ImagePullPolicy: b.Config.EntrypointPullPolicy, WorkingDir: "/",
 		Command:         []string{transferPathInImage},
-		Args:            append([]string{"-repository", escapeDollars(registry.Repository)}, b.credentialArgs()...),
+		Args:            b.registryArgs(registry.Repository),
 		Env:             proxyEnv(b.allowedEnv(inputs.template.Env)),
 		SecurityContext: transferSecurityContext(b.Config, inputs),
 		VolumeMounts:    []corev1.VolumeMount{{Name: transferVolume, MountPath: transferDir + "/state"}},
