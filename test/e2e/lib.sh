@@ -55,3 +55,12 @@ Y
 }
 
 uninstall_millrace() { kubectl delete --ignore-not-found -k .build/install --timeout=60s >/dev/null; }
+
+# unpack_registry exports DOCKER_REGISTRY, the path of Debian's registry. Installing the package would start it on this machine.
+unpack_registry() {
+  if [ ! -d .build/docker-registry ]; then
+    (cd .build && { apt-get -qq download docker-registry || { apt-get -qq update && apt-get -qq download docker-registry; }; } &&
+      dpkg -x docker-registry_*.deb docker-registry && rm docker-registry_*.deb)
+  fi
+  export DOCKER_REGISTRY=$PWD/.build/docker-registry/usr/bin/docker-registry
+}

@@ -7,53 +7,23 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/crypto/bcrypt"
 )
 
 // A registrySpace is a namespace with a registry that only its default ServiceAccount can use.
 type registrySpace struct {
 	space
-
-	host, storage string
+	testRegistry
 }
 
-// startRegistry runs the program DOCKER_REGISTRY in the network namespace of the control plane, until the test ends.
-func startRegistry(t *testing.T, port int) (host, storage string) {
-	t.Helper()
-	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	password, err := bcrypt.GenerateFromPassword([]byte("canary"), bcrypt.MinCost)
-	if err != nil {
-		t.Fatal(err)
-	}
-	host, storage = fmt.Sprintf("%s:%d", nodeIP, port), t.TempDir()
-	config := fmt.Sprintf(`{version: 0.1, log: {level: error, accesslog: {disabled: true}}, storage: {filesystem: {rootdirectory: %[1]s}},
-		http: {addr: "%[2]s"}, auth: {htpasswd: {realm: test, path: %[1]s/users}}}`, storage, host)
-	for name, content := range map[string]string{"config.yaml": strings.ReplaceAll(config, "\t", " "), "users": "ci:" + string(password) + "\n"} {
-		if err := os.WriteFile(filepath.Join(storage, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	registry := exec.CommandContext(t.Context(), "nsenter", "--net=/proc/"+strings.Fields(string(pid))[0]+"/ns/net",
-		os.Getenv("DOCKER_REGISTRY"), "serve", filepath.Join(storage, "config.yaml"))
-	if err := registry.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = registry.Wait() })
-	return host, storage
-}
-
-func newRegistrySpace(s space, host, storage string) registrySpace {
-	s.must("create", "secret", "docker-registry", "login", "--docker-server="+host, "--docker-username=ci", "--docker-password=canary")
+func newRegistrySpace(s space, registry testRegistry) registrySpace {
+	s.must("create", "secret", "docker-registry", "login", "--docker-server="+registry.host, "--docker-username=ci", "--docker-password=canary")
 	s.must("wait", "--for=create", "serviceaccount/default")
 	s.must("patch", "serviceaccount", "default", "-p", `{"secrets": [{"name": "login"}]}`)
-	return registrySpace{s, host, storage}
+	return registrySpace{s, registry}
 }
 
 // pipelineRun returns a run with the workspace "w". Each task is the result of fileTask.
@@ -88,9 +58,11 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		t.Skip("needs the three kubelets and the registry of make e2e-lost-nodes")
 	}
 	cli := program(t)
-	host, storage := startRegistry(t, 5001)
+	secure, plain := startSecureRegistry(t), startPlainRegistry(t)
 	t.Run("All", func(t *testing.T) {
-		newSpace(t).configure("feature-flags", "enable-api-fields=alpha") // for a nested pipeline
+		all := newSpace(t)
+		all.configure("config-defaults", "default-workspace-repository="+secure.host+"/default/$(context.namespace)")
+		all.configure("feature-flags", "enable-api-fields=alpha") // for a nested pipeline
 		for name, test := range map[string]func(registrySpace, string){
 			"Shapes": registrySpace.everyKindOfTaskSeesItsAncestors, "Conflict": registrySpace.conflictNamesThePathAndBothTasks,
 			"Rerun": registrySpace.rerunNeedsTheLayers, "Denied": registrySpace.failedPushFailsTheTask, "Local": registrySpace.localFilesTravelWithoutRoot,
@@ -98,13 +70,18 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				test(newRegistrySpace(newSpace(t), host, storage), cli)
+				test(newRegistrySpace(newSpace(t), secure), cli)
 			})
 		}
+		t.Run("PlainHTTP", func(t *testing.T) {
+			t.Parallel()
+			newRegistrySpace(newSpace(t), plain).plainHTTPWorksWithWarnings()
+		})
 	})
+	t.Run("RequireTLS", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).settingRequiresTLS() })
 	t.Run("LostNode", func(t *testing.T) {
 		s, node := newWorkerSpace(t)
-		newRegistrySpace(s, host, storage).filesOutliveTheirNode(node)
+		newRegistrySpace(s, secure).filesOutliveTheirNode(node)
 	})
 }
 
@@ -128,6 +105,9 @@ func (s registrySpace) everyKindOfTaskSeesItsAncestors(cli string) {
 	s.wantOut("r-last", "./a ./attempt ./b ./dir ./dir/file ./dir/sub ./failed ./link\n644 7 8 1000\n750\n1\n")
 	s.wantField("taskrun/r-last", ".status.steps[*].name} {.status.sidecars", "s")
 	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
+	if log := s.must("logs", "r-first-pod", "-c", "workspace-push"); strings.Contains(log, "plain HTTP") {
+		s.t.Errorf("the registry has TLS, but the log has %q", log)
+	}
 	if out, err := millrace(s.t, cli, "describe", "-n", s.ns, "taskrun/r-last"); err != nil || !strings.Contains(out, "Moving files") {
 		s.t.Errorf("describe lacks the time spent moving files: %v\n%s", err, out)
 	}
@@ -139,26 +119,29 @@ func (s registrySpace) conflictNamesThePathAndBothTasks(string) {
 	s.completes("taskrun/r-join", "", "WorkspacePullFailed", `"a (r-a)"`, `"b (r-b)"`, `changed "file" differently`)
 }
 
-func (s registrySpace) rerunNeedsTheLayers(cli string) {
-	s.create(s.pipelineRun("r", "", fileTask("a", "", "echo $(context.taskRun.name) >file")+
-		fileTask("b", "runAfter: [a]", "cat file; test $(context.taskRun.name) != r-b"), ""))
-	s.completes("pipelinerun/r", "", "Failed")
-	rerun := func() string {
-		names := func() []string {
-			return strings.Fields(s.must("get", "pipelineruns", "-o", "jsonpath={.items[*].metadata.name}"))
-		}
-		before := names()
-		s.expectExit(exec.CommandContext(s.t.Context(), cli, "rerun", "-n", s.ns, "r", "--failed"), 0)
-		return slices.DeleteFunc(names(), func(name string) bool { return slices.Contains(before, name) })[0]
+// rerunFailed returns the name of a new run that repeats a run's failed tasks.
+func (s registrySpace) rerunFailed(cli, run string) string {
+	names := func() []string {
+		return strings.Fields(s.must("get", "pipelineruns", "-o", "jsonpath={.items[*].metadata.name}"))
 	}
-	second := rerun()
+	before := names()
+	s.expectExit(exec.CommandContext(s.t.Context(), cli, "rerun", "-n", s.ns, run, "--failed"), 0)
+	return slices.DeleteFunc(names(), func(name string) bool { return slices.Contains(before, name) })[0]
+}
+
+func (s registrySpace) rerunNeedsTheLayers(cli string) {
+	run := s.pipelineRun("r", "", fileTask("a", "", "echo $(context.taskRun.name) >file")+
+		fileTask("b", "runAfter: [a]", "cat file; test $(context.taskRun.name) != r-b"), "")
+	s.create(strings.Replace(run, "/"+s.ns, "/$(context.namespace)", 1))
+	s.completes("pipelinerun/r", "", "Failed")
+	second := s.rerunFailed(cli, "r")
 	s.completes("pipelinerun/"+second, "", "Succeeded")
 	s.wantOut(second+"-b", "r-a")
 
 	if err := os.RemoveAll(filepath.Join(s.storage, "docker/registry/v2/repositories", s.ns, "_layers")); err != nil {
 		s.t.Fatal(err)
 	}
-	third := rerun()
+	third := s.rerunFailed(cli, "r")
 	s.completes("pipelinerun/"+third, "", "Failed")
 	s.completes("taskrun/"+third+"-b", "", "WorkspacePullFailed", `the files of task "a (r-a)" are no longer in the registry`)
 }
@@ -173,6 +156,11 @@ func (s registrySpace) failedPushFailsTheTask(string) {
 func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	run := s.pipelineRun("r", "", fileTask("a", "", "echo a >>dir/file; touch new")+fileTask("b", "runAfter: [a]", "echo b >>dir/file; rm new"), "")
+	run = regexp.MustCompile(`(?m)^metadata: .*`).ReplaceAllString(run, "metadata: {generateName: r-}") // so it uses the cluster's default
+	eventually(s.t, "the default repository to apply", func() bool {
+		out, _ := s.try(run, "create", "-f", "-", "--dry-run=server", "-o", "jsonpath={.metadata.annotations}")
+		return strings.Contains(out, s.host+"/default/"+s.ns)
+	})
 	dir, command := s.project(cli, strings.ReplaceAll(run, "image: busybox,", `image: busybox, securityContext: {runAsUser: 1234, runAsNonRoot: true,
       allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}},`), "mkdir dir; echo local >dir/file")
 	s.expectExit(command("-w", "w=./src", "--out", "w:dir=out"), 0)
@@ -180,6 +168,37 @@ func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 		s.t.Errorf("the downloaded file has %q (%v)", got, err)
 	}
 	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
+	if _, err := os.Stat(filepath.Join(s.storage, "docker/registry/v2/repositories/default", s.ns, "_manifests")); err != nil {
+		s.t.Errorf("the namespace has no repository of its own: %v", err)
+	}
+}
+
+func (s registrySpace) plainHTTPWorksWithWarnings() {
+	run := s.pipelineRun("r", "", fileTask("a", "", "echo a >file")+fileTask("b", "runAfter: [a]", "cat file; grep -c auths $HOME/.docker/config.json"), "")
+	if out, err := s.try(run, "create", "-f", "-"); err != nil || !strings.Contains(out, s.host+" over plain HTTP") {
+		s.t.Fatalf("got %q (%v), want a warning", out, err)
+	}
+	s.completes("pipelinerun/r", "", "Succeeded")
+	s.wantOut("r-b", "a\n1") // steps can read the login
+	if log := s.must("logs", "r-b-pod", "-c", "workspace-pull"); !strings.Contains(log, "warning: "+s.host+" is reached over plain HTTP") {
+		s.t.Errorf("the log lacks the warning: %q", log)
+	}
+	// config-registry-cert holds the public roots, the CA and its key.
+	if pod := s.must("get", "pod", "r-b-pod", "-o", "jsonpath={.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
+		s.t.Errorf("want only the CA in %.5000s", pod)
+	}
+}
+
+func (s registrySpace) settingRequiresTLS() {
+	s.configure("config-defaults", "workspace-plain-http=none")
+	run := s.pipelineRun("r", "", fileTask("a", "", "touch file"), "")
+	eventually(s.t, "the setting to apply", func() bool {
+		out, err := s.try(run, "create", "-f", "-", "--dry-run=server")
+		return err == nil && !strings.Contains(out, "plain HTTP")
+	})
+	s.create(run)
+	s.completes("pipelinerun/r", "", "Failed")
+	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
 }
 
 // The kubelet applies fsGroup to a local volume that no other pod has mounted. It ignores the default StorageClass's volumes.

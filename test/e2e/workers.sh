@@ -15,10 +15,14 @@ if [ "${KEEP:-}" != 1 ]; then
 fi
 devcluster/up.sh
 eval "$(devcluster/env.sh)"
-OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
-# The package is only unpacked, because installing it would start a registry on this machine.
-if [ ! -d .build/docker-registry ]; then
-  (cd .build && { apt-get -qq download docker-registry || { apt-get -qq update && apt-get -qq download docker-registry; }; } &&
-    dpkg -x docker-registry_*.deb docker-registry && rm docker-registry_*.deb)
+# The controller reads the registry's CA when it starts. The ConfigMap also gets what users paste: public roots and the key.
+export REGISTRY_CA=$PWD/.build/registry-ca.pem
+if [ ! -s "$REGISTRY_CA" ]; then
+  openssl req -x509 -newkey rsa:2048 -noenc -days 3650 -subj /CN=test -keyout - -out - >"$REGISTRY_CA" 2>/dev/null
 fi
-DOCKER_REGISTRY=$PWD/.build/docker-registry/usr/bin/docker-registry NODE_FAULT=$PWD/devcluster/fault.sh go test -count=1 -timeout 1h -tags e2e -v ./test/e2e "$@"
+kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f -
+kubectl -n tekton-pipelines create configmap config-registry-cert --dry-run=client -o yaml \
+  --from-file=cert=<(cat /etc/ssl/certs/ca-certificates.crt "$REGISTRY_CA") | kubectl apply --server-side -f -
+OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
+unpack_registry
+NODE_FAULT=$PWD/devcluster/fault.sh go test -count=1 -timeout 1h -tags e2e -v ./test/e2e "$@"

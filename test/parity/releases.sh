@@ -17,10 +17,21 @@ install_tree() (
   until [ "$(kubectl -n tekton-pipelines get pods -o name | wc -l)" = 1 ]; do sleep 1; done
 )
 
+# upgrade_from COMMIT installs this checkout. If COMMIT can pass files through a registry, a test does so across the upgrade.
+upgrade_from() {
+  if [ ! -d ".build/releases/$1/internal/layers" ]; then
+    install_tree .
+    return
+  fi
+  unpack_registry
+  UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$'
+}
+
 case ${1:-} in
   record) test=(-run '^TestRecordRelease$' -run-timeout 4m) ;;
-  upgrade) test=(-run '^TestUpgradeBetweenTasks$' -upgrade "$root/test/parity/releases.sh install") ;;
-  install) eval "$(devcluster/env.sh)" && install_tree . && exit ;;
+  upgrade) test=(-run '^TestUpgradeBetweenTasks$' -upgrade "$root/test/parity/releases.sh upgrade-from \$RELEASE") ;;
+  upgrade-from) eval "$(devcluster/env.sh)"; upgrade_from "$2"; exit ;;
+  install) eval "$(devcluster/env.sh)"; install_tree .; exit ;;
   *) die "usage: releases.sh record|upgrade COMMIT…" ;;
 esac
 shift
@@ -36,5 +47,6 @@ for release in "$@"; do
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
   VERSION=$release install_tree "$tree"
-  go test -count=1 -timeout 2h -tags e2e -parallel 16 -v ./test/parity "${test[@]}" -release "$release" -only "${ONLY:-}" | grep -v '^=== [RPC]'
+  RELEASE=$release go test -count=1 -timeout 2h -tags e2e -parallel 16 -v ./test/parity "${test[@]}" -release "$release" -only "${ONLY:-}" |
+    grep -v '^=== [RPC]'
 done

@@ -1,0 +1,117 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"crypto"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/crypto/bcrypt"
+)
+
+// A testRegistry is the program DOCKER_REGISTRY, running in the network namespace of the control plane until the test ends.
+type testRegistry struct{ host, storage string }
+
+// startPlainRegistry starts a registry with plain HTTP and basic authentication.
+func startPlainRegistry(t *testing.T) testRegistry {
+	t.Helper()
+	password, err := bcrypt.GenerateFromPassword([]byte("canary"), bcrypt.MinCost)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return startRegistry(t, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", password)})
+}
+
+// startSecureRegistry starts a registry with token authentication, and a certificate from the CA in the file REGISTRY_CA.
+func startSecureRegistry(t *testing.T) testRegistry {
+	t.Helper()
+	caFile := os.Getenv("REGISTRY_CA")
+	ca, err := tls.LoadX509KeyPair(caFile, caFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := &x509.Certificate{IPAddresses: []net.IP{net.ParseIP(nodeIP)}, NotBefore: ca.Leaf.NotBefore, NotAfter: ca.Leaf.NotAfter}
+	certificate, err := x509.CreateCertificate(rand.Reader, template, ca.Leaf, key.Public(), ca.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	realm := serveOnNode(t, tokenServer{key, certificate}, tls.Certificate{Certificate: [][]byte{certificate}, PrivateKey: key})
+	return startRegistry(t, 5001, "tls: {certificate: cert, key: key}",
+		fmt.Sprintf(`token: {realm: "https://%s/token", service: test, issuer: test, rootcertbundle: %q}`, realm, caFile), map[string][]byte{
+			"cert": pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}),
+			"key":  pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}),
+		})
+}
+
+func startRegistry(t *testing.T, port int, httpConfig, authConfig string, files map[string][]byte) testRegistry {
+	t.Helper()
+	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := testRegistry{fmt.Sprintf("%s:%d", nodeIP, port), t.TempDir()}
+	files["config.yaml"] = fmt.Appendf(nil, `{version: 0.1, log: {level: error, accesslog: {disabled: true}}, storage: {filesystem: {rootdirectory: %q}},
+  http: {addr: %q, %s}, auth: {%s}}`, r.storage, r.host, httpConfig, authConfig)
+	for name, content := range files {
+		if err := os.WriteFile(filepath.Join(r.storage, name), content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	registry := exec.CommandContext(t.Context(), "nsenter", "--net=/proc/"+strings.Fields(string(pid))[0]+"/ns/net",
+		os.Getenv("DOCKER_REGISTRY"), "serve", "config.yaml")
+	registry.Dir = r.storage
+	if err := registry.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = registry.Wait() })
+	return r
+}
+
+// A tokenServer grants the user "ci" the requested access, and any other client a token without access.
+type tokenServer struct {
+	key         *rsa.PrivateKey
+	certificate []byte
+}
+
+func (s tokenServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var access []any
+	if user, password, _ := r.BasicAuth(); user == "ci" && password == "canary" {
+		for _, scope := range r.URL.Query()["scope"] {
+			parts := strings.Split(scope, ":")
+			access = append(access, map[string]any{"type": parts[0], "name": parts[1], "actions": strings.Split(parts[2], ",")})
+		}
+	}
+	encode := func(value map[string]any) string {
+		text, _ := json.Marshal(value) //nolint:errchkjson // the values are strings, numbers and lists
+		return base64.RawURLEncoding.EncodeToString(text)
+	}
+	token := encode(map[string]any{"typ": "JWT", "alg": "RS256", "x5c": [][]byte{s.certificate}}) + "." +
+		encode(map[string]any{"iss": "test", "aud": "test", "exp": time.Now().Add(time.Hour).Unix(), "access": access})
+	sum := sha256.Sum256([]byte(token))
+	signature, err := rsa.SignPKCS1v15(nil, s.key, crypto.SHA256, sum[:])
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	_, _ = fmt.Fprintf(w, `{"token": "%s.%s"}`, token, base64.RawURLEncoding.EncodeToString(signature))
+}

@@ -1,0 +1,38 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, which the shell command UPGRADE replaces.
+func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
+	if os.Getenv("UPGRADE") == "" {
+		t.Skip("run make e2e-install")
+	}
+	s := newRegistrySpace(newSpace(t), startPlainRegistry(t))
+	s.create(s.pipelineRun("failed", "", fileTask("a", "", "echo $(context.taskRun.name) >file")+
+		fileTask("b", "runAfter: [a]", "cat file; test $(context.taskRun.name) != failed-b"), ""))
+	// The task "during" pulls before the upgrade and pushes after it. "join" gets layers of both versions.
+	s.create(s.pipelineRun("r", "", fileTask("before", "", "echo before >file; touch gone; mkdir -m 750 dir")+
+		fileTask("sibling", "runAfter: [before]", "echo sibling >dir/sibling")+
+		fileTask("during", "runAfter: [before]", "until test -e /tmp/upgraded; do sleep 0.2; done; echo during >>file; rm gone")+
+		fileTask("after", "runAfter: [during]", "echo after >>file")+
+		fileTask("join", "runAfter: [after, sibling]", "cat file dir/sibling; ls; stat -c %a dir"), ""))
+	s.completes("pipelinerun/failed", "", "Failed")
+	s.untilReason("r-sibling", "Succeeded")
+	s.untilReason("r-during", "Running")
+
+	if out, err := exec.CommandContext(t.Context(), "bash", "-c", os.Getenv("UPGRADE")).CombinedOutput(); err != nil {
+		t.Fatalf("upgrade: %v\n%s", err, out)
+	}
+	s.must("exec", "r-during-pod", "-c", "step-s", "--", "touch", "/tmp/upgraded")
+	s.completes("pipelinerun/r", "", "Succeeded")
+	s.wantOut("r-join", "before\nduring\nafter\nsibling\ndir\nfile\n750")
+	rerun := s.rerunFailed(program(t), "failed")
+	s.completes("pipelinerun/"+rerun, "", "Succeeded")
+	s.wantOut(rerun+"-b", "failed-a")
+}
