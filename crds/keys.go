@@ -46,9 +46,11 @@ const (
 	// AnnotationDefaultRepository is the cluster's default when a run was created. It has its own key, so that an
 	// AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task overrides it.
 	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
-	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs" // the WorkspaceDigests after a run or its last failed attempt
-	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds" // how long a TaskRun's last pod moved files; read by describe
-	StatusWorkspaceWarning      = "millrace.dev/workspace-warning" // how the files that a TaskRun got may differ from a PVC's; read by describe and run
+	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs"  // the WorkspaceDigests after a run or its last failed attempt
+	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds"  // how long a TaskRun's last pod moved files; read by describe
+	StatusWorkspaceWarning      = "millrace.dev/workspace-warning"  // how the files that a TaskRun got may differ from a PVC's; read by describe and run
+	StatusWorkspaceProblems     = "millrace.dev/workspace-problems" // a run's WorkspaceProblems; also read by rerun
+	StatusWorkspaceSaving       = "millrace.dev/workspace-saving"   // the outcome of a stopped attempt while its pod pushes its files, as JSON
 )
 
 // The command run writes these annotations on a run, and its children inherit them. See PreventSigning.

@@ -54,6 +54,8 @@ const (
 	PipelineRunReasonCELEvaluationFailed            PipelineRunReason = "CELEvaluationFailed"
 	PipelineRunReasonResourceVerificationFailed     PipelineRunReason = "ResourceVerificationFailed"
 	PipelineRunReasonCouldntCreateWorkspacePVC      PipelineRunReason = "CouldntCreateWorkspacePVC"
+	// PipelineRunReasonWorkspaceFailed means that a task of a nested run could not move its files, or ran on incomplete ones.
+	PipelineRunReasonWorkspaceFailed PipelineRunReason = "WorkspaceFailed"
 )
 
 // String implements fmt.Stringer.

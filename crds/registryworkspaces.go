@@ -19,6 +19,43 @@ type RegistryWorkspaces struct {
 	Workspaces []RegistryWorkspace `json:"workspaces,omitempty"`
 	// AllowIncomplete lets the run's steps start although files conflict or are lost, as cleanup and downloads must.
 	AllowIncomplete bool `json:"allowIncomplete,omitempty"`
+	// Lost lists the changes of earlier tasks that the inputs lack.
+	Lost []LostFiles `json:"lost,omitempty"`
+}
+
+// LostFiles stands for the changes that a task may have made to a workspace, and did not push.
+type LostFiles struct {
+	// Workspace is the Name of a RegistryWorkspace.
+	Workspace string `json:"workspace"`
+	// Paths holds the directories that the task could change. They start with a slash, which is the volume's root.
+	Paths []string `json:"paths"`
+	Task  string   `json:"task"`
+	Cause string   `json:"cause"`
+}
+
+// WorkspaceProblems is the value of StatusWorkspaceProblems. A Failure or Incomplete keeps the run's pipeline from
+// succeeding, whatever onError says.
+type WorkspaceProblems struct {
+	// Lost lists the changes that the run's outputs lack.
+	Lost []LostFiles `json:"lost,omitempty"`
+	// Failure gives the cause and remedy of a pull or push that failed.
+	Failure string `json:"failure,omitempty"`
+	// Incomplete gives the cause and remedy if steps ran on conflicting or lost files, because of AllowIncomplete.
+	Incomplete string `json:"incomplete,omitempty"`
+}
+
+// WorkspaceProblemsOf returns the problems in a run's status annotations. ok is false if the run has recorded none.
+func WorkspaceProblemsOf(statusAnnotations map[string]string) (p WorkspaceProblems, ok bool) {
+	text, ok := statusAnnotations[StatusWorkspaceProblems]
+	return p, ok && json.Unmarshal([]byte(text), &p) == nil
+}
+
+func (p WorkspaceProblems) String() string { return mustEncode(p) }
+
+// IsWorkspaceFailure reports whether a TaskRun or nested PipelineRun failed for a reason that onError does not ignore.
+func IsWorkspaceFailure(reason string) bool {
+	return reason == string(TaskRunReasonWorkspacePullFailed) || reason == string(TaskRunReasonWorkspacePushFailed) ||
+		reason == string(PipelineRunReasonWorkspaceFailed)
 }
 
 // A RegistryWorkspace stands for one volumeClaimTemplate of a top-level run.
@@ -83,7 +120,10 @@ func (r RegistryWorkspaces) Find(binding string) *RegistryWorkspace {
 }
 
 // WithOutputs returns a copy whose inputs are replaced by the outputs in a run's status annotations, if it has any.
+// It also adds the changes that those outputs lack.
 func (r RegistryWorkspaces) WithOutputs(statusAnnotations map[string]string) RegistryWorkspaces {
+	problems, _ := WorkspaceProblemsOf(statusAnnotations)
+	r.Lost = slices.Concat(r.Lost, problems.Lost)
 	outputs := ParseWorkspaceDigests(statusAnnotations[StatusWorkspaceOutputs])
 	r.Workspaces = slices.Clone(r.Workspaces)
 	for i, w := range r.Workspaces {
@@ -106,7 +146,7 @@ func ParseWorkspaceDigests(text string) (digests WorkspaceDigests) {
 
 func (d WorkspaceDigests) String() string { return mustEncode(d) }
 
-func mustEncode[T RegistryWorkspaces | WorkspaceDigests](value T) string {
+func mustEncode[T RegistryWorkspaces | WorkspaceDigests | WorkspaceProblems](value T) string {
 	raw, err := json.Marshal(value)
 	if err != nil {
 		panic(err) // encoding strings as JSON cannot fail

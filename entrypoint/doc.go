@@ -60,6 +60,8 @@
 //     final and never expanded; a number in "args" selects one of the container's own arguments.
 //  20. With -pause_dir, a failure that -on_error does not ignore pauses the step. It then succeeds if
 //     the file resume appears there, and keeps its failure if resume.err does.
+//  21. With -lock, the entrypoint holds an flock on the step's started file until it exits. The container
+//     that pushes a stopped pod's workspaces can then tell a killed step from one that still runs.
 //
 // # Concurrency
 //

@@ -19,6 +19,7 @@ type stepRunner struct {
 
 	waitFiles      []string // files that must all exist before the command starts
 	waitForContent bool     // also wait until waitFiles are not empty
+	holdLock       bool     // lock the started file until the container exits
 	postFile       string   // written when the step finishes; with ".err" appended, later steps are skipped
 
 	terminationPath       string
@@ -79,6 +80,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.Func("wait_file", "comma-separated `files` to wait for", commaListFlag(&s.waitFiles))
 	f.BoolVar(&s.waitForContent, "wait_file_content", false, "also wait until each -wait_file is non-empty")
 	f.StringVar(&s.postFile, "post_file", "", "`file` to write when the step completes, with .err added when the step failed")
+	f.BoolVar(&s.holdLock, "lock", false, "lock the step's started file, so that other containers can see that it was killed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
 	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")

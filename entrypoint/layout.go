@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"syscall"
 )
 
 const (
@@ -79,7 +80,20 @@ func (s stepRunner) markContainerStarted() error {
 	}
 	err := errors.Join(s.createOutputDirs(), s.createStepSymlinks())
 	// Write the started file even after an error, or the earlier steps would wait for it forever.
-	return errors.Join(err, overwriteFile(s.runDirPath(startedFile), ""))
+	err = errors.Join(err, overwriteFile(s.runDirPath(startedFile), ""))
+	if err == nil && s.holdLock {
+		return lockUntilExit(s.runDirPath(startedFile))
+	}
+	return err
+}
+
+// lockUntilExit takes a lock that the kernel releases however the process ends. The command does not inherit it.
+func lockUntilExit(file string) error {
+	fd, err := syscall.Open(file, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err == nil {
+		err = syscall.Flock(fd, syscall.LOCK_EX)
+	}
+	return os.NewSyscallError("lock "+file, err)
 }
 
 // createOutputDirs creates the directories for the step's results and artifacts.

@@ -1,7 +1,7 @@
 // Transfer moves a task's workspaces between its pod and a registry. It runs twice in the pod:
 //
 //	transfer FLAGS pull   as an init container: gets the ancestors' files, and notes their state
-//	transfer FLAGS push   beside the steps: waits for the last one, and pushes what has changed
+//	transfer FLAGS push   beside the steps: waits until all have stopped, and pushes what has changed
 //
 // The termination message holds the error. Otherwise it is JSON: after a pull, what could not be merged exactly, if
 // anything, and after a push, the new digests and the time that both commands took.
@@ -29,12 +29,13 @@ import (
 
 // A transfer holds the flags. Workspace i is mounted at dir/i, and both commands share dir/state.
 type transfer struct {
-	dir, author, waitFile string
-	workspaces            []string // NAME=DIGEST,DIGEST
-	group                 *layers.FSGroup
-	exclude               string
-	allowConflicts        bool
-	repository            *layers.Repository
+	dir, author    string
+	postFiles      []string
+	workspaces     []string // NAME=DIGEST,DIGEST
+	group          *layers.FSGroup
+	exclude        string
+	allowConflicts bool
+	repository     *layers.Repository
 }
 
 // pulled is what pull leaves for push.
@@ -61,7 +62,10 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	flags := flag.NewFlagSet("transfer", flag.ContinueOnError)
 	flags.StringVar(&t.dir, "dir", "/tekton/transfer", "`directory` of the volumes")
 	flags.StringVar(&t.author, "author", "", "the `task` to name in a conflict")
-	flags.StringVar(&t.waitFile, "wait_file", "", "the last step's post `file`; it ends in .err after a failure")
+	flags.Func("wait_file", "a step's post `file`, which ends in .err after a failure; may be repeated", func(value string) error {
+		t.postFiles = append(t.postFiles, value)
+		return nil
+	})
 	flags.Func("workspace", "a workspace as `NAME=DIGESTS`; may be repeated", func(value string) error {
 		t.workspaces = append(t.workspaces, value)
 		return nil
@@ -141,9 +145,7 @@ func warn(workspace, text string) string {
 }
 
 func (t transfer) push(ctx context.Context) (string, error) {
-	if err := t.awaitLastStep(ctx); err != nil {
-		return "", err
-	}
+	awaitSteps(ctx, t.postFiles)
 	ctx = context.WithoutCancel(ctx) // if the pod is evicted now, the grace period may be enough
 	start := time.Now()
 	var before pulled

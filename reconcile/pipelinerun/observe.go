@@ -13,6 +13,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
+	"millrace/reconcile/internal/workspacefiles"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/planner"
@@ -317,7 +318,8 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 		if err != nil {
 			return fetchedChild{}, err
 		}
-		return fetchedChild{summarizePipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
+		results, err := pipelineResults(ctx, client, run)
+		return fetchedChild{summarizePipelineRun(run), run, results, run.Spec.Params}, err
 	default:
 		run, err := client.GetTaskRun(ctx, key)
 		if err != nil {
@@ -355,7 +357,7 @@ func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, 
 		if run == nil || err != nil {
 			return nil, err
 		}
-		return pipelineResults(run), nil
+		return pipelineResults(ctx, r.parts.Client, run)
 	default:
 		run, err := getCompletedChild(ctx, childKey, r.parts.Caches.TaskRun, r.parts.Client.GetTaskRun)
 		if run == nil || err != nil {
@@ -392,12 +394,35 @@ func customRunResults(run *crds.CustomRun) []crds.TaskRunResult {
 	return results
 }
 
-func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
+func pipelineResults(ctx context.Context, client Client, run *crds.PipelineRun) ([]crds.TaskRunResult, error) {
 	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
 	for _, result := range run.Status.Results {
 		results = append(results, crds.TaskRunResult{Name: result.Name, Type: result.Value.Type, Value: result.Value})
 	}
-	return dag.WithWorkspaceOutputs(results, run.Annotations, run.Status.Annotations)
+	results = dag.WithWorkspaceOutputs(results, run.Annotations, run.Status.Annotations)
+	record, ok := workspacefiles.RecordOf(run)
+	if !ok && run.Annotations[crds.AnnotationWorkspaceInputs] != "" && run.Status.Annotations[crds.StatusWorkspaceOutputs] != "" {
+		var err error
+		if record.Lost, err = lostFilesOfChildren(ctx, client, run); err != nil {
+			return nil, err
+		}
+	} else if !ok {
+		return results, nil
+	}
+	return dag.WithWorkspaceProblems(results, record, run.IsFailed()), nil
+}
+
+// lostFilesOfChildren finds the losses in a nested run that an older release completed without recording them.
+func lostFilesOfChildren(ctx context.Context, client Client, run *crds.PipelineRun) (lost []crds.LostFiles, _ error) {
+	for _, ref := range run.Status.ChildReferences {
+		child, err := getChild(ctx, client, types.NamespacedName{Namespace: run.Namespace, Name: ref.Name}, ref.Kind)
+		if err != nil && !apierrors.IsNotFound(err) {
+			return nil, fmt.Errorf("get %s: %w", ref.Kind, err)
+		}
+		record, _ := dag.WorkspaceProblemsIn(child.results)
+		lost = append(lost, record.Lost...)
+	}
+	return workspacefiles.Compact(lost), nil
 }
 
 func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {

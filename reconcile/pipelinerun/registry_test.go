@@ -76,21 +76,6 @@ func TestNestedRunThatCannotContinuePassesOnItsFiles(t *testing.T) {
 	})
 }
 
-func TestFailedPushStopsTheRunDespiteOnErrorContinue(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, runWithFiles(repositoryAnnotation,
-			"tasks: [{name: a, onError: continue, FILES}, {name: b, runAfter: [a], FILES}], finally: [{name: last, FILES}]"))
-		c.settleAll()
-		c.setCondition("run-a", corev1.ConditionFalse, string(crds.TaskRunReasonWorkspacePushFailed))
-		c.settleAll()
-		c.pushes("run-last")
-		c.settleAll()
-		if got, want := c.run().Succeeded().Message, "Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 1"; got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	})
-}
-
 func TestRerunPassesOnTheFilesOfAnIgnoredFailureThatRunsAgain(t *testing.T) {
 	c := newObjectCluster(t, "", strings.Replace(runWithFiles(repositoryAnnotation, `tasks: [{name: scan, onError: continue, FILES},
   {name: publish, runAfter: [scan], FILES}, {name: tell, runAfter: [publish], FILES},

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
+	"millrace/reconcile/internal/workspacefiles"
 	"millrace/reconcile/variables"
 )
 
@@ -145,6 +146,8 @@ func (t *task) readChild(source *crds.PipelineRun, ref crds.ChildStatusReference
 		PipelineRun: source.Name, Name: ref.Name, Reason: r.Reason, Failed: r.Status != corev1.ConditionTrue,
 		Matrix: MatrixValues(t.Matrix, r.Params), Results: r.Results,
 	}
+	record, _ := workspacefiles.RecordOf(r.Object)
+	c.LostFiles = len(record.Lost) > 0 || record.Failure != ""
 	if c.Failed && r.Status != corev1.ConditionFalse {
 		if !r.Cancelled {
 			t.unfinishedChildren = append(t.unfinishedChildren, ref)
@@ -223,7 +226,10 @@ func inferDeletedChildFailures(source *crds.PipelineRun, tasks []*task) {
 		// succeeded, or for a deleted matrix child with onError set, whose combination is unknown.
 		ambiguous := t.deletedChildren[0].Kind == crds.KindPipelineRun || t.Matrix != nil && t.OnError != ""
 		if unexplained == len(unknown) && len(t.deletedChildren) == 1 && !ambiguous {
-			t.addChild(Child{PipelineRun: source.Name, Name: t.deletedChildren[0].Name, Reason: string(crds.TaskRunReasonFailed), Failed: true})
+			t.addChild(Child{
+				PipelineRun: source.Name, Name: t.deletedChildren[0].Name, Reason: string(crds.TaskRunReasonFailed), Failed: true,
+				LostFiles: len(crds.StoredRegistryWorkspaces(source).Workspaces) > 0,
+			})
 			t.deletedChildren = nil
 		}
 	}

@@ -60,6 +60,7 @@ type task struct {
 	taskHistory
 	dependents                             []*task // the tasks that depend directly on this task
 	downstreamStarted, downstreamSucceeded bool
+	followed                               bool // a later task may run in the rerun
 	inputChanged                           bool // an input changed, so the earlier results of this task and its dependents cannot be reused
 }
 
@@ -84,8 +85,10 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	}
 	for _, i := range slices.Backward(g.Order) {
 		t := tasks[i]
+		t.followed = t.followed || len(tasks) > len(g.Order) // finally always runs
 		for _, need := range t.Needs {
 			n := tasks[need]
+			n.followed = n.followed || t.followed || len(t.succeededChildren) == 0 || len(t.failedChildren)+len(t.deletedChildren) > 0
 			n.dependents = append(n.dependents, t)
 			n.downstreamStarted = n.downstreamStarted || t.downstreamStarted || t.started()
 			n.downstreamSucceeded = n.downstreamSucceeded || t.downstreamSucceeded || len(t.succeededChildren) > 0
@@ -124,10 +127,14 @@ func (t *task) decideAction(tasks []*task) []Child {
 		t.inputChanged = true
 		t.setActionf(Repeat, "its %s %s has been deleted and may have succeeded", t.deletedChildren[0].Kind, t.deletedChildren[0].Name)
 		return t.succeededCombinations()
+	case t.followed && slices.ContainsFunc(t.succeededChildren, lostFiles):
+		t.setActionf(Repeat, "it succeeded, but workspace files of one of its tasks were lost")
+		return slices.DeleteFunc(t.succeededCombinations(), lostFiles)
 	case len(t.failedChildren) == 0 && !t.hasUnstartedCombinations():
 		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
 		return t.succeededChildren
-	case changedInput == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "":
+	case changedInput == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "" &&
+		!slices.ContainsFunc(t.failedChildren, lostFiles):
 		t.setActionf(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeededChildren, t.failedChildren)
 	}
@@ -135,6 +142,8 @@ func (t *task) decideAction(tasks []*task) []Child {
 	t.decideFailedTask()
 	return t.succeededCombinations()
 }
+
+func lostFiles(c Child) bool { return c.LostFiles }
 
 // succeededCombinations returns the children to reuse for a task that runs again.
 func (t *task) succeededCombinations() []Child {
@@ -199,6 +208,9 @@ func (t *task) decideFailedTask() {
 		reason = "it was cancelled"
 	case t.Matrix != nil:
 		reason = fmt.Sprintf("%d of its combinations failed", len(t.failedChildren))
+	}
+	if t.downstreamSucceeded && slices.ContainsFunc(t.failedChildren, lostFiles) {
+		reason += ", and its workspace files were lost"
 	}
 	if missing := t.describeMissingResult(); t.downstreamSucceeded && missing != "" {
 		reason += ", and " + missing

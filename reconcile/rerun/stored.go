@@ -29,8 +29,9 @@ type Child struct {
 	PipelineRun string               `json:"pipelineRun"`
 	Name        string               `json:"name"`
 	Reason      string               `json:"reason"`
-	Failed      bool                 `json:"failed,omitempty"`  // the child failed, and the pipeline ignored the failure
-	Partial     bool                 `json:"partial,omitempty"` // only some matrix combinations of this child's task are reused
+	Failed      bool                 `json:"failed,omitempty"`    // the child failed, and the pipeline ignored the failure
+	Partial     bool                 `json:"partial,omitempty"`   // only some matrix combinations of this child's task are reused
+	LostFiles   bool                 `json:"lostFiles,omitempty"` // not all of the child's changes to its workspaces reached their registry
 	Matrix      map[string]string    `json:"matrix,omitempty"`
 	Results     []crds.TaskRunResult `json:"results,omitempty"`
 }

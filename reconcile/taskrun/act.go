@@ -21,7 +21,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// performPlannedRead does the read that p requests: images, results log, pod events or pod.
+// performPlannedRead does the read that p requests: images, a log, pod events or pod.
 func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan,
 ) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
@@ -29,6 +29,10 @@ func (r *Reconciler) performPlannedRead(ctx context.Context, key types.Namespace
 	}
 	if p.ReadLog {
 		return true, result, r.readResultsLog(ctx, o)
+	}
+	if p.ReadTransferLog != "" {
+		r.readTransferLog(ctx, key, o, p.ReadTransferLog)
+		return true, result, nil
 	}
 	if p.Inquire {
 		r.readPodEvents(ctx, key, o)

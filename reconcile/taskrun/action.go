@@ -17,7 +17,7 @@ type Plan struct {
 	Why     string // explanation for logs and traces
 	Actions []Action
 	Lookups []string      // images to look up
-	ReadLog bool          // read the log that holds the results
+	ReadLog bool          // read the log that holds the results, or that of a workspace transfer
 	Inquire bool          // read the pod's events
 	FindPod bool          // read the pod from the API server
 	Requeue time.Duration // delay until the next reconcile; 0 means wait for a watch event
@@ -108,7 +108,7 @@ func (a FallBack) String() string      { return plan.FallBack(a).String() }
 
 // exportPlan converts the internal planner's Plan to the public Plan type.
 func exportPlan(p plan.Plan) Plan {
-	exported := Plan{Why: p.Why, Lookups: p.Lookups, ReadLog: p.ReadLog, Inquire: p.Inquire, FindPod: p.FindPod, Requeue: p.Requeue}
+	exported := Plan{Why: p.Why, Lookups: p.Lookups, ReadLog: p.ReadLog || p.ReadTransferLog != "", Inquire: p.Inquire, FindPod: p.FindPod, Requeue: p.Requeue}
 	for _, action := range p.Actions {
 		exported.Actions = append(exported.Actions, exportAction(action))
 	}

@@ -57,6 +57,9 @@ type activeRun struct {
 	retryCreateAt   time.Time
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
+	lastTransferLog plan.EventCheck
+	// pushedPod is a deleted pod that had pushed its files. The kubelet removes a pod right after it reports that.
+	pushedPod *corev1.Pod
 }
 
 func (a *activeRun) markStarted(attempt attemptID) {
@@ -186,7 +189,10 @@ func (m *runStore) syncObservation(key types.NamespacedName, o *observation) {
 					a.markStarted(attempt)
 					a.lastEventCheck = plan.EventCheck{}
 				}
-				o.Events = a.lastEventCheck
+				o.Events, o.TransferLog = a.lastEventCheck, a.lastTransferLog
+			}
+			if o.PushedPod = nil; a.pushedPod != nil && attempt == (attemptID{runUIDOf(a.pushedPod), a.pushedPod.Name}) {
+				o.PushedPod = a.pushedPod
 			}
 			o.StartObserved = slices.Contains(a.startedAttempts, attempt)
 		})
@@ -246,7 +252,12 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	if key.Name == "" || runUIDOf(pod) == "" || !status.PodStarted(pod) {
 		return
 	}
-	r.runStates.updateActiveState(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
+	r.runStates.updateActiveState(key, func(a *activeRun) {
+		a.markStarted(attemptID{runUIDOf(pod), pod.Name})
+		if known && status.HasPushed(pod) {
+			a.pushedPod = pod
+		}
+	})
 	if !known {
 		r.runStates.markRunUncached(key)
 	}

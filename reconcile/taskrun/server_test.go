@@ -56,6 +56,7 @@ type server struct {
 	createErr  error // if set, creating a pod or ResolutionRequest returns this error
 
 	forbidSecrets bool
+	stopsSlowly   bool               // StopPod leaves the pod's status to the test
 	inject        []corev1.Container // added to each new pod, as by a service mesh
 }
 
@@ -259,7 +260,11 @@ func (s *server) DeletePod(_ context.Context, key types.NamespacedName, uid type
 func (s *server) StopPod(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
 	done, err := s.Begin("stop pod", map[string]any{"uid": string(uid)})
 	if pod := s.pods[key.Name]; done && pod != nil && pod.UID == uid {
-		pod.Status.Phase = corev1.PodFailed
+		if s.stopsSlowly {
+			pod.Spec.ActiveDeadlineSeconds = new(int64(layout.StopDeadline))
+		} else {
+			pod.Status.Phase = corev1.PodFailed
+		}
 		s.setPod(pod)
 	}
 	return "", err

@@ -228,7 +228,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
 	}
 	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && !strings.Contains(t.Message, timedOutMarker) &&
-		t.Reason != string(crds.TaskRunReasonWorkspacePushFailed) {
+		!crds.IsWorkspaceFailure(t.Reason) {
 		t.State = Ignored // only some failures get the reason FailureIgnored
 	}
 	if p.run.IsDone() && !t.State.done() {

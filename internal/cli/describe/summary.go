@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.
@@ -72,14 +73,15 @@ type Task struct {
 	Steps []*Step `json:"steps,omitempty"`
 	Tasks []*Task `json:"tasks,omitempty"`
 
-	end         time.Time // when it completed or, until then, now; zero if unknown
-	needs       []*Task   // the tasks that it depends on
-	critical    []*Task   // the critical path through Tasks
-	failure     *Failure
-	failedFirst string // the value of crds.StatusFailedFirst
-	results     []crds.TaskRunResult
-	stoppedPods []string // the pods that a timeout or cancellation stopped after a step had started
-	debuggedPod string   // the pod of an unfinished TaskRun whose failed steps pause
+	end          time.Time // when it completed or, until then, now; zero if unknown
+	needs        []*Task   // the tasks that it depends on
+	critical     []*Task   // the critical path through Tasks
+	failure      *Failure
+	failedFirst  string // the value of crds.StatusFailedFirst
+	results      []crds.TaskRunResult
+	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
+	filesWarning string   // the value of crds.StatusWorkspaceWarning
+	debuggedPod  string   // the pod of an unfinished TaskRun whose failed steps pause
 }
 
 const kindMatrix = "Matrix"
@@ -179,10 +181,31 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	for _, result := range s.results {
 		s.Results = append(s.Results, Result{result.Name, result.Value})
 	}
+	s.Warnings = filesWarnings(s.Task)
 	if snap.podsErr != nil {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}
 	return s
+}
+
+// filesWarnings says how the files that tasks got from a registry may differ from a PVC's. Every task after a join repeats
+// its warning, so each text appears once.
+func filesWarnings(root *Task) (warnings []string) {
+	var texts []string
+	paths := map[string][]string{}
+	add := func(path string, t *Task) {
+		if text := t.filesWarning; text != "" {
+			if paths[text] = append(paths[text], path); len(paths[text]) == 1 {
+				texts = append(texts, text)
+			}
+		}
+	}
+	add(root.Name, root)
+	walk(root, "", add)
+	for _, text := range texts {
+		warnings = append(warnings, "Files of "+pure.List(paths[text])+": "+text)
+	}
+	return warnings
 }
 
 func addChildren[T metav1.Object](b *builder, runs []T) {

@@ -53,11 +53,13 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	if failed, ok := retrywait.FailedAttempt(tr.Status); ok {
 		waiting := *tr
 		waiting.Status = crds.TaskRunStatus{Conditions: tr.Status.Conditions, RetriesStatus: append(slices.Clip(tr.Status.RetriesStatus), failed)}
+		waiting.Status.Annotations = failed.Annotations
 		tr = &waiting
 	}
 	t := newRunTask(crds.KindTaskRun, tr.Succeeded())
 	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
+	t.filesWarning = tr.Status.Annotations[crds.StatusWorkspaceWarning]
 	t.begin(ready, tr)
 	for _, attempt := range attempts(tr) {
 		b.addAttempt(t, tr, attempt, now)
@@ -247,6 +249,8 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
 	case strings.HasPrefix(t.Message, `node "`): // the node is not ready, so the pod's status is out of date
+		return Running, t.Message
+	case strings.HasPrefix(t.Message, `"workspace-push" is retrying`), strings.HasPrefix(t.Message, "saving the workspace files"):
 		return Running, t.Message
 	case phase == Steps:
 		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Running }); i >= 0 {

@@ -92,6 +92,7 @@ func parseFlags(args []string, env map[string]string) step {
 	stay := false
 	f.BoolVar(&stay, "stay", false, "")
 	f.Bool("exec", false, "")
+	f.Bool("lock", false, "")
 	f.BoolVar(&s.awaitsReady, "wait_file_content", false, "")
 	f.Func("steps", "", func(list string) error { s.steps = names(list); return nil })
 	f.StringVar(&command, "entrypoint", "", "")

@@ -46,6 +46,7 @@ type Request struct {
 	IgnoreFailure bool        // the task has onError: continue
 
 	WorkspaceInputs crds.WorkspaceDigests // nil if the run uses no registry
+	LostFiles       []crds.LostFiles      // the changes that WorkspaceInputs lacks
 }
 
 // A Builder builds the children of one run. Each plan creates a new Builder.

@@ -14,7 +14,7 @@ func (b *Builder) assignRegistryWorkspaces(annotations map[string]string, req Re
 	if b.registry.Repository == "" {
 		return
 	}
-	child := crds.RegistryWorkspaces{Repository: b.registry.Repository}
+	child := crds.RegistryWorkspaces{Repository: b.registry.Repository, AllowIncomplete: b.registry.AllowIncomplete || req.Task.Final}
 	for _, w := range b.registry.Workspaces {
 		assigned := crds.RegistryWorkspace{Name: w.Name, Inputs: req.WorkspaceInputs[w.Name]}
 		for _, binding := range workspaces {
@@ -24,6 +24,11 @@ func (b *Builder) assignRegistryWorkspaces(annotations map[string]string, req Re
 		}
 		if len(assigned.Bindings) > 0 {
 			child.Workspaces = append(child.Workspaces, assigned)
+		}
+	}
+	for _, lost := range req.LostFiles {
+		if slices.ContainsFunc(child.Workspaces, func(w crds.RegistryWorkspace) bool { return w.Name == lost.Workspace }) {
+			child.Lost = append(child.Lost, lost)
 		}
 	}
 	annotations[crds.AnnotationWorkspaceInputs] = child.String()

@@ -129,11 +129,11 @@ func (t *Task) Kind() string {
 	}
 }
 
-// IgnoresFailure reports whether the run continues if the task fails. It cannot after a failed push, because later tasks
-// would run with older files.
+// IgnoresFailure reports whether the run continues if the task fails. It cannot after a failed pull or push, because the
+// task or later ones would miss files.
 func (t *Task) IgnoresFailure() bool {
 	return (t.OnError == crds.PipelineTaskContinue || t.continueOnError) && !slices.ContainsFunc(t.Runs, func(r Run) bool {
-		return r.Child != nil && r.Child.Reason == string(crds.TaskRunReasonWorkspacePushFailed)
+		return r.Child != nil && crds.IsWorkspaceFailure(r.Child.Reason)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/workspacefiles"
 	"millrace/reconcile/pipelinerun/internal/failure"
 )
 
@@ -28,14 +29,20 @@ func WithWorkspaceOutputs(results []crds.TaskRunResult, annotations, statusAnnot
 	return append(slices.Clip(results), crds.TaskRunResult{Name: workspacesResultName, Value: crds.NewString(outputs)})
 }
 
-// WorkspaceInputs returns the files that t starts from, or the run's final files if t is nil. It returns nil if the run
-// uses no registry. If NeededResults is not empty afterwards, the caller must read those results and call it again.
-func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) {
+// Files is the content of a run's registry workspaces. Digests is nil if the run uses no registry.
+type Files struct {
+	Digests crds.WorkspaceDigests
+	Lost    []crds.LostFiles
+}
+
+// WorkspaceInputs returns the files that t starts from, or the run's final files if t is nil.
+// If NeededResults is not empty afterwards, the caller must read those results and call it again.
+func WorkspaceInputs(d *DAG, t *Task) (Files, *failure.Failure) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	if registry.Repository == "" {
-		return nil, nil
+		return Files{}, nil
 	}
-	inputs := crds.WorkspaceDigests{}
+	inputs, lost := crds.WorkspaceDigests{}, slices.Clip(registry.Lost)
 	for _, w := range registry.Workspaces {
 		// A task's outputs include its inputs, so the search ends at the nearest tasks that used the workspace. It goes
 		// past a reused task, which may follow an ignored failure that has run again.
@@ -48,8 +55,10 @@ func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) 
 			visited[pending[0]] = true
 			outputs, used, f := workspaceOutputs(d, pending[0], w.Name)
 			if f != nil {
-				return nil, f
+				return Files{}, f
 			}
+			otherWorkspace := func(l crds.LostFiles) bool { return l.Workspace != w.Name }
+			lost = append(lost, slices.DeleteFunc(lostFiles(d, pending[0], registry), otherWorkspace)...)
 			if digests = append(digests, outputs...); (!used || reuses(d, pending[0])) && !pending[0].Final {
 				pending = append(pending, predecessors(d, pending[0])...)
 			}
@@ -60,7 +69,7 @@ func WorkspaceInputs(d *DAG, t *Task) (crds.WorkspaceDigests, *failure.Failure) 
 		slices.Sort(digests)
 		inputs[w.Name] = slices.Compact(digests)
 	}
-	return inputs, nil
+	return Files{inputs, workspacefiles.Compact(lost)}, nil
 }
 
 func outputsIn(results []crds.TaskRunResult) (_ crds.WorkspaceDigests, found bool) {

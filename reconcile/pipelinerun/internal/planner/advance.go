@@ -79,7 +79,7 @@ func (p *planner) scheduleTasks() Plan {
 		files, f := dag.WorkspaceInputs(p.dag, t)
 		if f != nil {
 			return p.failRun(f)
-		} else if needed := p.dag.NeededResults(); files != nil && len(needed) > 0 {
+		} else if needed := p.dag.NeededResults(); files.Digests != nil && len(needed) > 0 {
 			return Plan{Why: "the workspace files of earlier tasks are needed", Results: needed}
 		}
 		creates, f := p.startTask(t, files)
@@ -132,7 +132,7 @@ func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 // children. That many rejections probably share a cause, such as a quota.
 const maxRejectedCreates = 3
 
-func (p *planner) startTask(t *dag.Task, files crds.WorkspaceDigests) (creates []Action, _ *failure.Failure) {
+func (p *planner) startTask(t *dag.Task, files dag.Files) (creates []Action, _ *failure.Failure) {
 	f := p.dag.Start(t, func(name string, combination crds.Params) (bool, *failure.Failure) {
 		switch rejection, rejected := p.Rejected[name]; {
 		case apierrors.IsAlreadyExists(rejection.Err):
@@ -140,8 +140,9 @@ func (p *planner) startTask(t *dag.Task, files crds.WorkspaceDigests) (creates [
 		case rejected, len(p.Rejected) >= maxRejectedCreates, p.Rejected.includesPVCOrAssistant(p.Run, &p.config.Children.Coschedule):
 			return false, nil
 		}
-		action, err := createChild(p.childBuilder, t.Kind(),
-			children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), WorkspaceInputs: files})
+		action, err := createChild(p.childBuilder, t.Kind(), children.Request{
+			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), WorkspaceInputs: files.Digests, LostFiles: files.Lost,
+		})
 		if create, ok := action.(CreateTaskRun); ok && err == nil {
 			if invalid := check.Child(create.Run, p.config.Check); invalid != nil {
 				return false, t.Reject(childCreationFailure(name, invalid))

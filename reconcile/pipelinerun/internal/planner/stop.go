@@ -95,10 +95,16 @@ func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
 
 // cancelAndComplete completes a run that is cancelled or has timed out. As in Tekton, it does not
 // wait for the children. It cancels them before the status write, so that a crash loses no
-// cancellation.
+// cancellation. It does wait for children that save their files to a registry, which takes a bounded
+// time, unless no task or download can follow because a user cancelled the whole run.
 func (p *planner) cancelAndComplete(f *failure.Failure, childMessage string) Plan {
 	if kinds := p.childKindsToList(); len(kinds) > 0 {
 		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
+	}
+	if (!p.Run.IsCancelled() || runinfo.IsNested(p.Run)) && dag.HasUnsavedFiles(p.dag) {
+		plan := cancelAllChildren(p.Children, childMessage)
+		plan.Why, plan.Actions = "the stopped tasks save their files", append(plan.Actions, p.writeStatus("", p.statusBuilder().Saving(f, p.Children)).Actions...)
+		return plan
 	}
 	p.dag.RecordAll()
 	status := p.statusBuilder().Interrupted(f, p.Children)

@@ -21,6 +21,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/variables"
 )
 
@@ -99,20 +100,40 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	if len(results) > 0 {
 		status.Results = results
 	}
-	status, lostFiles := b.withWorkspaceOutputs(status)
-	if f = cmp.Or(f, lostFiles); f != nil {
+	status, unknownFiles := b.withWorkspaceOutputs(status)
+	if f = cmp.Or(f, unknownFiles); f != nil {
 		return b.completedStatus(status, conditionForFailure(f), withheld)
 	}
 	return b.completedStatus(status, b.withDetails(b.finalCondition(n), withheld), withheld)
 }
 
-// withWorkspaceOutputs records the final files of the workspaces that pass through a registry.
+// withWorkspaceOutputs records the final files and problems of the workspaces that pass through a registry.
 func (b *Builder) withWorkspaceOutputs(status crds.PipelineRunStatus) (crds.PipelineRunStatus, *failure.Failure) {
-	outputs, f := dag.WorkspaceInputs(b.DAG, nil)
-	if outputs != nil {
-		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceOutputs: outputs.String()})
+	files, f := dag.WorkspaceInputs(b.DAG, nil)
+	if files.Digests != nil {
+		status.Annotations = pure.Merged(status.Annotations, map[string]string{
+			crds.StatusWorkspaceOutputs:  files.Digests.String(),
+			crds.StatusWorkspaceProblems: crds.WorkspaceProblems{Lost: files.Lost, Failure: dag.WorkspaceFailure(b.DAG)}.String(),
+		})
 	}
 	return status, f
+}
+
+// withWorkspaceFailure adds the failure that withWorkspaceOutputs recorded to a final condition. A nested run gets a reason
+// that its parent does not ignore.
+func (b *Builder) withWorkspaceFailure(status crds.PipelineRunStatus, c crds.Condition) crds.Condition {
+	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
+	if problems.Failure == "" {
+		return c
+	}
+	reason := crds.PipelineRunReason(c.Reason)
+	switch {
+	case runinfo.IsNested(b.Run) && reason != crds.PipelineRunReasonCancelled:
+		reason = crds.PipelineRunReasonWorkspaceFailed
+	case c.Status == corev1.ConditionTrue:
+		reason = crds.PipelineRunReasonFailed
+	}
+	return failedCondition(reason, c.Message+"; "+problems.Failure)
 }
 
 func (b *Builder) withDetails(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
@@ -123,6 +144,21 @@ func (b *Builder) withDetails(c crds.Condition, withheld []crds.PipelineRunResul
 // Interrupted returns the final status of a run that is cancelled or has timed out. If
 // DAG.NeededResults is not empty afterwards, the caller must read those results and try again.
 func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.PipelineRunStatus {
+	status := b.interruptedTasks(children)
+	var withheld []crds.PipelineRunResult
+	if f.Reason == crds.PipelineRunReasonTimedOut {
+		status.Results, withheld, _ = b.pipelineResults() // ignore missing results, because the timeout is the failure to report
+	}
+	status, _ = b.withWorkspaceOutputs(status)
+	return b.completedStatus(status, conditionForFailure(f), withheld)
+}
+
+// Saving returns the status of a run that will be Interrupted once its children have saved their workspace files.
+func (b *Builder) Saving(f *failure.Failure, children []*dag.Child) crds.PipelineRunStatus {
+	return b.setCondition(b.interruptedTasks(children), Ongoing(crds.PipelineRunReasonStopping, f.Message+"; its tasks are saving their workspace files"))
+}
+
+func (b *Builder) interruptedTasks(children []*dag.Child) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = b.DAG.AppendReferences(status.ChildReferences)
 	// Tekton completes the run as soon as it times out. If a timed-out child has already completed,
@@ -130,12 +166,7 @@ func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.Pi
 	if !slices.ContainsFunc(children, func(c *dag.Child) bool { return c.TimedOut && c.Done() }) {
 		status.SkippedTasks = b.skippedTasks()
 	}
-	var withheld []crds.PipelineRunResult
-	if f.Reason == crds.PipelineRunReasonTimedOut {
-		status.Results, withheld, _ = b.pipelineResults() // ignore missing results, because the timeout is the failure to report
-	}
-	status, _ = b.withWorkspaceOutputs(status)
-	return b.completedStatus(status, conditionForFailure(f), withheld)
+	return status
 }
 
 // Failed returns the final status of a run that cannot continue and has the given children. If the status has workspace
@@ -151,7 +182,7 @@ func (b *Builder) Failed(f *failure.Failure, refs []crds.ChildStatusReference) c
 
 // completedStatus sets the final condition and removes the annotations that only a running run needs.
 func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.Condition, withheld []crds.PipelineRunResult) crds.PipelineRunStatus {
-	status = b.setCondition(status, condition)
+	status = b.setCondition(status, b.withWorkspaceFailure(status, condition))
 	if status.StartTime == nil {
 		status.StartTime = pure.StartTime(b.Now, b.Run.CreationTimestamp)
 	}

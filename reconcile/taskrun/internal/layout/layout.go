@@ -47,6 +47,7 @@ const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
 	SuperviseCommand = "sidecar"
 	MaxSizeFlag      = "-max_size"
+	LockFlag         = "-lock" // lets PushContainer see that a step has stopped
 )
 
 // ArtifactsFile is the relative path of the file in which a step or task reports its artifacts. The

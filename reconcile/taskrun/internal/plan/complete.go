@@ -66,6 +66,7 @@ func confirmPodAbsent(condition crds.Condition) Plan {
 }
 
 func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
+	runStatus, condition = withFileOutcome(pl, runStatus, condition)
 	runStatus = pl.withCondition(retrywait.Release(runStatus), condition)
 	if runStatus.StartTime == nil {
 		runStatus.StartTime = pl.clock.startTime()

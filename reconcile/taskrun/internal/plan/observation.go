@@ -37,6 +37,7 @@ type Observation struct {
 	PodVanished   bool        // the cache has the run's pod or a waiting pod, but the API server has no pod
 	PodUncached   bool        // Pod lacks the TaskRun label, so it is not cached and produces no watch events
 	NodeState     string      // the state of the node of Pod or Waiting, such as "is unreachable"; empty if it is ready
+	PushedPod     *corev1.Pod // the last state of the attempt's pod, if it was deleted after it had pushed its files
 	StartObserved bool        // this process saw the attempt's first step start
 	ImageVolume   bool        // a new pod should get the entrypoint binary from an image volume
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
@@ -47,13 +48,15 @@ type Observation struct {
 	AdoptErr  error       // the error with which the API server rejected the adoption
 
 	// These fields hold the responses to the actions and reads of earlier plans.
-	Images        map[string]pod.ImageLookup
-	CreateErr     error  // the error with which the API server rejected a new pod, PVC or ResolutionRequest
-	StoreErr      error  // set if the API server rejected an update of the run as invalid or too large
-	LostClaim     string // a PVC that FindClaim did not find
-	ResultsLog    []byte // the log of the results sidecar; nil until it is read
-	ResultsLogErr error  // a permanent error from reading the log of the results sidecar
-	Events        EventCheck
+	Images               map[string]pod.ImageLookup
+	CreateErr            error  // the error with which the API server rejected a new pod, PVC or ResolutionRequest
+	StoreErr             error  // set if the API server rejected an update of the run as invalid or too large
+	LostClaim            string // a PVC that FindClaim did not find
+	ResultsLog           []byte // the log of the results sidecar; nil until it is read
+	ResultsLogErr        error  // a permanent error from reading the log of the results sidecar
+	Events               EventCheck
+	TransferLog          EventCheck // the last read of a transfer's log; its warning is the error that the transfer retries
+	TransferLogIsCurrent bool       // this reconcile has read TransferLog
 
 	Derived
 }

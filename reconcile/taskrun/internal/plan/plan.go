@@ -16,13 +16,14 @@ import (
 
 // A Plan lists the actions of one reconcile, and the read or requeue that follows them.
 type Plan struct {
-	Why     string // explanation for logs and traces
-	Actions []Action
-	Lookups []string      // images to look up
-	ReadLog bool          // read the log of the results sidecar
-	Inquire bool          // read the pod's events
-	FindPod bool          // read the pod from the API server
-	Requeue time.Duration // delay until the next reconcile; 0 means wait for a watch event
+	Why             string // explanation for logs and traces
+	Actions         []Action
+	Lookups         []string      // images to look up
+	ReadLog         bool          // read the log of the results sidecar
+	ReadTransferLog string        // read the log of this container, which moves workspace files
+	Inquire         bool          // read the pod's events
+	FindPod         bool          // read the pod from the API server
+	Requeue         time.Duration // delay until the next reconcile; 0 means wait for a watch event
 }
 
 // String formats the plan with one line for Why and one for each action, read and requeue.
@@ -38,6 +39,9 @@ func (p Plan) String() string {
 	if p.ReadLog {
 		out.WriteString("\n  read the log of the results")
 	}
+	if p.ReadTransferLog != "" {
+		out.WriteString("\n  read the log of " + p.ReadTransferLog)
+	}
 	if p.Inquire {
 		out.WriteString("\n  read the events of the pod")
 	}
@@ -51,7 +55,9 @@ func (p Plan) String() string {
 }
 
 // NeedsRead reports whether the plan ends with a read, after which the caller must plan again.
-func NeedsRead(p Plan) bool { return len(p.Lookups) > 0 || p.ReadLog || p.Inquire || p.FindPod }
+func NeedsRead(p Plan) bool {
+	return len(p.Lookups) > 0 || p.ReadLog || p.ReadTransferLog != "" || p.Inquire || p.FindPod
+}
 
 // New returns the plan for a run. It is a pure function and does not modify its arguments.
 func New(o Observation, now time.Time, c Config) Plan {
@@ -71,9 +77,10 @@ func New(o Observation, now time.Time, c Config) Plan {
 			"the run is too large to store with its results; make them smaller: %v", o.StoreErr))
 	case o.StoreErr != nil:
 		return pl.failWithoutRetry(failure.Invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.StoreErr))
+	case stoppedAttemptOf(run) != nil: // its timeout no longer counts
+		return awaitSavedFiles(pl)
 	case run.IsCancelled():
-		message := fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage)
-		return pl.stopAttempt(crds.TaskRunReasonCancelled, strings.TrimSpace(message))
+		return pl.stopAttempt(crds.TaskRunReasonCancelled, cancelMessage(run))
 	case holdsFailedAttempt(run): // its timeout no longer counts
 		return awaitRetryOfHeldAttempt(&pl)
 	case pl.clock.timedOut(o.Pod):
@@ -90,6 +97,10 @@ func New(o Observation, now time.Time, c Config) Plan {
 	default:
 		return pl.planByPodOwnership()
 	}
+}
+
+func cancelMessage(run *crds.TaskRun) string {
+	return strings.TrimSpace(fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage))
 }
 
 // A planner computes one Plan from the arguments of New.

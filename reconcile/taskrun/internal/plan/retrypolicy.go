@@ -49,6 +49,13 @@ func (r retryPolicy) settings() controls.RetryPolicy {
 
 // rejection returns why the policy does not retry a failure, or "" if it may be retried.
 func (r retryPolicy) rejection(failed crds.Condition) string {
+	return r.settings().Rejection(r.cause(failed))
+}
+
+func (r retryPolicy) cause(failed crds.Condition) controls.Cause {
+	if stopped := stoppedAttemptOf(r.Run); stopped != nil {
+		return stopped.Cause
+	}
 	pod := r.Pod
 	if !r.OwnsPod() {
 		pod = nil
@@ -57,7 +64,7 @@ func (r retryPolicy) rejection(failed crds.Condition) string {
 	if cause.Reason == crds.TaskRunReasonTimedOut && r.nodeProblem() != "" {
 		cause.Evicted = true
 	}
-	return r.settings().Rejection(cause)
+	return cause
 }
 
 // decisionWait returns how long to wait before judging a completed pod, if evictions are

@@ -76,6 +76,11 @@ func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 	}
 	runStatus := withTaskAndTimeout(pl.Run, pl.config, pl.Run.Status, spec)
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
+	if files := registryFilesOf(pl, spec); files.missing != "" && !files.AllowIncomplete { // a retry would miss the same files
+		p := pl.completeRun(runStatus, status.Failed(crds.TaskRunReasonWorkspacePullFailed, files.missing))
+		p.Actions = append(preceding, p.Actions...)
+		return p
+	}
 	return pl.createPod("the run has not begun", preceding, pl.startedStatus(runStatus))
 }
 

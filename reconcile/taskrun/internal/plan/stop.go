@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
@@ -11,7 +13,14 @@ import (
 // pod before it writes the status. A crash in between is safe, because the next reconcile finds the
 // run still cancelled or timed out.
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
-	message += previousStatusSuffix(pl.Run.Succeeded())
+	switch transfer := unfinishedTransfer(&pl.Observation); {
+	case transfer.Container == "":
+		message += previousStatusSuffix(pl.Run.Succeeded())
+	case transfer.Error == "" && !pl.TransferLogIsCurrent:
+		return Plan{Why: "the attempt ends while its files are moved", ReadTransferLog: transfer.Container}
+	default:
+		message = strings.TrimSuffix(message, ".") + describeInterruptedTransfer(&pl.Observation, transfer)
+	}
 	if holdsFailedAttempt(pl.Run) { // its pod has already been stopped
 		runStatus := pl.Run.Status
 		runStatus.Results, runStatus.Artifacts = nil, nil // as between any two attempts
@@ -32,6 +41,9 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 		return Plan{Why: "the pod to keep has not started, according to the cache", FindPod: true}
 	}
 	runStatus, _ := status.WithResults(pl.statusForPod(), pl.Pod, pl.ResultsLog)
+	if p, ok := saveFilesFirst(pl, runStatus, status.Failed(reason, message)); ok {
+		return p
+	}
 	p := finish(runStatus, status.Failed(reason, message))
 	if status.NeedsStop(pl.Pod) {
 		p.Actions = append([]Action{stopOrDeletePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}, p.Actions...)

@@ -48,12 +48,22 @@ func (pl planner) updateStatusFromPod() Plan {
 	if startErr != nil {
 		return pl.failUnstartablePod(runStatus, startErr)
 	}
+	retried, nextRead := checkTransfer(&pl.Observation, pl.clock.now)
 	var p Plan
-	if status.IsPending(pod) && !status.PodStarted(pod) {
+	switch {
+	case nextRead < 0:
+		return Plan{Why: "moving the files takes long", ReadTransferLog: unfinishedTransfer(&pl.Observation).Container}
+	case retried != nil:
+		p = pl.patchStatus("a transfer is being retried", pl.withCondition(withStepsOnceStarted(runStatus, pod), *retried))
+		p.Requeue = pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))
+	case status.IsPending(pod) && !status.PodStarted(pod):
 		p = pl.checkPendingPodClaims(runStatus, pl.withUnblockPodAction(pl.awaitPodStart(runStatus, failAt)))
-	} else if p = pl.reportRunning("steps are running", runStatus); !failAt.IsZero() {
-		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
+	default:
+		if p = pl.reportRunning("steps are running", runStatus); !failAt.IsZero() {
+			p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
+		}
 	}
+	p.Requeue = pure.Soonest(p.Requeue, nextRead)
 	if status.NeedsReadyAnnotation(pod) && !NeedsRead(p) {
 		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
 	}
@@ -94,7 +104,7 @@ func (pl planner) statusForPod() crds.TaskRunStatus {
 			runStatus = withTaskAndTimeout(pl.Run, pl.config, runStatus, spec)
 		}
 	}
-	return runStatus
+	return withPullReport(pl, runStatus, pl.Pod)
 }
 
 func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
@@ -102,6 +112,9 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 		return Plan{Why: "the results are in a log", ReadLog: true}
 	}
 	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)
+	if p, ok := saveFilesFirst(pl, runStatus, condition); ok {
+		return p
+	}
 	if status.NeedsStop(pl.Pod) {
 		return pl.completeAttempt(runStatus, condition, StopPod{pl.Pod.Name, pl.Pod.UID})
 	}
@@ -114,6 +127,9 @@ func (pl planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *failu
 		return Plan{Why: "the pod will not start, according to the cache: " + string(failed.Reason), FindPod: true}
 	}
 	runStatus = status.WithContainers(runStatus, pl.Pod)
+	if p, ok := saveFilesFirst(pl, runStatus, status.Failed(failed.Reason, failed.Message)); ok {
+		return p
+	}
 	if status.PodStarted(pl.Pod) { // stop the pod instead of deleting it, to keep its logs
 		return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})
 	}

@@ -182,6 +182,9 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	for i, step := range inputs.steps {
 		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containerCount, len(initializers)+len(pull)+len(push)),
 			b.entrypointArgs(step, i, terminationMessageLimit(containerCount)))
+		if len(push) > 0 {
+			steps[i].Args = prependFlags(steps[i].Args, layout.LockFlag)
+		}
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular, push)
 	if b.needsResultsSidecar() {

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/workspacefiles"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -41,15 +42,20 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 		shared.VolumeMounts = append(shared.VolumeMounts,
 			corev1.VolumeMount{Name: inputs.workspaces.VolumeName(w), MountPath: transferDir + "/" + strconv.Itoa(i)})
 	}
-	first, last := *shared.DeepCopy(), *shared.DeepCopy()
-	first.Name, first.Args = layout.PullContainer, slices.Concat(first.Args, fsGroupFlags(inputs.template.SecurityContext), []string{"pull"})
-	lastStep := b.runVolumeMounts()[len(b.Spec.Steps)-1]
-	author := b.Run.Name
-	if task := b.Run.Labels["tekton.dev/pipelineTask"]; task != "" {
-		author = task + " (" + author + ")"
+	if patterns := b.Run.Annotations[crds.AnnotationWorkspaceExclude]; patterns != "" {
+		shared.Args = append(shared.Args, "-exclude", escapeDollars(patterns))
 	}
-	last.Name, last.Args = layout.PushContainer, append(last.Args, "-author", author, "-wait_file", lastStep.MountPath+"/out", "push")
-	last.VolumeMounts, last.Resources = append(last.VolumeMounts, lastStep), b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
+	first, last := *shared.DeepCopy(), *shared.DeepCopy()
+	if registry.AllowIncomplete {
+		first.Args = append(first.Args, "-allow_conflicts")
+	}
+	first.Name, first.Args = layout.PullContainer, slices.Concat(first.Args, fsGroupFlags(inputs.template.SecurityContext), []string{"pull"})
+	steps := b.runVolumeMounts()
+	for _, step := range steps {
+		last.Args = append(last.Args, "-wait_file", step.MountPath+"/out")
+	}
+	last.Name, last.Args = layout.PushContainer, append(last.Args, "-author", workspacefiles.Author(b.Run), "push")
+	last.VolumeMounts, last.Resources = append(last.VolumeMounts, steps...), b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
 	return []corev1.Container{first}, []corev1.Container{last}
 }
 

@@ -29,7 +29,7 @@ func Running(status crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatus, cr
 // log of the results sidecar, and logErr is the error from reading it.
 func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, log []byte, logErr error) (crds.TaskRunStatus, crds.Condition) {
 	status, invalidResults := WithResults(status, pod, log)
-	status, lostFiles := withWorkspaceOutputs(run, status, pod)
+	status, lostFiles := WithWorkspaceOutputs(run, status, pod)
 	condition := applyPipelineOnError(run, finalCondition(pod))
 	if failed := cmp.Or(lostFiles, resultsSidecarFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
 		condition = Failed(failed.Reason, failed.Message)

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/workspacefiles"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
 )
@@ -111,6 +112,40 @@ func (w *Set) bindRegistryWorkspaces() {
 // VolumeName returns the volume that all bindings of a workspace in the registry share.
 func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 	return volumeName(w.volumeSeed, r.Bindings[0])
+}
+
+// RegistryPaths returns the paths that the task's containers mount in each registry workspace, and those that they can change.
+func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable map[string][]string) {
+	var mounts []corev1.VolumeMount
+	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
+		mounts = append(mounts, own...) // they may name $(workspaces.NAME.volume)
+		for _, m := range w.Mounts(spec, usages) {
+			mounts = append(mounts, m.VolumeMount)
+		}
+	}
+	for _, step := range spec.Steps {
+		add(step.VolumeMounts, step.Workspaces)
+	}
+	for _, sidecar := range spec.Sidecars {
+		add(sidecar.VolumeMounts, sidecar.Workspaces)
+	}
+	if spec.StepTemplate != nil {
+		mounts = append(mounts, spec.StepTemplate.VolumeMounts...)
+	}
+	mounted, writable = map[string][]string{}, map[string][]string{}
+	for _, r := range w.Registry.Workspaces {
+		volume := w.VolumeName(r)
+		for _, m := range mounts {
+			if m.Name != volume {
+				continue
+			}
+			path := workspacefiles.Path(m.SubPath, m.SubPathExpr)
+			if mounted[r.Name] = append(mounted[r.Name], path); !m.ReadOnly {
+				writable[r.Name] = append(writable[r.Name], path)
+			}
+		}
+	}
+	return mounted, writable
 }
 
 func find[T any](list []T, matches func(T) bool) (item T, ok bool) {
