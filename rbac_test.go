@@ -45,8 +45,7 @@ func unused() map[string]string {
 		"delete statefulsets.apps": "likewise",
 		"get nodes":                "likewise",
 
-		"get pods/log": "needed only for results from sidecar logs, and the model has no logs",
-		"get secrets":  "no ServiceAccount of a simulation lists a secret",
+		"get secrets": "no ServiceAccount of a simulation lists a secret",
 	}
 }
 

@@ -84,6 +84,7 @@ func isRunResource(resource string) bool {
 
 // A runState holds the state that TaskRuns, CustomRuns and PipelineRuns have in common.
 type runState struct {
+	neverIgnored bool
 	done, failed bool
 	cancelled    bool   // spec.status asks the run to stop
 	why          string // the cancellation message
@@ -105,17 +106,19 @@ func stateOf(resource string, o *apiserver.Object) (s runState) {
 		c, s.cancelled, s.why = run.Succeeded(), run.Spec.Status != "", run.Annotations["millrace.dev/status-message"]
 	}
 	s.failed = c.Status == corev1.ConditionFalse
+	s.neverIgnored = crds.IsWorkspaceFailure(c.Reason)
 	s.done = s.failed || c.Status == corev1.ConditionTrue
 	return s
 }
 
 // A childHistory records when a child run was created, cancelled and ended. Each time is zero until that happens.
 type childHistory struct {
-	created   time.Time
-	cancelled time.Time // when the controller cancelled the child run
-	ended     time.Time // when the child run completed or was deleted
-	failed    bool      // the child run completed unsuccessfully, which includes cancellation
-	stopped   bool      // a user or the controller had cancelled the child run
+	created      time.Time
+	cancelled    time.Time // when the controller cancelled the child run
+	ended        time.Time // when the child run completed or was deleted
+	failed       bool      // the child run completed unsuccessfully, which includes cancellation
+	neverIgnored bool      // the child run could not move its workspace files
+	stopped      bool      // a user or the controller had cancelled the child run
 }
 
 func (h *childHistory) record(e apiserver.Exchange) {
@@ -124,8 +127,13 @@ func (h *childHistory) record(e apiserver.Exchange) {
 		h.cancelled = e.At
 	}
 	if h.ended.IsZero() && (is.done || e.After == nil) {
-		h.ended, h.failed, h.stopped = e.At, is.failed, is.cancelled
+		h.ended, h.failed, h.stopped, h.neverIgnored = e.At, is.failed, is.cancelled, is.neverIgnored
 	}
+}
+
+// ignoredBy reports whether the task's onError applies to the child's failure.
+func (h *childHistory) ignoredBy(t crds.PipelineTask) bool {
+	return t.OnError == crds.PipelineTaskContinue && !h.neverIgnored
 }
 
 // unfinishedAfter reports whether the child had not ended by time t.

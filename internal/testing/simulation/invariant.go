@@ -66,7 +66,8 @@ func Invariants() []Invariant {
 		{"I28b", "a retry starts when its backoff ends; until then the run reports the wait and can be cancelled", retriesAfterBackoff},
 		{"I29", "a task that a user can see as succeeded ran every combination in the user's spec", noFalseSuccess},
 		{"I30", "timeouts.finally expires on time, even if a quota blocks the finally tasks", finallyTimesOut},
-		{"I31", "a task gets the workspace files of the succeeded tasks before it, if they pass through a registry", ancestorsFilesArrive},
+		{"I31", "with a registry, only finally runs without the files of an earlier attempt, and no run succeeds after that or a failed transfer",
+			ancestorsFilesArrive},
 		{"fault 5", "a silent watch is dropped within 90 s", silentWatchIsDropped},
 		{"fault 17", "a TaskRun waits while a quota, RBAC or an unavailable webhook blocks its pod, " +
 			"and fails for another rejection only with that in its message", rejectionsAreAwaitedOrReported},

@@ -19,7 +19,7 @@ const promptly = time.Second
 func (f *Facts) failures(p *PipelineRun) (all []*Child) {
 	for _, c := range p.orderedChildren() {
 		t, _ := p.task(c.Task)
-		if !p.isFinally(c.Task) && (c.deleted || c.failed && c.cancelled.IsZero() && t.OnError != crds.PipelineTaskContinue) {
+		if !p.isFinally(c.Task) && (c.deleted || c.failed && c.cancelled.IsZero() && !c.ignoredBy(t)) {
 			all = append(all, c)
 		}
 	}
@@ -30,7 +30,7 @@ func (f *Facts) failures(p *PipelineRun) (all []*Child) {
 // firstFailure returns the first child run whose failure must stop the PipelineRun, or nil. It ignores child runs that a user cancelled.
 func (f *Facts) firstFailure(p *PipelineRun) *Child {
 	for _, c := range f.failures(p) {
-		if t, _ := p.task(c.Task); c.failed && !c.stopped && t.OnError != crds.PipelineTaskContinue && !c.forgotten {
+		if t, _ := p.task(c.Task); c.failed && !c.stopped && !c.ignoredBy(t) && !c.forgotten {
 			return c
 		}
 	}
@@ -56,6 +56,7 @@ func (f *Facts) invalidTask(p *PipelineRun) string {
 
 // namedFailure returns the failed task that a status message mentions. It returns "" if the message mentions any other task, or none.
 func (f *Facts) namedFailure(p *PipelineRun, message string) string {
+	message, _, _ = strings.Cut(message, `; task "`) // the rest explains a problem with workspace files, which any task may have
 	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(f.failures(p), func(c *Child) bool { return c.Task == named[0].Name }) {
 		return ""
@@ -164,6 +165,9 @@ func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
 		if p.childCounts()[t.Name] == 0 {
 			k.report("%s has failed fast without its finally task %s", p.Key, t.Name)
 		}
+	}
+	if p.Parent != nil && c.Reason == string(crds.PipelineRunReasonWorkspaceFailed) { // replaces any other failure's reason
+		return
 	}
 	if invalid != "" {
 		if c.Reason != string(crds.PipelineRunReasonFailedValidation) || !mentions(c.Message, invalid) {

@@ -44,7 +44,7 @@ func (r *Run) stopped(pod string) bool {
 	run := apiserver.As[crds.TaskRun](r.Last)
 	for i, attempt := range append(slices.Clip(run.Status.RetriesStatus), run.Status) {
 		if c, _ := attempt.Conditions.Get(crds.ConditionSucceeded); podName(run.Name, i) == pod {
-			return c.Reason == cancelled || c.Reason == timedOut
+			return c.Reason == cancelled || outcomeOf(c) == timedOut
 		}
 	}
 	return false

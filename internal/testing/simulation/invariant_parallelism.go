@@ -149,7 +149,7 @@ func (f *Facts) missingCombinations(p *PipelineRun) int {
 // reusable reports whether a rerun may reuse the outcome of c, a child of the original PipelineRun, instead of running it again.
 func (c *Child) reusable(rerun *PipelineRun) bool {
 	t, _ := rerun.task(c.Task)
-	return !c.failed || t.OnError == crds.PipelineTaskContinue && c.cancelled.IsZero()
+	return !c.failed || c.ignoredBy(t) && c.cancelled.IsZero()
 }
 
 func (f *Facts) onlyMatrixFailed(p *PipelineRun) bool {

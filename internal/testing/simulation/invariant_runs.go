@@ -203,7 +203,7 @@ func sameTaskRunOutcomes(f *Facts, report report) Check {
 			}
 			status := apiserver.As[crds.TaskRun](run.Last).Status
 			c, _ := status.Conditions.Get(crds.ConditionSucceeded)
-			if c.Reason != run.Expect.Reason {
+			if outcomeOf(c) != run.Expect.Reason {
 				report("%s completed with %s (%s), want %s as without faults", run.Key, c.Reason, c.Message, run.Expect.Reason)
 			}
 			results := make([]string, 0, len(status.Results))

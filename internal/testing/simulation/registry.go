@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
-	"millrace/internal/testing/simulation/kubelet"
 )
 
 // filesWorkspace is the workspace that Plan.Registry adds to pipelines.
@@ -76,52 +75,4 @@ func (u user) bindFiles(spec *crds.PipelineSpec) {
 			tasks[i].Workspaces = append(tasks[i].Workspaces, crds.WorkspacePipelineTaskBinding{Name: filesWorkspace})
 		}
 	}
-}
-
-// ancestorsFilesArrive checks invariant I31: a pod gets the files of each succeeded TaskRun that its task runs after.
-func ancestorsFilesArrive(f *Facts, report report) Check {
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		uid, ok := createdFor(e, "pods")
-		if !ok || f.Runs[uid] == nil {
-			return
-		}
-		got := kubelet.Authors(apiserver.As[corev1.Pod](e.After).Spec)
-		owner := metav1.GetControllerOf(f.Runs[uid].Last)
-		if len(got) == 0 || owner == nil || f.PipelineRuns[owner.UID] == nil || f.PipelineRuns[owner.UID].Children[uid] == nil {
-			return
-		}
-		parent := f.PipelineRuns[owner.UID]
-		before := tasksBefore(apiserver.As[crds.PipelineRun](parent.Last).Status.PipelineSpec, parent.Children[uid].Task)
-		for sibling, child := range parent.Children {
-			// A deleted TaskRun counts as failed, and its digests are lost with its results.
-			if f.Runs[sibling] == nil || f.Runs[sibling].Deleted || !slices.Contains(before, child.Task) {
-				continue
-			}
-			run := apiserver.As[crds.TaskRun](f.Runs[sibling].Last)
-			registry, _ := crds.RegistryWorkspacesOf(run.Annotations, nil)
-			for _, w := range registry.Workspaces {
-				if authors, binds := got[w.Name]; binds && run.IsDone() && !run.IsFailed() && !slices.Contains(authors, run.Status.PodName) {
-					report("pod %s gets the files of %v in workspace %s, but not those of %s", e.Key, authors, w.Name, run.Status.PodName)
-				}
-			}
-		}
-	}}
-}
-
-// tasksBefore returns the tasks that a task runs after, directly or not.
-func tasksBefore(spec *crds.PipelineSpec, task string) (names []string) {
-	if spec == nil {
-		return nil
-	}
-	final := slices.ContainsFunc(spec.Finally, func(t crds.PipelineTask) bool { return t.Name == task })
-	for _, t := range spec.Tasks {
-		if final {
-			names = append(names, t.Name)
-		} else if t.Name == task {
-			for _, name := range t.RunAfter {
-				names = append(append(names, name), tasksBefore(spec, name)...)
-			}
-		}
-	}
-	return names
 }

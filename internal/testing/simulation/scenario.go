@@ -48,6 +48,7 @@ func Scenarios() []Workload {
 			check: reportsInvalidSetting("soon", settingFixedAt)},
 		Workload{Name: "calls for one run hang", Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
 		Workload{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
+		lostFiles(),
 		Workload{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
 	)
 }

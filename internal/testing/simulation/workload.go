@@ -26,9 +26,10 @@ type Workload struct {
 	verbosity int // klog level
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
-	brief bool                       // stop after Duration, without waiting for runs to complete
-	quick bool                       // deliver watch events with almost no latency
-	check func(*Facts, report) Check // runs in addition to the invariants
+	brief    bool                       // stop after Duration, without waiting for runs to complete
+	registry bool                       // as if Plan.Registry were set
+	quick    bool                       // deliver watch events with almost no latency
+	check    func(*Facts, report) Check // runs in addition to the invariants
 }
 
 func (l Workload) replicas(p Plan) int {

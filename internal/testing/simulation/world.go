@@ -116,6 +116,7 @@ func newWorld(p Plan, s Config) *World {
 		OnKill:        func(actor string) { w.Agenda.After(0, func() { w.onKill(actor) }) },
 		OnUnknownPath: w.onUnknownPath,
 		OnSilentWatch: w.onSilentWatch,
+		PodLog:        "retrying in 1s: the registry is slow\n",
 		PageCap:       5,
 		NoWatchList:   p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
 	})
@@ -124,6 +125,7 @@ func newWorld(p Plan, s Config) *World {
 	w.interference.terminate = func(actor string) { w.Agenda.After(0, func() { w.terminate(actor) }) }
 	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf, OnStep: w.stepStarted})
 	w.user = user{w.Server.Actor("user"), w.Plan}
+	w.user.plan.Registry = p.Registry || w.workload.registry
 	w.facts = newFacts(w)
 	invariants := s.Invariants
 	if invariants == nil && !w.workload.brief {
@@ -144,6 +146,9 @@ func (w *World) runPhases() {
 		w.Agenda.After(w.Plan.Seed.Between(0, time.Second, "start", fmt.Sprint(i)), func() { w.start(fmt.Sprint("millrace-", i)) })
 	}
 	w.workload.Users(w)
+	if w.Plan.Registry && w.Plan.Chaos > 0 {
+		ignoredFailureUsers(w)
+	}
 	if w.Plan.Chaos > 0 {
 		w.disrupt(w.workload.Duration)
 		w.sample(w.workload.Duration)

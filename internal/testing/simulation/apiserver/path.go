@@ -91,11 +91,17 @@ func verb(r *http.Request, a call) string {
 	}
 }
 
+func (a call) readsLog() bool {
+	return a.Verb == "get" && a.Resource == "pods" && a.Subresource == "log"
+}
+
 // checkVerb rejects a verb or subresource that the path does not support.
 func (a call) checkVerb() *apierrors.StatusError {
 	builtIn := a.resource.builtIn()
 	named := a.Key.Name != ""
 	switch {
+	case a.readsLog():
+		return nil
 	case a.Subresource != "" && (a.Subresource != "status" || !a.resource.status):
 		if builtIn {
 			return noResource()

@@ -218,6 +218,10 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request, a call, o *Object
 		s.note(a, http.StatusOK, "")
 	}
 	s.delayResponse(r, a)
+	if refused == nil && a.readsLog() {
+		_, _ = io.WriteString(w, s.cfg.PodLog)
+		return
+	}
 	respond(w, a, outcome{object: o}, nil, refused)
 }
 

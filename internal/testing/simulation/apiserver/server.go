@@ -25,6 +25,8 @@ type Config struct {
 	OnUnknownPath func(path string)
 	// OnKill is called after an injected crash has closed all of a client's connections.
 	OnKill func(actor string)
+	// PodLog is the log of every container.
+	PodLog string
 	// PageCap is the maximum page size of a paginated list. Default: 500.
 	PageCap int
 	// Custom lists additional custom resources.

@@ -28,6 +28,7 @@
 //  1. All delays are drawn from the seed and the pod's name, so the same pods behave the same.
 //  2. A container terminates once, and a completed pod's phase never changes.
 //  3. A deleted pod gets SIGTERM, is reported as completed, and is then removed. Containers that
-//     had not started get ContainerStatusUnknown, if the pod had finished initializing.
+//     had not started get ContainerStatusUnknown, if the pod had finished initializing. A container
+//     that pushes workspaces goes on for up to 30 s (transfer.go).
 //  4. A pod is Pending while a step container is waiting, and Running while a sidecar runs.
 package kubelet

@@ -130,6 +130,7 @@ func faultTypes() []faultType {
 				k.fail(m, "Evicted", overStorageLimit)
 			}
 		}},
+		registryFault(PullFails), registryFault(PullIsSlow), registryFault(FilesConflict), registryFault(PushFails), registryFault(PushIsSlow),
 	}
 }
 
@@ -230,7 +231,7 @@ func (k *Kubelet) failInit(m *podState, code int32, reason string) {
 			if c.running == nil {
 				c.begin()
 			}
-			k.endInit(m, c, code, reason)
+			k.endInit(m, c, code, reason, "")
 			return
 		}
 	}

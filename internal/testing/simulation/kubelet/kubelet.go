@@ -89,11 +89,14 @@ type podState struct {
 	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
 	killing  bool
+	saving   bool          // the pod is being stopped, and its push uses the grace period
 	stopping bool          // the steps have finished, and the sidecars have received SIGTERM
 	lost     bool          // the node is down, so nothing runs or is reported
 	clock    time.Duration // offset of the node's clock
 	reported bool          // a status update is already scheduled
 	draws    int
+
+	registryFault string // one of the faults in transfer.go, or empty
 
 	node        string
 	partitioned bool // its containers run, but the kubelet and the API server cannot reach each other
@@ -241,7 +244,7 @@ func (k *Kubelet) startNext(m *podState) {
 			if c.waiting() && c.waitReason == nil {
 				c.begin()
 				k.report(m)
-				k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *podState) { k.endInit(m, c, 0, "Completed") })
+				k.runInit(m, c)
 			}
 			return
 		}
@@ -268,12 +271,20 @@ func (k *Kubelet) startMain(m *podState, i int) {
 	k.awaitPush(m)
 }
 
+func (k *Kubelet) runInit(m *podState, c *container) {
+	if c.spec.Name == pullContainer {
+		k.runPull(m, c)
+		return
+	}
+	k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *podState) { k.endInit(m, c, 0, "Completed", "") })
+}
+
 // endInit terminates an init container. A non-zero exit code fails the pod.
-func (k *Kubelet) endInit(m *podState, c *container, code int32, reason string) {
+func (k *Kubelet) endInit(m *podState, c *container, code int32, reason, message string) {
 	if m.over() || c.running == nil {
 		return
 	}
-	c.end(code, reason, "")
+	c.end(code, reason, message)
 	if code != 0 {
 		m.close()
 	}
@@ -282,7 +293,7 @@ func (k *Kubelet) endInit(m *podState, c *container, code int32, reason string) 
 }
 
 // over reports whether the pod has terminated, is being killed or is on a lost node.
-func (m *podState) over() bool { return m.ended || m.killing || m.lost }
+func (m *podState) over() bool { return m.ended || m.killing || m.saving || m.lost }
 
 // awaitDeadline kills the pod when its activeDeadlineSeconds expires.
 func (k *Kubelet) awaitDeadline(m *podState, d time.Duration) {
@@ -294,8 +305,7 @@ func (k *Kubelet) awaitDeadline(m *podState, d time.Duration) {
 		if pod, ok := k.cfg.Server.Object("pods", m.key); !ok || deadline(pod) > d || m.over() || m.partitioned {
 			return
 		}
-		m.kill(137, true)
-		k.fail(m, "DeadlineExceeded", "Pod was active on the node longer than the specified deadline")
+		k.stop(m, 137, func() { k.fail(m, "DeadlineExceeded", "Pod was active on the node longer than the specified deadline") })
 	})
 }
 
@@ -311,13 +321,18 @@ func (k *Kubelet) terminate(m *podState) {
 	if m.killing || m.lost || m.partitioned {
 		return
 	}
-	m.killing = true
-	if !m.ended {
-		m.kill(143, true)
-		m.close()
+	if m.saving {
+		k.later(m, 100*time.Millisecond, 200*time.Millisecond, "terminate", k.terminate)
+		return
 	}
-	k.report(m)
-	k.later(m, 500*time.Millisecond, 2*time.Second, "remove", k.remove)
+	m.killing = true
+	k.stop(m, 143, func() {
+		if !m.ended {
+			m.close()
+		}
+		k.report(m)
+		k.later(m, 500*time.Millisecond, 2*time.Second, "remove", k.remove)
+	})
 }
 
 func (k *Kubelet) remove(m *podState) {

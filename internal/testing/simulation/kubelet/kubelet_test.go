@@ -175,6 +175,11 @@ func TestInjectedPodFaultsProduceTheExpectedPhaseAndExitCodes(t *testing.T) {
 		"refused by the node":          "Failed ",
 		"sidecar out of memory":        "Succeeded 143/0",
 		"told to end at once":          "Failed 137",
+		kubelet.PullFails:              "Failed 1/ww",
+		kubelet.PullIsSlow:             "Succeeded 0/00",
+		kubelet.FilesConflict:          "Failed 1/ww",
+		kubelet.PushFails:              "Failed 0/01",
+		kubelet.PushIsSlow:             "Succeeded 0/00",
 	}
 	for _, kind := range kubelet.PodFaultKinds() {
 		want, ok := ends[kind]
@@ -189,6 +194,10 @@ func TestInjectedPodFaultsProduceTheExpectedPhaseAndExitCodes(t *testing.T) {
 		pod := podOf([][]string{{"sleep=20s"}})
 		if strings.HasPrefix(kind, "init") {
 			pod.Spec.InitContainers = []corev1.Container{{Name: "prepare"}}
+		}
+		if strings.HasSuffix(kind, "files") || strings.HasSuffix(kind, "slowly") {
+			after, pod.Spec.InitContainers = 0, []corev1.Container{{Name: "workspace-pull"}}
+			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "workspace-push"})
 		}
 		if strings.HasPrefix(kind, "sidecar") {
 			pod = withSidecar(pod)

@@ -9,7 +9,28 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-const pushContainer = "workspace-push"
+const pullContainer, pushContainer = "workspace-pull", "workspace-push"
+
+// These faults affect a pod whose workspaces pass through a registry.
+const (
+	PullFails     = "cannot pull its files"
+	PullIsSlow    = "pulls slowly"
+	FilesConflict = "gets conflicting files"
+	PushFails     = "cannot push its files"
+	PushIsSlow    = "pushes slowly"
+)
+
+// TransferError is the message of a pull or push that fails while its pod is not being stopped. Conflict is what a pull
+// reports if it may keep one of two versions.
+const TransferError, Conflict = "the registry refuses the transfer", "parallel tasks changed a path differently"
+
+// A slow transfer may outlast the grace period.
+const slowFrom, slowTo, gracePeriod = 6 * time.Second, 45 * time.Second, 30 * time.Second
+
+func registryFault(kind string) faultType {
+	pushes := func(pod *corev1.Pod) bool { return len(Authors(pod.Spec)) > 0 }
+	return faultType{kind, 0.03, time.Millisecond, pushes, func(_ *Kubelet, m *podState) { m.registryFault = kind }}
+}
 
 // Authors returns, for each workspace that a pod gets from a registry, the pods whose files it receives. A simulated
 // digest is the list of those pods, joined by "+".
@@ -26,28 +47,90 @@ func Authors(pod corev1.PodSpec) map[string][]string {
 	return authors
 }
 
+func (k *Kubelet) runPull(m *podState, c *container) {
+	low, high := 20*time.Millisecond, 300*time.Millisecond
+	if m.registryFault == PullIsSlow {
+		low, high = slowFrom, slowTo
+	}
+	k.later(m, low, high, "init", func(m *podState) {
+		switch {
+		case m.registryFault == FilesConflict && slices.Contains(c.spec.Args, "-allow_conflicts"):
+			k.endInit(m, c, 0, "Completed", `{"conflict":"`+Conflict+`"}`)
+		case m.registryFault == FilesConflict, m.registryFault == PullFails:
+			k.endInit(m, c, 1, "Error", TransferError)
+		default:
+			k.endInit(m, c, 0, "Completed", "")
+		}
+	})
+}
+
+// runningPush returns the container that pushes the workspaces, if it runs.
+func (m *podState) runningPush() *container {
+	if i := slices.IndexFunc(m.main, func(c *container) bool { return c.spec.Name == pushContainer && c.running != nil }); i >= 0 {
+		return m.main[i]
+	}
+	return nil
+}
+
+// pushTime returns how long the push takes. One that fails has retried for a while.
+func (k *Kubelet) pushTime(m *podState) time.Duration {
+	if m.registryFault == PushIsSlow || m.registryFault == PushFails {
+		return k.cfg.Seed.Between(slowFrom, slowTo, "push", m.name)
+	}
+	return k.cfg.Seed.Between(10*time.Millisecond, time.Second, "push", m.name)
+}
+
 // awaitPush ends the container that pushes the workspaces, if the last step has written its post file. If that step's
 // entrypoint was killed, it has not, and the container runs until the pod is stopped.
 func (k *Kubelet) awaitPush(m *podState) {
-	i := slices.IndexFunc(m.main, func(c *container) bool { return c.spec.Name == pushContainer })
+	push := m.runningPush()
 	lastStep := slices.IndexFunc(m.main, func(c *container) bool { return c.sidecar || c.spec.Name == pushContainer }) - 1
-	if i < 0 || m.main[i].running == nil || m.posted[lastStep] == nothing {
+	if push == nil || m.posted[lastStep] == nothing {
 		return
 	}
-	k.later(m, 10*time.Millisecond, time.Second, "push", func(m *podState) {
-		if m.over() || m.main[i].running == nil {
-			return
+	k.later(m, k.pushTime(m), k.pushTime(m)+time.Millisecond, "push", func(m *podState) {
+		if !m.over() && push.running != nil {
+			m.endPush(push, TransferError)
+			k.settle(m)
+			k.report(m)
 		}
-		outputs := map[string]string{}
-		for name, authors := range Authors(m.spec) {
-			outputs[name] = strings.Join(slices.Compact(slices.Sorted(slices.Values(append(authors, m.key.Name)))), "+")
-		}
-		message, err := json.Marshal(map[string]any{"outputs": outputs, "seconds": 0.5})
-		if err != nil {
-			panic(err) // cannot fail for strings and numbers
-		}
-		m.main[i].end(0, "Completed", string(message))
-		k.settle(m)
-		k.report(m)
 	})
+}
+
+// stop sends SIGTERM to all containers, and calls then when they have ended. A push has the grace period to save the files.
+func (k *Kubelet) stop(m *podState, code int32, then func()) {
+	push := m.runningPush()
+	if push == nil {
+		m.kill(code, true)
+		then()
+		return
+	}
+	before := *push
+	m.kill(code, true)
+	*push, m.saving = before, true
+	wait := min(k.pushTime(m), gracePeriod)
+	k.later(m, wait, wait+time.Millisecond, "save", func(m *podState) {
+		if m.saving = false; wait < gracePeriod {
+			m.endPush(push, "the registry is unavailable")
+		} else {
+			push.end(137, "Error", "")
+		}
+		then()
+	})
+}
+
+func (m *podState) endPush(push *container, failure string) {
+	if m.registryFault == PushFails {
+		push.end(1, "Error", failure)
+		return
+	}
+	outputs := map[string]string{}
+	for name, authors := range Authors(m.spec) {
+		outputs[name] = strings.Join(slices.Compact(slices.Sorted(slices.Values(append(authors, m.key.Name)))), "+")
+	}
+	message, err := json.Marshal(map[string]any{"outputs": outputs, "seconds": 0.5})
+	if err != nil {
+		panic(err) // cannot fail for strings and numbers
+	}
+	push.end(0, "Completed", string(message))
 }

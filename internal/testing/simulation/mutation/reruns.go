@@ -5,11 +5,6 @@ import "millrace/internal/testing/simulation"
 func rerunMutations() []Mutation {
 	return []Mutation{
 		{
-			Name: "files-dropped", Description: "a task gets none of the workspace files of earlier tasks", CaughtBy: "I31",
-			Dir: "reconcile/pipelinerun", Plans: []simulation.Plan{{Seed: seed, Workload: "rerun", Registry: true}},
-			Old: `if len(digests) == 0 {`, New: `if len(digests) == 0 || mutated("files-dropped") {`,
-		},
-		{
 			Name: "matrix-not-reused", Description: "a rerun repeats succeeded matrix combinations", CaughtBy: "I19",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("rerun"),
 			Old: `|| t.reusedRuns != nil {`, New: `|| t.reusedRuns != nil || t.Matrix != nil && mutated("matrix-not-reused") {`,

@@ -65,6 +65,10 @@ type stoppedAttempt struct {
 	CommandsRan bool               `json:"commandsRan,omitempty"`
 	Transfer    string             `json:"transfer,omitempty"` // the container that was moving files
 	Until       metav1.Time        `json:"until"`
+
+	// These move to the status when the attempt ends, because clients take them as a sign of completion.
+	Results   []crds.TaskRunResult `json:"results,omitempty"`
+	Artifacts *crds.Artifacts      `json:"artifacts,omitempty"`
 }
 
 // stoppedAttemptOf returns the attempt that waits for its push, or nil.
@@ -96,10 +100,12 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	raw, err := json.Marshal(stoppedAttempt{
 		Pod: pl.Pod.Name, Reason: crds.TaskRunReason(failed.Reason), Message: failed.Message, Cause: retryPolicyOf(&pl.Observation).cause(failed),
 		CommandsRan: ran, Transfer: unfinishedTransfer(&pl.Observation).Container, Until: metav1.NewTime(pl.clock.now.Add(saveWait)),
+		Results: runStatus.Results, Artifacts: runStatus.Artifacts,
 	})
 	if err != nil {
 		panic(err) // unreachable: it has only strings, numbers and a time
 	}
+	runStatus.Results, runStatus.Artifacts = nil, nil
 	runStatus.Annotations = pure.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: string(raw)})
 	saving := status.InProgress(crds.TaskRunReasonRunning, "saving the workspace files of the stopped attempt: "+failed.Message)
 	p := pl.patchStatus("the attempt ends once it has saved its files: "+failed.Reason, pl.withCondition(runStatus, saving))
@@ -132,11 +138,13 @@ func awaitSavedFiles(pl planner) Plan {
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
 		return pl.reportCompleted(pl.Run.Status) // the steps succeeded in time, as they would have on a PVC
 	}
+	runStatus := pl.Run.Status
+	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
 	var p Plan
 	if reason == crds.TaskRunReasonCancelled || podOwnership(pl.Pod, pl.Run) == ownedByOther { // see stopAttempt
-		p = pl.completeRun(pl.Run.Status, status.Failed(reason, message))
+		p = pl.completeRun(runStatus, status.Failed(reason, message))
 	} else {
-		p = pl.completeAttempt(pl.Run.Status, status.Failed(reason, message), stop)
+		p = pl.completeAttempt(runStatus, status.Failed(reason, message), stop)
 	}
 	if owned && pl.Pod.DeletionTimestamp == nil && !pl.config.keepsPod(reason) { // last, because the pod holds the push's report
 		p.Actions = append(p.Actions, DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID})
