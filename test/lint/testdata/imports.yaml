@@ -49,20 +49,22 @@ reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wir
 reconcile/frozen: [crds]
 reconcile/internal/describe: [crds]
 reconcile/internal/shell: [crds, reconcile, reconcile/call]
+reconcile/internal/workspacefiles: [crds]
 reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/pure, internal/testing/fakeapi, internal/testing/verdicts,
   reconcile, reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/shell,
-  reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner,
-  reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, wire]
+  reconcile/internal/workspacefiles, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
+  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
+  reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution,
+  reconcile/variables, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix,
   reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, reconcile/controls,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/pipelinerun/internal/expand,
-  reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
-  reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/variables]
+reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/workspacefiles,
+  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix,
+  reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/variables]
 reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variables]
 reconcile/pipelinerun/internal/failure: [crds]
 reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
@@ -78,7 +80,7 @@ reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/pure, 
 reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/variables]
 reconcile/prestart: [crds, fifo, handler, indexer, internal/pure, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/pure, reconcile/variables]
+reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/pure, reconcile/internal/workspacefiles, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, internal/egress, internal/registry, internal/testing/fakeapi, internal/testing/verdicts,
@@ -88,18 +90,19 @@ reconcile/taskrun: [crds, crds/defaulting, crds/validation, internal/egress, int
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/pure]
 reconcile/taskrun/internal/plan: [crds, internal/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/describe,
-  reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod,
-  reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
+  reconcile/internal/workspacefiles, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
+  reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
+  reconcile/variables]
 reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/registry/plainhttp, internal/testing/cputime,
-  reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables]
+  reconcile/internal/workspacefiles, reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
+  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/status: [crds, internal/pure, reconcile/controls, reconcile/internal/describe, reconcile/taskrun/internal/failure,
   reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/pure,
   internal/testing/cputime, reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
   reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
-  reconcile/variables]
+reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/internal/workspacefiles, reconcile/taskrun/internal/failure,
+  reconcile/taskrun/internal/layout, reconcile/variables]
 reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/jsontree, internal/testing/cputime]
 
 # Test support.

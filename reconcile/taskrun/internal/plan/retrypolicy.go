@@ -49,7 +49,8 @@ func (r retryPolicy) settings() controls.RetryPolicy {
 
 // rejection returns why the policy does not retry a failure, or "" if it may be retried.
 func (r retryPolicy) rejection(failed crds.Condition) string {
-	return r.settings().Rejection(r.cause(failed))
+	cause := r.cause(failed)
+	return r.settings().Rejection(cause)
 }
 
 func (r retryPolicy) cause(failed crds.Condition) controls.Cause {
