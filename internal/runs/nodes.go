@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
+	"millrace/internal/pure"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -53,7 +54,7 @@ func (n Nodes) State(name string) string {
 	}
 	node, ok := n.nodes.Glance(types.NamespacedName{Name: name})
 	if !ok {
-		return "does not exist"
+		return pure.NodeMissing
 	}
 	switch ready, _ := node.Facet(n.ready); corev1.ConditionStatus(ready) {
 	case corev1.ConditionUnknown:

@@ -109,6 +109,28 @@ func TestConditionReportsAnUnreachableNode(t *testing.T) {
 	})
 }
 
+func TestRunOnADeletedNodeWaitsForItsPodToBeRemoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const waits = "until Kubernetes removes the pod, which takes about a minute"
+		c, state := runningOnNode(t)
+		*state = "does not exist"
+		c.reconcileAfter(0)
+		c.wantAttempt(0, crds.TaskRunReasonRunning, `node "n" does not exist, and pod "run-pod" may still be running there; waiting `+waits)
+
+		pod := c.pod()
+		time.Sleep(5 * time.Second) // the attempt times out
+		must(c.rec.Reconcile(t.Context(), c.key()))
+		pod.DeletionTimestamp = new(metav1.Now())
+		c.server.setPod(pod) // without a kubelet the pod stays terminating, but the fake server removed it
+		c.reconcileAfter(30 * time.Second)
+		c.wantAttempt(0, crds.TaskRunReasonToBeRetried, `node "n" does not exist, so the retry waits `+waits)
+
+		clear(c.server.pods)
+		c.reconcileAfter(0)
+		c.wantAttempt(1, crds.TaskRunReasonPending, "Pending")
+	})
+}
+
 // markedNotReady returns the status of a running pod after the node controller cleared Ready.
 func markedNotReady() corev1.PodStatus {
 	s := running()

@@ -174,7 +174,7 @@ internal/registry: [internal/registry/logins, internal/egress]
 internal/resolver: [crds, internal/egress, internal/registry, internal/resolver/git, internal/testing/remotes, internal/yamlread,
   reconcile/resolution]
 internal/resolver/git: [internal/egress]
-internal/runs: [crds, fifo, handler, indexer, reconcile/pipelinerun, wire, workqueue]
+internal/runs: [crds, fifo, handler, indexer, internal/pure, reconcile/pipelinerun, wire, workqueue]
 internal/runs/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
 internal/runs/prune: [crds, fifo, indexer, internal/testing/released, internal/testing/simulation/apiserver, internal/yamlread, reconcile,
   reconcile/call, wire]

@@ -5,12 +5,17 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/status"
 )
 
 // maxStopWait is how long a retry waits for the failed attempt's pod to stop.
 const maxStopWait = time.Hour
+
+// podCollected is what a run waits for after its Node is deleted. The pod garbage collector allows 40 s for the Node to
+// return, and checks every 20 s. A kubelet that registers again in that time keeps its pods.
+const podCollected = "Kubernetes removes the pod, which takes about a minute"
 
 // nodeProblem describes the node of the run's pod if that node is not ready, and otherwise returns "".
 func (o *Observation) nodeProblem() string {
@@ -29,8 +34,11 @@ func (o *Observation) podMayRunSteps() bool {
 // stays, because clients offer actions by reason. millrace describe matches the message's start.
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.nodeProblem(); problem != "" {
-		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service",
-			problem, o.Pod.Name)
+		until := "the node is ready, deleted or tainted out-of-service"
+		if o.NodeState == pure.NodeMissing {
+			until = podCollected
+		}
+		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until %s", problem, o.Pod.Name, until)
 	}
 	return condition
 }

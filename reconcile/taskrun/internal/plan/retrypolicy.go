@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/retrywait"
@@ -94,7 +95,9 @@ func (r retryPolicy) toBeRetried(attempts []crds.TaskRunStatus) crds.Condition {
 	if at := r.retryTime(attempts); !at.IsZero() {
 		failed.Message += fmt.Sprintf("; retry %d of %d starts at %s", len(attempts), r.Run.Spec.Retries, at.UTC().Format(time.RFC3339))
 	}
-	if problem := r.nodeProblem(); problem != "" {
+	if problem := r.nodeProblem(); problem != "" && r.NodeState == pure.NodeMissing {
+		failed.Message += fmt.Sprintf("; %s, so the retry waits until %s", problem, podCollected)
+	} else if problem != "" {
 		failed.Message += fmt.Sprintf("; %s, so the retry waits until pod %q has stopped", problem, r.Pod.Name)
 	}
 	return status.InProgress(crds.TaskRunReasonToBeRetried, failed.Message)
