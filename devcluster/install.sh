@@ -7,7 +7,7 @@ source "$(dirname "$0")/lib.sh"
 packages=(
   bash-static busybox-static  # the contents of the base image
   containernetworking-plugins # bridge, host-local, loopback: the pods' network
-  ca-certificates curl        # waiting for the API server
+  ca-certificates curl        # waiting for the API server and containerd
   iproute2                    # the node's addresses
   openssl                     # the cluster's keys
   runc                        # the container runtime, which cannot be built without cgo

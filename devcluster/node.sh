@@ -209,7 +209,12 @@ run() {
   "$@" >>"$state/log/$name${worker:+-$worker}.log" 2>&1 </dev/null &
 }
 
-containerd_ready() { ctr --address /run/containerd/containerd.sock version; }
+# containerd_ready makes the kubelet's first request, the gRPC call Version with an empty message. After a reboot, containerd
+# answers ctr long before it has recovered its containers, and the kubelet exits if this request fails.
+containerd_ready() {
+  head -c 5 /dev/zero | curl -sS --max-time 10 --http2-prior-knowledge --unix-socket /run/containerd/containerd.sock \
+    -H 'Content-Type: application/grpc' --data-binary @- -o - http://localhost/runtime.v1.RuntimeService/Version | grep -a containerd
+}
 
 own_mounts
 own_cgroup
