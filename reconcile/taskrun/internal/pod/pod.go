@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -100,6 +101,7 @@ type resolvedPodInputs struct {
 	template   crds.PodTemplate
 	workspaces workspace.Set
 	steps      []mergedStep
+	fullCPU    map[string]resource.Quantity // the value of crds.AnnotationFullCPU
 }
 
 func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
@@ -128,7 +130,7 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 		inputs.steps[i].container.Env = slices.Concat(step.container.Env, b.allowedEnv(inputs.template.Env))
 		b.markReferences(&inputs.steps[i], b.Spec.Steps[:i])
 	}
-	assignRequests(Input(*b), inputs.steps)
+	inputs.fullCPU = assignRequests(Input(*b), inputs)
 	return inputs, nil
 }
 
@@ -153,6 +155,9 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: b.objectMeta(),
 		Spec:       b.podSpec(inputs.template),
+	}
+	if delete(pod.Annotations, crds.AnnotationFullCPU); len(inputs.fullCPU) > 0 {
+		pod.Annotations[crds.AnnotationFullCPU] = string(encodeJSON(inputs.fullCPU))
 	}
 	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	steps := b.stepContainers(inputs)

@@ -2,6 +2,7 @@ package pod
 
 import (
 	"cmp"
+	"encoding/json"
 	"math"
 	"slices"
 
@@ -9,15 +10,43 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// assignRequests adjusts the steps' requests, because the scheduler adds them up although steps run one at a time.
-func assignRequests(in Input, steps []mergedStep) {
-	specified := slices.Clone(steps)
-	splitDefaultRequests(steps, in.LimitRanges)
-	if reservesLargestStep(in) {
-		reserveLargestStep(steps, specified, in.LimitRanges)
+// assignRequests adjusts the steps' requests, because the scheduler adds them up although steps run one at a time. It
+// returns the CPU requests to restore if admission injects a sidecar.
+//
+// A CPU request is also a container's weight against the other containers of its pod, and the sum is the pod's weight on its
+// node. Beside a busy sidecar a step would lose on both counts, so such a pod keeps its CPU requests. The containers that
+// the controller adds are idle until the last step completes.
+func assignRequests(in Input, inputs resolvedPodInputs) (fullCPU map[string]resource.Quantity) {
+	specified := slices.Clone(inputs.steps)
+	splitDefaultRequests(inputs.steps, in.LimitRanges)
+	if !reservesLargestStep(in) {
+		return nil
 	}
+	reserveLargestStep(in, inputs, specified, corev1.ResourceMemory)
+	if len(in.Spec.Sidecars) > 0 {
+		return nil
+	}
+	if fullCPU = reserveLargestStep(in, inputs, specified, corev1.ResourceCPU); in.Config.NoInjectedSidecars {
+		return nil
+	}
+	return fullCPU
+}
+
+// WithFullCPU returns a copy of a pod with the requests that its annotation crds.AnnotationFullCPU lists.
+func WithFullCPU(pod *corev1.Pod) *corev1.Pod {
+	var full map[string]resource.Quantity
+	_ = json.Unmarshal([]byte(pod.Annotations[crds.AnnotationFullCPU]), &full) // Build wrote it
+	pod = pod.DeepCopy()
+	delete(pod.Annotations, crds.AnnotationFullCPU)
+	for _, step := range stepsOf(pod) {
+		if request, lowered := full[step.Name]; lowered {
+			step.Resources.Requests = mergeResourceList(step.Resources.Requests, corev1.ResourceList{corev1.ResourceCPU: request})
+		}
+	}
+	return pod
 }
 
 // reservesLargestStep is false for a run with computeResources, whose requests already are the total of all steps.
@@ -31,43 +60,46 @@ func reservesLargestStep(in Input) bool {
 
 // reserveLargestStep lowers the steps' requests until they add up to the largest one, because steps run one at a time.
 // Each step keeps its limit, and the least request that the LimitRanges allow. specified holds the steps without their
-// shares of a LimitRange's default request, which they keep.
-func reserveLargestStep(steps, specified []mergedStep, ranges []corev1.LimitRange) {
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		if limitsPodRatio(ranges, name) { // it also depends on sidecars, which a webhook may inject
+// shares of a LimitRange's default request, which they keep. It returns the former request of each container that it lowers.
+func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedStep, name corev1.ResourceName) map[string]resource.Quantity {
+	if limitsPodRatio(in.LimitRanges, name) { // it also depends on sidecars, which a webhook may inject
+		return nil
+	}
+	type share struct {
+		container     string
+		resources     *corev1.ResourceRequirements
+		wanted, floor int64
+	}
+	var shares []share
+	var largest, floors int64
+	read := containersWhoseRequestIsRead(in.Spec, inputs, name)
+	for i, step := range inputs.steps {
+		resources := &inputs.steps[i].container.Resources
+		limit, limited := resources.Limits[name]
+		request, requested := resources.Requests[name]
+		if !requested && !limited {
 			continue
+		} else if !requested {
+			request = limit // the API server's default
 		}
-		type share struct {
-			resources     *corev1.ResourceRequirements
-			wanted, floor int64
+		s := share{container: layout.StepContainer(step.Step, i), resources: resources, wanted: amount(name, request)}
+		s.floor = min(s.wanted, leastRequest(in.LimitRanges, corev1.LimitTypeContainer, name, amount(name, limit)))
+		if own := specified[i].container.Resources.Requests[name]; requested && own.Cmp(request) != 0 || read[s.container] {
+			s.floor = s.wanted
 		}
-		var shares []share
-		var largest, floors int64
-		for i := range steps {
-			resources := &steps[i].container.Resources
-			limit, limited := resources.Limits[name]
-			request, requested := resources.Requests[name]
-			if !requested && !limited {
-				continue
-			} else if !requested {
-				request = limit // the API server's default
-			}
-			s := share{resources: resources, wanted: amount(name, request)}
-			s.floor = min(s.wanted, leastRequest(ranges, corev1.LimitTypeContainer, name, amount(name, limit)))
-			if own := specified[i].container.Resources.Requests[name]; requested && own.Cmp(request) != 0 || readsRequest(steps[i].container, name) {
-				s.floor = s.wanted
-			}
-			shares, largest, floors = append(shares, s), max(largest, s.wanted), floors+s.floor
-		}
-		spare := max(largest, leastRequest(ranges, corev1.LimitTypePod, name, 0)) - floors
-		slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(b.wanted, a.wanted) })
-		for _, s := range shares {
-			extra := max(0, min(spare, s.wanted-s.floor))
-			if spare -= extra; s.floor+extra < s.wanted {
-				s.resources.Requests = mergeResourceList(s.resources.Requests, corev1.ResourceList{name: quantity(name, s.floor+extra)})
-			}
+		shares, largest, floors = append(shares, s), max(largest, s.wanted), floors+s.floor
+	}
+	spare := max(largest, leastRequest(in.LimitRanges, corev1.LimitTypePod, name, 0)) - floors
+	slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(b.wanted, a.wanted) })
+	former := map[string]resource.Quantity{}
+	for _, s := range shares {
+		extra := max(0, min(spare, s.wanted-s.floor))
+		if spare -= extra; s.floor+extra < s.wanted {
+			former[s.container] = quantity(name, s.wanted)
+			s.resources.Requests = mergeResourceList(s.resources.Requests, corev1.ResourceList{name: quantity(name, s.floor+extra)})
 		}
 	}
+	return former
 }
 
 func limitsPodRatio(ranges []corev1.LimitRange, name corev1.ResourceName) bool {
@@ -79,11 +111,34 @@ func limitsPodRatio(ranges []corev1.LimitRange, name corev1.ResourceName) bool {
 	})
 }
 
-// readsRequest reports whether a step gets its request from the downward API, for example to size a heap.
-func readsRequest(step corev1.Container, name corev1.ResourceName) bool {
-	return slices.ContainsFunc(step.Env, func(e corev1.EnvVar) bool {
-		return e.ValueFrom != nil && e.ValueFrom.ResourceFieldRef != nil && e.ValueFrom.ResourceFieldRef.Resource == "requests."+string(name)
-	})
+// containersWhoseRequestIsRead returns the containers whose request the downward API passes to any container of the pod, for
+// example to size a heap.
+func containersWhoseRequestIsRead(spec *crds.TaskSpec, inputs resolvedPodInputs, name corev1.ResourceName) map[string]bool {
+	read := map[string]bool{}
+	note := func(ref *corev1.ResourceFieldSelector, reader string) {
+		if ref != nil && ref.Resource == "requests."+string(name) {
+			read[cmp.Or(ref.ContainerName, reader)] = true
+		}
+	}
+	noteEnv := func(env []corev1.EnvVar, reader string) {
+		for _, variable := range env {
+			if variable.ValueFrom != nil {
+				note(variable.ValueFrom.ResourceFieldRef, reader)
+			}
+		}
+	}
+	for i, step := range inputs.steps {
+		noteEnv(step.container.Env, layout.StepContainer(step.Step, i))
+	}
+	for i, sidecar := range spec.Sidecars {
+		noteEnv(sidecar.Env, layout.SidecarContainer(sidecar, i))
+	}
+	for _, volume := range slices.Concat(spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes) {
+		for _, file := range downwardAPIFiles(volume) {
+			note(file.ResourceFieldRef, "")
+		}
+	}
+	return read
 }
 
 // leastRequest returns the smallest request that the LimitRanges admit with a limit. Zero means the default limit.

@@ -16,9 +16,13 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 	const one, four = "{requests: {memory: 1Gi}}", "{requests: {memory: 4Gi}, limits: {memory: 6Gi}}"
 	const sidecar = "sidecars: [{image: i, command: [c], computeResources: " + one + "}],"
 	const readsRequest = one + ", env: [{name: HEAP, valueFrom: {resourceFieldRef: {resource: requests.memory}}}]"
+	const half, busy = "{requests: {cpu: 500m}}", "{image: i, command: [c], computeResources: {requests: {cpu: 100m}}"
+	const ofFirst = "resourceFieldRef: {resource: requests.memory, containerName: step-unnamed-0}"
+	const env, files = "env: [{name: HEAP, valueFrom: {" + ofFirst + "}}]", "downwardAPI: {items: [{path: heap, " + ofFirst + "}]}"
 	for name, test := range map[string]struct {
 		steps                      []string
 		annotation, limitRange, in string
+		inRun                      string
 		off                        bool
 		want                       string // each container's memory request and limit, or the CPU's if name starts with "cpu"
 	}{
@@ -30,9 +34,20 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 		"cpu has its own step":   {steps: []string{"{requests: {cpu: 2}}", "{requests: {cpu: 500m, memory: 1Gi}}"}, want: "2/0 0/0"},
 		"a sidecar is kept":      {steps: []string{one, one}, in: sidecar, want: "1Gi/0 0/0 1Gi/0"},
 		"a step reads its own":   {steps: []string{one, readsRequest, four}, want: "0/0 1Gi/0 3Gi/6Gi"},
-		"container minimum":      {steps: []string{one, four}, limitRange: "{type: Container, min: {memory: 512Mi}}", want: "512Mi/0 3584Mi/6Gi"},
-		"pod minimum":            {steps: []string{one, one}, limitRange: "{type: Pod, min: {memory: 1536Mi}}", want: "1Gi/0 512Mi/0"},
-		"pod ratio":              {steps: []string{one, four}, limitRange: "{type: Pod, maxLimitRequestRatio: {memory: 2}}", want: "1Gi/0 4Gi/6Gi"},
+		"another step reads it":  {steps: []string{one, one + ", " + env, four}, want: "1Gi/0 0/0 3Gi/6Gi"},
+		"a sidecar reads it":     {steps: []string{one, four}, in: "sidecars: [" + busy + ", " + env + "}],", want: "1Gi/0 3Gi/6Gi 0/0"},
+		"a volume reads it":      {steps: []string{one, four}, in: "volumes: [{name: v, " + files + "}],", want: "1Gi/0 3Gi/6Gi"},
+		"the pod's env reads it": {steps: []string{one, four}, inRun: "podTemplate: {" + env + "},", want: "1Gi/0 3Gi/6Gi"},
+		"a pod volume reads it":  {steps: []string{one, four}, inRun: "podTemplate: {volumes: [{name: v, " + files + "}]},", want: "1Gi/0 3Gi/6Gi"},
+		"a workspace reads it": {
+			steps: []string{one, four}, in: "workspaces: [{name: w}],", inRun: "workspaces: [{name: w, projected: {sources: [{" + files + "}]}}],",
+			want: "1Gi/0 3Gi/6Gi",
+		},
+		"cpu beside a sidecar":    {steps: []string{half, half, "{}"}, in: "sidecars: [" + busy + "}],", want: "500m/0 500m/0 0/0 100m/0"},
+		"cpu beside a native one": {steps: []string{half, half}, in: "sidecars: [" + busy + ", restartPolicy: Always}],", want: "500m/0 500m/0"},
+		"container minimum":       {steps: []string{one, four}, limitRange: "{type: Container, min: {memory: 512Mi}}", want: "512Mi/0 3584Mi/6Gi"},
+		"pod minimum":             {steps: []string{one, one}, limitRange: "{type: Pod, min: {memory: 1536Mi}}", want: "1Gi/0 512Mi/0"},
+		"pod ratio":               {steps: []string{one, four}, limitRange: "{type: Pod, maxLimitRequestRatio: {memory: 2}}", want: "1Gi/0 4Gi/6Gi"},
 		"limit ratio": {
 			steps: []string{"{limits: {memory: 2Gi}}", four}, limitRange: "{type: Container, maxLimitRequestRatio: {memory: 2}}", want: "1Gi/2Gi 3Gi/6Gi",
 		},
@@ -41,7 +56,7 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 		for _, resources := range test.steps {
 			steps += "{image: i, command: [c], computeResources: " + resources + "},"
 		}
-		run := parseRun(t, "{taskSpec: {"+test.in+"steps: ["+steps+"]}}")
+		run := parseRun(t, "{"+test.inRun+"taskSpec: {"+test.in+"steps: ["+steps+"]}}")
 		run.Annotations = map[string]string{crds.AnnotationReserveLargestStep: test.annotation}
 		spec, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{})
 		if failed != nil {
