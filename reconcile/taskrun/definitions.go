@@ -33,7 +33,8 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 		ref.Resolver = o.config.DefaultResolver
 	}
 	_, failed := taskspec.Source(run, taskspec.Config{Namespace: o.config.Namespace, ResolverEnabled: o.config.resolverEnabled})
-	if failed != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
+	pending := run.IsPending() && !run.HasStarted() && !crds.AwaitsRepository(run, run.Status.Annotations)
+	if failed != nil || o.Pod == nil && (pending || run.IsCancelled()) {
 		return nil //nolint:nilerr // the planner reports an invalid reference, and a pending or cancelled run needs no Task
 	}
 	scope := l.resolutionScope(o)

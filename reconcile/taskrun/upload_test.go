@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,6 +29,29 @@ func TestRunWithAnUnfinishedUploadFailsWithoutAPod(t *testing.T) {
 			c.wantCondition(crds.TaskRunReasonFailed, "the upload of this run's files did not complete")
 			if got := c.countCalls("create pod"); got != 0 {
 				t.Errorf("%d pods were created", got)
+			}
+		})
+	}
+}
+
+func TestPendingRunReportsItsTasksRepositoryToTheCommand(t *testing.T) {
+	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {annotations: {%s}}, spec: {steps: [{image: i, command: [c]}]}}"
+	for document, want := range map[string]string{
+		fmt.Sprintf(task, "millrace.dev/workspace-repository: none"): `TaskRunPending map[millrace.dev/definition-repository:none]`,
+		fmt.Sprintf(task, ""):                         `TaskRunPending map[millrace.dev/definition-repository:]`,
+		"{apiVersion: tekton.dev/v1, kind: Pipeline}": `TaskRunResolutionFailed map[]`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, files := newCluster(t, `{metadata: {name: run, labels: {millrace.dev/uploading: awaits-repository}},
+  spec: {status: TaskRunPending, taskRef: {resolver: git, params: [{name: path, value: task}]}}}`), map[string]string{}
+			c.rec.deps.Resolution = fetchFrom(files)
+			time.Sleep(5 * time.Second)
+			c.settleAt(crds.TaskRunReasonResolvingTaskRef)
+			files["task"] = document
+			c.settle(nil)
+			run := c.server.run
+			if got := fmt.Sprint(run.Succeeded().Reason, " ", run.Status.Annotations); got != want || c.pod() != nil || run.Status.TaskSpec != nil {
+				t.Errorf("got %s, want %s and a run that has not started", got, want)
 			}
 		})
 	}

@@ -124,8 +124,11 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 }
 
 func (p *planner) stayPending() Plan {
-	pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", p.Run.Name))
-	return p.withMetadataPatch(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
+	return p.withMetadataPatch(p.writeStatus("spec.status keeps the run from starting", p.pendingStatus()))
+}
+
+func (p *planner) pendingStatus() crds.PipelineRunStatus {
+	return p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", p.Run.Name)))
 }
 
 // awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it.
@@ -133,6 +136,9 @@ func (p *planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(p.Run.CreationTimestamp.Time, p.now)
 	if left <= 0 || !p.Run.IsPending() {
 		return p.withMetadataPatch(p.failUnstartedRun(failure.New(crds.PipelineRunReasonFailed, pure.UploadUnfinished)))
+	}
+	if crds.AwaitsRepository(p.Run, p.Run.Status.Annotations) {
+		return p.reportRepository(left)
 	}
 	plan := p.stayPending()
 	plan.Requeue = left

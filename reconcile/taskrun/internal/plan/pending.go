@@ -1,26 +1,42 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 
 	"millrace/crds"
 	"millrace/internal/pure"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-func (pl planner) stayPending() Plan {
+func (pl planner) stayPending(runStatus crds.TaskRunStatus) Plan {
 	pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", pl.Run.Name))
-	return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(pl.Run.Status, pending))
+	return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(runStatus, pending))
 }
 
-// awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it.
+// awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it. If the
+// command asks, it first stores the repository that the run would inherit.
 func (pl planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.clock.now)
 	if left <= 0 || !pl.Run.IsPending() {
 		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonFailed, pure.UploadUnfinished))
 	}
-	p := pl.stayPending()
+	runStatus := pl.Run.Status
+	if crds.AwaitsRepository(pl.Run, runStatus.Annotations) {
+		if pl.TaskLookup.Pending {
+			pl.ArrivalAnnotations = nil // a pending run has no place in a queue
+			return pl.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", pl.TaskLookup)
+		}
+		if failed := pl.taskLookupFailure(); failed != nil {
+			return pl.failWithoutRetry(failed)
+		}
+		_, inherited := resolution.Inherited(cmp.Or(pl.Task, &crds.Task{}), pl.Run)
+		repository := map[string]string{crds.StatusDefinitionRepository: inherited[crds.AnnotationWorkspaceRepository]}
+		runStatus.Annotations = pure.Merged(runStatus.Annotations, repository)
+	}
+	p := pl.stayPending(runStatus)
 	p.Requeue = left
 	return p
 }

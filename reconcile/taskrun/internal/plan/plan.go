@@ -89,7 +89,7 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():
 		return pl.awaitUpload()
 	case run.IsPending() && !run.HasStarted():
-		return pl.stayPending()
+		return pl.stayPending(run.Status)
 	case retryPolicyOf(&pl.Observation).inBackoff(now):
 		return pl.awaitRetry(run.Status, run.Status.RetriesStatus)
 	case o.GroupWait != nil:

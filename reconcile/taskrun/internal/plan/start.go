@@ -35,18 +35,10 @@ func (pl planner) planWithoutPod() Plan {
 		}
 		return pl.createPod("the run has no pod", nil, runStatus)
 	}
-	_, failed := taskspec.Source(pl.Run, pl.config.Task)
-	switch {
-	case pl.TaskLookup.Pending:
+	if pl.TaskLookup.Pending {
 		return pl.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", pl.TaskLookup)
-	case pl.TaskLookup.Rejected != nil:
-		failed = &failure.Error{Reason: crds.TaskRunReasonResourceVerificationFailed, Message: pl.TaskLookup.Rejected.Error()}
-	case errors.Is(pl.TaskLookup.Err, resolution.ErrInvalid):
-		failed = &failure.Error{Reason: crds.TaskRunReasonTaskFailedValidation, Message: pl.TaskLookup.Err.Error()}
-	case pl.TaskLookup.Err != nil:
-		failed = failure.Unresolved("error when listing tasks for taskRun %s: %v", pl.Run.Name, pl.TaskLookup.Err)
 	}
-	if failed != nil {
+	if failed := pl.taskLookupFailure(); failed != nil {
 		return pl.failAttempt(failed)
 	}
 	written := taskspec.Written(pl.Run, pl.Task)
@@ -61,6 +53,20 @@ func (pl planner) planWithoutPod() Plan {
 		return pl.failWithTaskMetadata(failed)
 	}
 	return pl.joinConcurrencyGroupOrStart(spec)
+}
+
+// taskLookupFailure returns why a completed lookup gave the run no task, or nil.
+func (pl planner) taskLookupFailure() *failure.Error {
+	_, failed := taskspec.Source(pl.Run, pl.config.Task)
+	switch {
+	case pl.TaskLookup.Rejected != nil:
+		failed = &failure.Error{Reason: crds.TaskRunReasonResourceVerificationFailed, Message: pl.TaskLookup.Rejected.Error()}
+	case errors.Is(pl.TaskLookup.Err, resolution.ErrInvalid):
+		failed = &failure.Error{Reason: crds.TaskRunReasonTaskFailedValidation, Message: pl.TaskLookup.Err.Error()}
+	case pl.TaskLookup.Err != nil:
+		failed = failure.Unresolved("error when listing tasks for taskRun %s: %v", pl.Run.Name, pl.TaskLookup.Err)
+	}
+	return failed
 }
 
 // startRun stores the resolved task and the start time before it creates the pod. After a crash,

@@ -1,0 +1,29 @@
+package planner
+
+import (
+	"cmp"
+	"time"
+
+	"millrace/crds"
+	"millrace/internal/pure"
+	"millrace/reconcile/resolution"
+)
+
+// reportRepository stores the repository that a pending run would inherit, so that millrace run knows where to upload.
+// left is how much longer the run waits for that upload.
+func (p *planner) reportRepository(left time.Duration) Plan {
+	if p.Lookup.Pending {
+		waiting := *p
+		waiting.Arrival = "" // a pending run has no place in a queue
+		return waiting.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", p.Lookup)
+	}
+	if _, f := pipelineSpec(&p.Observation, p.config); f != nil {
+		return p.withMetadataPatch(p.failUnstartedRun(f))
+	}
+	_, inherited := resolution.Inherited(cmp.Or(p.Pipeline, &crds.Pipeline{}), p.Run)
+	status := p.pendingStatus()
+	status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusDefinitionRepository: inherited[crds.AnnotationWorkspaceRepository]})
+	plan := p.withMetadataPatch(p.writeStatus("millrace run waits for the Pipeline's repository", status))
+	plan.Requeue = left
+	return plan
+}
