@@ -19,6 +19,8 @@ type RegistryWorkspaces struct {
 	Workspaces []RegistryWorkspace `json:"workspaces,omitempty"`
 	// AllowIncomplete lets the run's steps start although files conflict or are lost, as cleanup and downloads must.
 	AllowIncomplete bool `json:"allowIncomplete,omitempty"`
+	// IgnoreOwners lets a pod that is not root get every user's files as its own, as a download needs.
+	IgnoreOwners bool `json:"ignoreOwners,omitempty"`
 	// Lost lists the changes of earlier tasks that the inputs lack.
 	Lost []LostFiles `json:"lost,omitempty"`
 }

@@ -35,6 +35,7 @@ type transfer struct {
 	group          *layers.FSGroup
 	exclude        string
 	allowConflicts bool
+	ignoreOwners   bool
 	repository     *layers.Repository
 }
 
@@ -72,6 +73,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	})
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
 	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
+	flags.BoolVar(&t.ignoreOwners, "ignore_owners", false, "take ownership of the files, unless run as root")
 	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
 	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	connect := addRepositoryFlags(flags)
@@ -98,7 +100,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 func (t transfer) volume(i int) layers.Workspace {
 	return layers.Workspace{
 		Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()),
-		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), AllowConflicts: t.allowConflicts,
+		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), AllowConflicts: t.allowConflicts, IgnoreOwners: t.ignoreOwners,
 	}
 }
 

@@ -30,12 +30,15 @@ type extractor struct {
 	// write changes the time.
 	dirs      map[string]*tar.Header
 	checksums map[string]checksum // of the regular files
+
+	takesOwnership bool
 }
 
 func newExtractor(w Workspace) (*extractor, error) {
 	root, err := openTree(w.Dir)
 	return &extractor{
 		tree: root, dir: w.Dir, group: w.Group, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}, checksums: map[string]checksum{},
+		takesOwnership: w.IgnoreOwners && os.Geteuid() != 0,
 	}, err
 }
 
@@ -66,7 +69,9 @@ func (e *extractor) applyArchive(archive *tar.Reader, record func(name string, c
 		if size += header.Size; header.Size > maxLayerBytes || size > maxLayerBytes || entries > 2*maxFiles {
 			return errors.New("the layer exceeds the size limits")
 		}
-		e.group.apply(header)
+		if e.group.apply(header); e.takesOwnership {
+			header.Uid = os.Geteuid()
+		}
 		c, err := e.changeFor(header, archive)
 		if err == nil {
 			err = record(header.Name, c)

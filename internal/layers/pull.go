@@ -32,6 +32,8 @@ type Workspace struct {
 	Exclude Exclusion
 	// AllowConflicts makes Pull keep one of the versions of a path that cannot be merged.
 	AllowConflicts bool
+	// IgnoreOwners makes a user other than root the owner of all that it pulls, instead of failing.
+	IgnoreOwners bool
 }
 
 // Pull fills an empty workspace from the manifests with the given digests.

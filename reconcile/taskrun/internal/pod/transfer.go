@@ -33,6 +33,9 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 		SecurityContext: transferSecurityContext(b.Config, inputs),
 		VolumeMounts:    []corev1.VolumeMount{{Name: transferVolume, MountPath: transferDir + "/state"}},
 	}
+	if registry.IgnoreOwners {
+		shared.Args = append(shared.Args, "-ignore_owners")
+	}
 	for _, c := range b.Credentials {
 		shared.VolumeMounts = append(shared.VolumeMounts,
 			corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: crds.PathCredentialSecrets + "/" + c.Secret, ReadOnly: true})
