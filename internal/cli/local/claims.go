@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"millrace/crds"
@@ -45,6 +46,33 @@ func (s *Session) claimLabels(run metav1.Object, workspace string, template *cor
 	default:
 		return labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
 	}
+}
+
+// bindClaims replaces the template of each uploaded or downloaded workspace with the name of a PVC that createClaims
+// creates, unless the workspace passes through the registry. A rerun keeps its templates, which stand for its source's files.
+func (s *Session) bindClaims(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) error {
+	var operations []patchOperation
+	bindings := bindingsOf(run)
+	for i := range bindings {
+		b, template := &bindings[i], bindings[i].VolumeClaimTemplate
+		if template == nil || !s.plan.transfers(b.Name) || registry.Find(b.Name) != nil || isRerun(run) {
+			continue
+		}
+		name := run.GetGenerateName() + rand.String(10)
+		s.plan.claims = append(s.plan.claims, &corev1.PersistentVolumeClaim{
+			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: s.claimLabels(run, b.Name, template), Annotations: template.Annotations},
+			Spec:       template.Spec,
+		})
+		b.VolumeClaimTemplate, b.PersistentVolumeClaim = nil, &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}
+		operations = append(operations, patchOperation{"op": "replace", "path": fmt.Sprint("/spec/workspaces/", i), "value": b})
+	}
+	if len(operations) == 0 {
+		return nil
+	}
+	if err := s.patchRun(ctx, run, operations); err != nil {
+		return fmt.Errorf("bind the run's PVCs: %w", err)
+	}
+	return nil
 }
 
 // createClaims deletes the PVCs that earlier runs no longer need, and creates those of run.

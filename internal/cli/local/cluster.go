@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -121,6 +122,17 @@ func (s *Session) runRequest(request *rest.Request, kind string) *rest.Request {
 	return request.AbsPath("/apis", crds.APIVersion).Namespace(s.Namespace).Resource(strings.ToLower(kind) + "s")
 }
 
+// A patchOperation is one element of a JSON patch.
+type patchOperation map[string]any
+
+func (s *Session) patchRun(ctx context.Context, run metav1.Object, operations []patchOperation) error {
+	patch, err := json.Marshal(operations)
+	if err != nil {
+		return err
+	}
+	return s.runRequest(s.API.Patch(types.JSONPatchType), kindOf(run)).Name(run.GetName()).Body(patch).Do(ctx).Error()
+}
+
 // deleteRun also works after an interrupt. The garbage collector deletes what the run owns.
 func (s *Session) deleteRun(ctx context.Context, run metav1.Object) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
@@ -150,12 +162,15 @@ func (s *Session) withHelper(ctx context.Context, helper *crds.TaskRun, use func
 // awaitHelper waits until the helper's step runs, and reports why if that takes long.
 func (s *Session) awaitHelper(ctx context.Context, name string) (c container, err error) {
 	start, checked, reported := time.Now(), time.Now(), ""
-	err = s.poll(ctx, name, func(helper *crds.TaskRun) (bool, error) {
+	err = poll(ctx, s, crds.KindTaskRun, name, func(helper *crds.TaskRun) (bool, error) {
 		switch steps := helper.Status.Steps; {
 		case helper.IsDone():
 			return false, fmt.Errorf("the pod that copies the files did not start: %s", helper.Succeeded().Message)
 		case len(steps) > 0 && steps[0].Running != nil:
 			c = container{helper.Status.PodName, steps[0].Container, name}
+			if warning := helper.Status.Annotations[crds.StatusWorkspaceWarning]; warning != "" {
+				s.printf("millrace: warning: %s\n", warning)
+			}
 			return true, nil
 		case time.Since(checked) < time.Second:
 			return false, nil
@@ -177,16 +192,16 @@ func (s *Session) awaitHelper(ctx context.Context, name string) (c container, er
 	return c, err
 }
 
-// poll reads a helper until done returns true or an error. It retries an outage for a minute.
-func (s *Session) poll(ctx context.Context, name string, done func(*crds.TaskRun) (bool, error)) error {
+// poll reads a run until done returns true or an error. It retries an outage for a minute.
+func poll[T any](ctx context.Context, s *Session, kind, name string, done func(*T) (bool, error)) error {
 	lastRead := time.Now()
 	backoff := wait.Backoff{Duration: 50 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}
 	return backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
-		helper, err := call.Get[crds.TaskRun](ctx, s.runRequest(s.API.Get(), crds.KindTaskRun).Name(name), crds.KindTaskRun)
+		run, err := call.Get[T](ctx, s.runRequest(s.API.Get(), kind).Name(name), kind)
 		switch {
 		case err == nil:
 			lastRead = time.Now()
-			return done(helper)
+			return done(run)
 		case apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || time.Since(lastRead) > time.Minute:
 			return false, err
 		default:

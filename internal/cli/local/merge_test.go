@@ -48,7 +48,7 @@ type trip struct {
 func newTrip(t *testing.T, source string, outputs ...string) *trip {
 	t.Helper()
 	tr := planTrip(t, source, outputs...)
-	_, err := tr.uploadAll(t.Context(), tr.run)
+	_, err := tr.uploadAll(t.Context(), tr.run, crds.RegistryWorkspaces{})
 	must(t, err)
 	tr.cluster.stderr.Reset()
 	return tr

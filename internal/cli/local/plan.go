@@ -1,6 +1,6 @@
 // Package local connects a run to the user's machine: it uploads directories, downloads files and opens shells.
 //
-//	create the run, pending ─▶ create PVCs ─▶ upload ─▶ start the run ─▶ (shells) ─▶ download
+//	create the run, pending ─▶ choose PVCs or a registry ─▶ upload ─▶ start the run ─▶ (shells) ─▶ download
 //
 // Files pass through a helper TaskRun, whose one step mounts the PVCs and waits. The step has the image and the
 // security context of a step that uses the workspace, so it has the same user and passes the same admission. The
@@ -13,6 +13,7 @@
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
 //  4. An upload is the tree as it was at one moment (snapshot.go), without the ignored files (ignore.go).
 //  5. A download writes only inside its directory, and destroys nothing that exists only there (merge.go).
+//  6. Files go to a registry only if the run would use that repository without the command (registry.go).
 package local
 
 import (
@@ -158,6 +159,10 @@ func (p *Plan) Apply(run, written metav1.Object) error {
 		annotations[crds.AnnotationDebug] = "true"
 	}
 	for _, s := range p.sources {
+		if isRerun(run) {
+			return fmt.Errorf("-w %s: a rerun continues with the files of its source run; remove the flag, or the annotation %s",
+				s.workspace, crds.AnnotationRerunOf)
+		}
 		b := binding(run, s.workspace)
 		if b == nil {
 			return fmt.Errorf("-w %s: no task that runs uses this workspace; remove the flag", s.workspace)
@@ -204,6 +209,14 @@ func (p *Plan) downloaded() (workspaces []string) {
 		}
 	}
 	return workspaces
+}
+
+func (p *Plan) transfers(workspace string) bool {
+	return slices.Contains(p.uploaded(), workspace) || slices.Contains(p.downloaded(), workspace)
+}
+
+func isRerun(run metav1.Object) bool {
+	return kindOf(run) == crds.KindPipelineRun && run.GetAnnotations()[crds.AnnotationRerunOf] != ""
 }
 
 func (p *Plan) isEmpty() bool { return len(p.sources) == 0 && len(p.outputs) == 0 && !p.debug }

@@ -2,12 +2,14 @@ package local
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"millrace/crds"
 	"millrace/reconcile/call"
@@ -24,23 +26,72 @@ func keepsInputs(run metav1.Object) bool {
 		!slices.ContainsFunc(bindingsOf(run), func(b crds.WorkspaceBinding) bool { return registry.Find(b.Name) != nil && b.EmptyDir == nil })
 }
 
-// registryOf returns the workspaces that will pass through a registry. A dry run shows the cluster's default.
+// needsDefinition reports whether a Pipeline or Task that is not in the files decides where the plan's files go.
+func (p *Plan) needsDefinition(run metav1.Object) bool {
+	var refers bool
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		refers = run.Spec.PipelineRef != nil
+	case *crds.TaskRun:
+		refers = run.Spec.TaskRef != nil
+	}
+	_, decided := run.GetAnnotations()[crds.AnnotationWorkspaceRepository]
+	return refers && !decided && !isRerun(run) &&
+		slices.ContainsFunc(bindingsOf(run), func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil && p.transfers(b.Name) })
+}
+
+// A runState holds the fields of a TaskRun or PipelineRun that show where its files are.
+type runState struct {
+	metav1.PartialObjectMetadata `json:",inline"`
+
+	Status struct {
+		Conditions  crds.Conditions   `json:"conditions"`
+		Annotations map[string]string `json:"annotations"`
+	} `json:"status"`
+}
+
+// firstStatusTimeout is how long the controller has to write any status. A run with spec.managedBy may never get one.
+const firstStatusTimeout = 30 * time.Second
+
+// registryOf returns the workspaces of a created run that will pass through a registry. Admission has added the cluster's
+// default, and the controller reports what the run will inherit.
 func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
-	body, err := json.Marshal(run)
+	if !crds.AwaitsRepository(run, nil) {
+		return crds.RegistryWorkspacesOf(run.GetAnnotations(), bindingsOf(run))
+	}
+	start, inherited, reported := time.Now(), "", ""
+	err := poll(ctx, s, kindOf(run), run.GetName(), func(state *runState) (answered bool, _ error) {
+		inherited, answered = state.Status.Annotations[crds.StatusDefinitionRepository]
+		switch condition, hasStatus := state.Status.Conditions.Get(crds.ConditionSucceeded); {
+		case condition.Status == corev1.ConditionFalse:
+			return false, fmt.Errorf("the run failed before it started: %s", condition.Message)
+		case answered:
+			return true, nil
+		case strings.HasPrefix(condition.Reason, "Resolving"):
+			if condition.Message != reported {
+				reported = condition.Message
+				s.printf("-- %s\n", reported)
+			}
+			return false, nil
+		case !hasStatus && time.Since(start) < firstStatusTimeout:
+			return false, nil
+		}
+		// An older controller leaves the run pending without an answer. A PVC is the one choice that no definition forbids.
+		inherited = crds.NoWorkspaceRepository
+		s.printf("millrace: warning: the controller did not report the definition's %s, so the files use a PVC; "+
+			"upgrade the controller, or set that annotation on the run\n", crds.AnnotationWorkspaceRepository)
+		return true, nil
+	})
 	if err != nil {
 		return crds.RegistryWorkspaces{}, err
 	}
-	request := s.runRequest(s.API.Post(), kindOf(run)).Param("dryRun", metav1.DryRunAll).SetHeader("Content-Type", "application/json").Body(body)
-	admitted, err := call.Get[metav1.PartialObjectMetadata](ctx, request, kindOf(run))
-	if err != nil {
-		return crds.RegistryWorkspaces{}, fmt.Errorf("create %s: %w", kindOf(run), err)
-	}
-	return crds.RegistryWorkspacesOf(admitted.Annotations, bindingsOf(run))
+	return crds.RegistryWorkspacesOf(labels.Merge(labels.Set{crds.AnnotationWorkspaceRepository: inherited}, run.GetAnnotations()), bindingsOf(run))
 }
 
 // useRegistry binds those of a helper's workspaces that pass through the registry, and reports whether there are any.
 func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
-	assigned := crds.RegistryWorkspaces{Repository: registry.Repository}
+	assigned := registry
+	assigned.Workspaces = nil
 	for i, b := range helper.Spec.Workspaces {
 		if w := registry.Find(b.Name); w != nil {
 			assigned.Workspaces = append(assigned.Workspaces, *w)
@@ -57,7 +108,7 @@ func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 func (s *Session) push(ctx context.Context, c container, registry crds.RegistryWorkspaces) (crds.RegistryWorkspaces, error) {
 	// The container exits while the command runs, so the command's own outcome means nothing.
 	_ = s.call(ctx, c, nil, nil, "stop")
-	err := s.poll(ctx, c.taskRun, func(helper *crds.TaskRun) (bool, error) {
+	err := poll(ctx, s, crds.KindTaskRun, c.taskRun, func(helper *crds.TaskRun) (bool, error) {
 		if helper.IsFailed() {
 			return false, fmt.Errorf("push the uploaded files: %s", helper.Succeeded().Message)
 		}
@@ -72,25 +123,29 @@ func (s *Session) push(ctx context.Context, c container, registry crds.RegistryW
 	return registry, err
 }
 
-// finalFiles returns the workspaces of a completed run that pass through a registry, with their last files as inputs.
+// finalFiles returns the workspaces of a completed run that pass through a registry, with their last files as inputs. A
+// download takes what there is, because the files of a failed run are often the ones that the user needs.
 func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
-	if !slices.ContainsFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate != nil }) {
+	templates := slices.DeleteFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate == nil })
+	if len(templates) == 0 {
 		return crds.RegistryWorkspaces{}, nil
 	}
-	type completedRun struct {
-		metav1.PartialObjectMetadata `json:",inline"`
-
-		Status struct {
-			Annotations map[string]string `json:"annotations"`
-		} `json:"status"`
-	}
-	completed, err := call.Get[completedRun](ctx, s.runRequest(s.API.Get(), kindOf(run)).Name(run.GetName()), kindOf(run))
+	completed, err := call.Get[runState](ctx, s.runRequest(s.API.Get(), kindOf(run)).Name(run.GetName()), kindOf(run))
 	if err != nil {
 		return crds.RegistryWorkspaces{}, err
 	}
-	registry, err := crds.RegistryWorkspacesOf(completed.Annotations, bindingsOf(run))
-	if _, pushed := completed.Status.Annotations[crds.StatusWorkspaceOutputs]; !pushed && registry.Repository != "" {
+	// A PipelineRun's status has the decision that counts, which a rerun takes from its source.
+	registry, err := crds.RegistryWorkspacesOf(labels.Merge(completed.Annotations, completed.Status.Annotations), bindingsOf(run))
+	if err != nil {
+		return registry, err
+	}
+	if i := slices.IndexFunc(templates, func(name string) bool { return registry.Find(name) == nil }); i >= 0 {
+		return registry, fmt.Errorf("--out: workspace %q did not pass through a registry, so nothing is downloaded; "+
+			"if any task ran, its files are on the run's PVC", templates[i])
+	}
+	if _, pushed := completed.Status.Annotations[crds.StatusWorkspaceOutputs]; !pushed {
 		s.printf("millrace: warning: the run ended before it pushed its files, so --out copies only what it started with\n")
 	}
-	return registry.WithOutputs(completed.Status.Annotations), err
+	registry.AllowIncomplete, registry.IgnoreOwners = true, true
+	return registry.WithOutputs(completed.Status.Annotations), nil
 }

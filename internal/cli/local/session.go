@@ -2,20 +2,15 @@ package local
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -64,7 +59,7 @@ func (s *Session) scopeFlags() string {
 	return strings.TrimSpace("-n " + s.Namespace + " " + s.KubectlFlags)
 }
 
-// Prepare changes a run before its creation: it makes the run pending, and names the PVCs that Start creates.
+// Prepare changes a run before its creation: it makes the run pending, and labels it if it must wait for the command.
 func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 	if s.plan.isEmpty() {
 		return nil
@@ -78,25 +73,10 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 	case *crds.TaskRun:
 		run.Spec.Status = crds.TaskRunSpecStatusPending
 	}
-	if len(s.plan.sources) > 0 {
+	if s.plan.needsDefinition(run) {
+		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUploading: crds.UploadingAwaitsRepository}))
+	} else if len(s.plan.sources) > 0 {
 		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUploading: "true"}))
-	}
-	registry, err := s.registryOf(ctx, run)
-	if err != nil {
-		return err
-	}
-	for _, workspace := range slices.Concat(s.plan.uploaded(), s.plan.downloaded()) {
-		if registry.Find(workspace) != nil { // a Pipeline in the cluster must not move the files elsewhere
-			run.SetAnnotations(labels.Merge(run.GetAnnotations(), labels.Set{crds.AnnotationWorkspaceRepository: registry.Repository}))
-		} else if b := binding(run, workspace); b.VolumeClaimTemplate != nil {
-			template := b.VolumeClaimTemplate
-			name := run.GetGenerateName() + rand.String(10)
-			s.plan.claims = append(s.plan.claims, &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: s.claimLabels(run, workspace, template), Annotations: template.Annotations},
-				Spec:       template.Spec,
-			})
-			b.VolumeClaimTemplate, b.PersistentVolumeClaim = nil, &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}
-		}
 	}
 	return nil
 }
@@ -123,27 +103,30 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	if (len(s.plan.sources) > 0 || s.plan.debug) && run.GetAnnotations()[crds.AnnotationChainsSigned] == "" {
 		return errors.New("the cluster's controller does not support -w ./DIR and --debug; upgrade it to this command's version")
 	}
+	registry, err := s.registryOf(ctx, run)
+	if err != nil {
+		return err
+	}
+	if err := s.bindClaims(ctx, run, registry); err != nil {
+		return err
+	}
 	if err := s.createClaims(ctx, run); err != nil {
 		return err
 	}
-	uploaded, err := s.uploadAll(ctx, run)
+	uploaded, err := s.uploadAll(ctx, run, registry)
 	if err != nil {
 		return err
 	}
 	// The test keeps a cancellation that arrived during the upload.
-	operations := []map[string]string{{"op": "test", "path": "/spec/status", "value": kindOf(run) + "Pending"}, {"op": "remove", "path": "/spec/status"}}
-	if len(s.plan.sources) > 0 {
-		operations = append(operations, map[string]string{"op": "remove", "path": "/metadata/labels/" + strings.ReplaceAll(crds.LabelUploading, "/", "~1")})
+	operations := []patchOperation{{"op": "test", "path": "/spec/status", "value": kindOf(run) + "Pending"}, {"op": "remove", "path": "/spec/status"}}
+	if run.GetLabels()[crds.LabelUploading] != "" {
+		operations = append(operations, patchOperation{"op": "remove", "path": "/metadata/labels/" + strings.ReplaceAll(crds.LabelUploading, "/", "~1")})
 	}
 	if uploaded != "" {
 		path := "/metadata/annotations/" + strings.ReplaceAll(crds.AnnotationWorkspaceInputs, "/", "~1")
-		operations = append(operations, map[string]string{"op": "add", "path": path, "value": uploaded})
+		operations = append(operations, patchOperation{"op": "add", "path": path, "value": uploaded})
 	}
-	patch, err := json.Marshal(operations)
-	if err != nil {
-		return err
-	}
-	if err := s.runRequest(s.API.Patch(types.JSONPatchType), kindOf(run)).Name(run.GetName()).Body(patch).Do(ctx).Error(); err != nil {
+	if err := s.patchRun(ctx, run, operations); err != nil {
 		return fmt.Errorf("start the run, unless it was cancelled: %w", err)
 	}
 	return nil

@@ -25,6 +25,8 @@ import (
 // A fakeCluster answers a session's requests. Its pod keeps the workspaces in a directory.
 type fakeCluster struct {
 	requests     []string
+	sent         []string // the requests' bodies
+	run          string   // the run "r-1", as JSON
 	denied       bool
 	helperStatus string
 	volumes      string
@@ -37,15 +39,18 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	request, body := r.Method+" "+path.Base(r.URL.Path), "{}"
 	if r.Body != nil {
-		if sent, _ := io.ReadAll(r.Body); strings.Contains(string(sent), "run-uid") {
+		sent, _ := io.ReadAll(r.Body)
+		if f.sent = append(f.sent, string(sent)); strings.Contains(string(sent), "run-uid") {
 			request += " owned by the run"
+		} else if strings.Contains(string(sent), `"/spec/status"`) {
+			request = "start the run"
 		}
 	}
 	switch {
 	case strings.HasSuffix(request, "accessreviews"):
 		body = fmt.Sprintf(`{"kind":"SelfSubjectAccessReview","status":{"allowed":%t}}`, !f.denied)
-	case r.URL.Query().Has("dryRun"):
-		body = `{"kind":"PipelineRun"}`
+	case strings.HasSuffix(request, "r-1"):
+		body = f.run
 	case strings.Contains(r.URL.Path, "taskruns"):
 		body = `{"kind":"TaskRun","metadata":{"name":"helper"},"status":` + f.helperStatus + `}`
 	}
@@ -73,7 +78,7 @@ func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand
 func newTestSession(t *testing.T, outputs ...string) (*Session, *fakeCluster, *crds.PipelineRun) {
 	t.Helper()
 	inNewDir(t, "src/main.go=package main")
-	f := &fakeCluster{volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
+	f := &fakeCluster{run: "{}", volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
 	plan, _, err := NewPlan([]string{"source=./src,into=app"}, outputs, false)
 	must(t, err)
 	run := decode[crds.PipelineRun](t, `{metadata: {generateName: r-, name: r-1, uid: run-uid}, spec: {workspaces: [{name: source, volumeClaimTemplate: {}}]}}`)
@@ -88,17 +93,17 @@ func newTestSession(t *testing.T, outputs ...string) (*Session, *fakeCluster, *c
 
 func TestRunStartsOnlyAfterTheUploadAndOwnsEverything(t *testing.T) {
 	s, f, run := newTestSession(t, "source:missing=none", "source:app=out")
+	must(t, s.Start(t.Context(), run))
 	if b := run.Spec.Workspaces[0]; !run.IsPending() || b.VolumeClaimTemplate != nil || b.PersistentVolumeClaim.ClaimName != s.plan.claims[0].Name {
 		t.Errorf("the run is not pending with its own PVC: %+v", run.Spec)
 	}
-	must(t, s.Start(t.Context(), run))
 	if err := s.Download(t.Context(), run); err == nil || err.Error() != "--out source:missing: not found\x1b[2J" {
 		t.Errorf("Download returned %q", err)
 	}
 	want := []string{
-		"GET persistentvolumeclaims", "POST persistentvolumeclaims owned by the run",
+		"PATCH r-1", "GET persistentvolumeclaims", "POST persistentvolumeclaims owned by the run",
 		"POST taskruns owned by the run", "GET helper", "unpack /workspace/source/app",
-		"DELETE helper", "PATCH r-1",
+		"DELETE helper", "start the run",
 		"POST taskruns owned by the run", "GET helper", "pack /workspace/source/missing", "pack /workspace/source/app", "DELETE helper",
 	}
 	if diff := cmp.Diff(want, f.requests); diff != "" {
@@ -139,7 +144,7 @@ func TestFailedUploadDeletesTheRunWithoutStartingIt(t *testing.T) {
 		err := s.Start(ctx, run)
 		interrupt()
 		requests := strings.Join(f.requests, "; ")
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(requests, "PATCH") || !strings.HasSuffix(requests, "DELETE r-1") {
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(requests, "start the run") || !strings.HasSuffix(requests, "DELETE r-1") {
 			t.Errorf("got %v after %s, want %q and a deleted run", err, requests, want)
 		}
 	}
@@ -147,6 +152,7 @@ func TestFailedUploadDeletesTheRunWithoutStartingIt(t *testing.T) {
 
 func TestDownloadThatEndsEarlyIsAnError(t *testing.T) {
 	s, _, run := newTestSession(t, "source:.=out")
+	must(t, s.Start(t.Context(), run))
 	s.exec = func(context.Context, container, remotecommand.StreamOptions, ...string) error { return nil }
 	if err := s.Download(t.Context(), run); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("got %v", err)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"k8s.io/client-go/tools/remotecommand"
+
+	"millrace/crds"
 )
 
 func TestUploadIsTheTreeOfOneMoment(t *testing.T) {
@@ -20,7 +22,7 @@ func TestUploadIsTheTreeOfOneMoment(t *testing.T) {
 		}
 		return tr.cluster.exec(ctx, c, streams, args...)
 	}
-	_, err := tr.uploadAll(t.Context(), tr.run)
+	_, err := tr.uploadAll(t.Context(), tr.run, crds.RegistryWorkspaces{})
 	must(t, err)
 	if got := describeTree(t, tr.workspace); got != "added=n ci.log=Created e=NEW" {
 		t.Errorf("uploaded %s", got)
@@ -39,7 +41,7 @@ func TestUploadOfFilesThatAreBeingWritten(t *testing.T) {
 			tr := planTrip(t, ".")
 			t.Setenv("COUNT", t.TempDir()+"/count")
 			wrapGit(t, `if [ $1 = rev-parse ]; then echo >>"$COUNT"; n=$(grep -c '' "$COUNT"); `+c.script+`; fi; "$git" "$@"`)
-			_, err := tr.uploadAll(t.Context(), tr.run)
+			_, err := tr.uploadAll(t.Context(), tr.run, crds.RegistryWorkspaces{})
 			message := tr.cluster.stderr.String()
 			if err != nil {
 				message = err.Error()

@@ -22,13 +22,9 @@ import (
 // uploadAll fills the new PVCs. Some storage creates volumes that only root can write to. A helper that runs as root then
 // makes them writable by every user, like an emptyDir. If the workspaces pass through a registry, uploadAll returns the
 // run's value of crds.AnnotationWorkspaceInputs.
-func (s *Session) uploadAll(ctx context.Context, run metav1.Object) (inputs string, err error) {
+func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) (inputs string, err error) {
 	if len(s.plan.sources) == 0 {
 		return "", nil
-	}
-	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), bindingsOf(run))
-	if err != nil {
-		return "", err
 	}
 	helper := newHelper(run, s.plan.uploaded(), false)
 	snapshots := make([]*snapshot, len(s.plan.sources))
