@@ -51,6 +51,8 @@ const (
 	StatusWorkspaceWarning      = "millrace.dev/workspace-warning"  // how the files that a TaskRun got may differ from a PVC's; read by describe and run
 	StatusWorkspaceProblems     = "millrace.dev/workspace-problems" // a run's WorkspaceProblems; also read by rerun
 	StatusWorkspaceSaving       = "millrace.dev/workspace-saving"   // the outcome of a stopped attempt while its pod pushes its files, as JSON
+	// StatusDefinitionRepository is the AnnotationWorkspaceRepository that a pending run would inherit, or "". See AwaitsRepository.
+	StatusDefinitionRepository = "millrace.dev/definition-repository"
 )
 
 // The command run writes these annotations on a run, and its children inherit them. See PreventSigning.

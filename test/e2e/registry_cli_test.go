@@ -89,8 +89,8 @@ func (s registrySpace) commandObeysTheDefinitionsRepository(cli string) {
 		for _, entry := range entries {
 			repositories = append(repositories, entry.Name())
 		}
-		claims := strings.Count(s.must("get", "taskruns,pipelineruns", "--selector=!tekton.dev/pipelineTask", "-o", "jsonpath={.items[*].spec.workspaces}"), "claimName")
-		if got := fmt.Sprint(strings.ReplaceAll(report, "\n", " "), claims, repositories); got != test.want {
+		bindings := s.must("get", "taskruns,pipelineruns", "--selector=!tekton.dev/pipelineTask", "-o", "jsonpath={.items[*].spec.workspaces}")
+		if got := fmt.Sprint(strings.ReplaceAll(report, "\n", " "), strings.Count(bindings, "claimName"), repositories); got != test.want {
 			s.t.Errorf("got %q, want %q for %s:\n%s", got, test.want, test.run, output)
 		}
 	}
@@ -105,7 +105,8 @@ func (s registrySpace) downloadReadsEveryUsersFiles(cli string) {
 
 func (s registrySpace) downloadNeedsNoRoot(cli string) {
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
-	const restricted = "runAsUser: 1234, runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}"
+	const restricted = "runAsUser: 1234, runAsNonRoot: true, allowPrivilegeEscalation: false, " +
+		"capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}"
 	s.createPipeline("p", s.host+"/"+s.ns, runsAs(restricted, fileTask("a", "", "umask 77; id -u >report")))
 	_, report := s.download(cli, runThatRefers("PipelineRun", "pipelineRef: {name: p}"), 0)
 	s.expectOutput(report, "1234\n")
