@@ -108,9 +108,14 @@ func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 func (s *Session) push(ctx context.Context, c container, registry crds.RegistryWorkspaces) (crds.RegistryWorkspaces, error) {
 	// The container exits while the command runs, so the command's own outcome means nothing.
 	_ = s.call(ctx, c, nil, nil, "stop")
+	reported := ""
 	err := poll(ctx, s, crds.KindTaskRun, c.taskRun, func(helper *crds.TaskRun) (bool, error) {
 		if helper.IsFailed() {
 			return false, fmt.Errorf("push the uploaded files: %s", helper.Succeeded().Message)
+		}
+		if message := helper.Succeeded().Message; message != reported && strings.Contains(message, " is retrying") {
+			reported = message
+			s.printf("-- The upload is waiting: %s\n", message)
 		}
 		if steps := helper.Status.Steps; len(steps) > 0 && steps[0].Running != nil {
 			_ = s.call(ctx, c, nil, nil, "stop") // the first request may have been lost

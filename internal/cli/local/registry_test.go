@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/remotecommand"
@@ -132,4 +133,18 @@ func TestDownloadFailsIfTheRunChoseAPVCAfterAll(t *testing.T) {
 	if err := s.Download(t.Context(), run); !strings.Contains(fmt.Sprint(err), `workspace "source" did not pass through a registry`) || len(f.requests) != 1 {
 		t.Errorf("got %v after %v", err, f.requests)
 	}
+}
+
+func TestUploadReportsARetriedPushOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, f, _ := newTestSession(t)
+		s.exec = func(context.Context, container, remotecommand.StreamOptions, ...string) error { return nil }
+		f.helperStatus = `{"conditions":[{"type":"Succeeded","status":"Unknown","message":"the push is retrying: HTTP 503"}]}`
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := s.push(ctx, container{taskRun: "helper"}, crds.RegistryWorkspaces{})
+		if got := f.stderr.String(); err == nil || got != "-- The upload is waiting: the push is retrying: HTTP 503\n" {
+			t.Errorf("got %v, and printed %q", err, got)
+		}
+	})
 }
