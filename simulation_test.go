@@ -16,6 +16,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -114,7 +115,8 @@ func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.
 func simulateWith(t *testing.T, p simulation.Plan, program simulation.Program, grants []simulation.Grant) (r *simulation.Result) {
 	t.Helper()
 	silenceKlog(t)
-	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter from the global source
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker process, so that a printed plan repeats its failure
+	rand.Seed(int64(p.Seed))                        //nolint:staticcheck // client-go draws its jitter from the global source
 	synctest.Test(t, func(*testing.T) {
 		r = simulation.Simulate(p, simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
 	})
