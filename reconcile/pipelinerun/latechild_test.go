@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
 // insertChild stores a child of task a, as if a crashed controller's create request had just reached the server.
@@ -70,4 +71,26 @@ func TestCompletedChildThatAppearsAfterTheRunEndsIsIgnored(t *testing.T) {
 			t.Errorf("%d decodes, and %q", c.decodedPRs-decodes, c.Calls[len(calls):])
 		}
 	})
+}
+
+// A previous leader created task b's TaskRun and did not record it, and the new leader's cache lacks it too.
+func TestFinallyWaitsForAnUncachedChildOfAStoppingRun(t *testing.T) {
+	for stop, want := range map[string]string{"": "b", "StoppedRunFinally": "b", "CancelledRunFinally": "b!"} {
+		c := startControlledRun(t, "", `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, STEPS}], finally: [{name: f, STEPS}]}`)
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
+		c.Faults[len(c.Calls)], c.frozen = fakeapi.LostReply, true
+		if _, err := c.rec.Reconcile(t.Context(), runKey); err == nil {
+			t.Fatal("the reply to the create was not lost")
+		}
+		c.frozen, c.late = false, nil
+		c.restart()
+		if stop == "" {
+			c.setCondition("run-c", corev1.ConditionFalse, "Failed")
+		} else {
+			c.setCondition("run-c", corev1.ConditionTrue, "Succeeded")
+			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"`+stop+`"}}`)
+		}
+		must(c.rec.Reconcile(t.Context(), runKey))
+		c.wantUnfinished(want)
+	}
 }

@@ -42,9 +42,12 @@ func (p *planner) afterStatusWrite(actions []Action) []Action {
 }
 
 // lookUpAllChildren plans to list the children from the API server before plan is
-// executed. An uncached child of a previous leader takes a slot, and fail fast must cancel it.
+// executed. An uncached child of a previous leader takes a slot, and fail fast must cancel it. In a run that ends early,
+// its task looks skipped, and finally would start beside it.
 func (p *planner) lookUpAllChildren(plan Plan) Plan {
-	needsAll := p.dag.FailedFirst != "" || p.dag.Controls.HasLimits() && plan.createsChild()
+	mayHaveUnknownChild := func(t *dag.Task) bool { return !t.Final && (!t.Recorded || t.Matrix != nil) }
+	needsAll := p.dag.FailedFirst != "" ||
+		plan.createsChild() && (p.dag.Controls.HasLimits() || p.dag.EndsEarly() && slices.ContainsFunc(p.dag.Tasks, mayHaveUnknownChild))
 	if p.AllChildrenKnown || !needsAll {
 		return Plan{}
 	}
@@ -54,7 +57,7 @@ func (p *planner) lookUpAllChildren(plan Plan) Plan {
 			kinds = append(kinds, t.Kind())
 		}
 	}
-	return Plan{Why: "the run has scheduling controls and may have uncached children", Kinds: kinds}
+	return Plan{Why: "the next step depends on all children, and some may be uncached", Kinds: kinds}
 }
 
 // siblingFailedMessage returns the status message of a child that fail fast cancels.
