@@ -73,6 +73,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 				test(newRegistrySpace(newSpace(t), secure), cli)
 			})
 		}
+		registryOutcomes(t, secure, cli)
 		t.Run("PlainHTTP", func(t *testing.T) {
 			t.Parallel()
 			newRegistrySpace(newSpace(t), plain).plainHTTPWorksWithWarnings()

@@ -1,0 +1,133 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// registryOutcomes checks that a run ends as it would on a PVC, or fails with a cause and a remedy.
+func registryOutcomes(t *testing.T, registry testRegistry, cli string) {
+	t.Helper()
+	for name, test := range map[string]func(registrySpace, string){
+		"Saved": registrySpace.stoppedAttemptsSaveTheirFiles, "Cancelled": registrySpace.finallySeesWhatACancelledTaskWrote,
+		"Lost": registrySpace.lostFilesStopTheirUsers, "FailedPull": registrySpace.failedPullIsNotIgnored,
+		"ConflictBeforeFinally": registrySpace.finallyRunsDespiteAConflict, "Retried": registrySpace.retriedPushNamesItsCause,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newRegistrySpace(newSpace(t), registry), cli)
+		})
+	}
+}
+
+// hangs follows a script that has written its files. See untilHangs.
+const hangs = "; echo hangs >&2; sleep 600 & wait"
+
+func (s registrySpace) untilHangs(taskRun string) {
+	s.t.Helper()
+	eventually(s.t, taskRun+" to hang", func() bool {
+		log, _ := s.try("", "logs", taskRun+"-pod", "-c", "step-s")
+		return strings.Contains(log, "hangs")
+	})
+}
+
+// withSecondStep adds a step to the result of fileTask.
+func withSecondStep(task, fields string) string {
+	return strings.TrimSuffix(task, "]}},") + ", {name: second, image: busybox, " + fields + "}]}},"
+}
+
+func (s registrySpace) stoppedAttemptsSaveTheirFiles(string) {
+	const ignored, skipped = "onError: continue", "command: [touch, /workspace/w/skipped]"
+	// The second step ends as soon as the pod is stopped, and the push must still wait for the first.
+	slowToStop := func(file string) string { return fmt.Sprintf("trap 'sleep 2; touch %s; exit 1' TERM", file) + hangs }
+	outOfMemory := strings.Replace(fileTask("oom", ignored, "touch oom; tail /dev/zero"), "image: busybox,",
+		"image: busybox, computeResources: {limits: {memory: 32Mi}},", 1)
+	run := s.pipelineRun("r", "", withSecondStep(fileTask("timeout", ignored+", timeout: 45s", slowToStop("timeout")), skipped)+
+		withSecondStep(fileTask("deleted", ignored, slowToStop("deleted")), skipped)+withSecondStep(outOfMemory, skipped)+
+		withSecondStep(fileTask("image", ignored, "touch image"), "imagePullPolicy: Never, command: [c]")+
+		`{name: nested, onError: continue, timeout: 45s, workspaces: [{name: w}], pipelineSpec: {workspaces: [{name: w}], tasks: [`+
+		fileTask("inner", "", "touch nested"+hangs)+`]}},`+
+		fileTask("check", "runAfter: [timeout, deleted, oom, image, nested]", "ls | xargs"), "")
+	run = strings.Replace(run, "busybox, imagePullPolicy: Never", "localhost/absent, imagePullPolicy: Never", 1)
+	eventually(s.t, "the feature flag to apply", func() bool {
+		_, err := s.try(run, "create", "-f", "-")
+		return err == nil
+	})
+	s.untilHangs("r-deleted")
+	s.must("delete", "pod", "r-deleted-pod", "--wait=false")
+	s.completes("pipelinerun/r", "", "Succeeded", "Failed: 5 (Ignored: 5)")
+	s.wantOut("r-check", "deleted nested oom timeout")
+	s.completes("taskrun/r-timeout", "", "TaskRunTimeout")
+	s.untilNoPod("r-timeout")
+}
+
+func (s registrySpace) finallySeesWhatACancelledTaskWrote(string) {
+	s.create(s.pipelineRun("r", "", fileTask("apply", "", "echo env-42 >state"+hangs), fileTask("destroy", "", "cat state")))
+	s.untilHangs("r-apply")
+	s.must("patch", "pipelinerun/r", "--type=merge", "-p", `{"spec": {"status": "CancelledRunFinally"}}`)
+	s.completes("pipelinerun/r", "", "Cancelled")
+	s.completes("taskrun/r-apply", "", "TaskRunCancelled")
+	s.wantOut("r-destroy", "env-42")
+}
+
+func (s registrySpace) lostFilesStopTheirUsers(cli string) {
+	const lost = `the changes of task "scan (r-scan)" to workspace "w" are lost (pod "r-scan-pod" was deleted before its steps completed)`
+	s.create(s.pipelineRun("r", "",
+		fileTask("scan", "onError: continue, workspaces: [{name: w, subPath: reports}]", "echo found >findings; test $(context.taskRun.name) != r-scan || { true"+
+			hangs+"; }")+fileTask("docs", "runAfter: [scan], workspaces: [{name: w, subPath: docs}]", "echo built | tee page")+
+			fileTask("gate", "runAfter: [docs], onError: continue", "cat reports/findings docs/page | xargs"),
+		fileTask("clean", "", "cat docs/page")))
+	s.untilHangs("r-scan")
+	s.until("r-scan", "running", firstStepRuns)
+	s.must("delete", "pod", "r-scan-pod", "--force")
+	s.completes("pipelinerun/r", "", "Failed", `task "gate": `+lost+"; run that task again")
+	s.wantOut("r-clean", "built")
+	if out, _ := millrace(s.t, cli, "describe", "-n", s.ns, "r"); !strings.Contains(out, "Files of clean: the changes of task") {
+		s.t.Errorf("describe does not say that finally missed files:\n%s", out)
+	}
+	second := s.rerunFailed(cli, "r")
+	s.completes("pipelinerun/"+second, "", "Succeeded")
+	s.wantOut(second+"-gate", "found built")
+}
+
+func (s registrySpace) failedPullIsNotIgnored(string) {
+	s.create(s.pipelineRun("r", "", fileTask("clone", "", "echo secret >main")+
+		`{name: pause, runAfter: [clone], onError: continue, taskSpec: {steps: [{name: s, image: busybox, script: "true`+hangs+`"}]}},`+
+		fileTask("scan", "runAfter: [pause], onError: continue", "grep secret main >findings"), ""))
+	s.untilHangs("r-pause")
+	if err := os.RemoveAll(filepath.Join(s.storage, "docker/registry/v2/repositories", s.ns)); err != nil {
+		s.t.Fatal(err)
+	}
+	s.until("r-pause", "running", firstStepRuns)
+	s.must("delete", "pod", "r-pause-pod", "--wait=false")
+	s.completes("pipelinerun/r", "", "Failed", `task "scan": workspace "w": `, "no longer in the registry, so run the whole pipeline again")
+	s.completes("taskrun/r-scan", "", "WorkspacePullFailed")
+}
+
+func (s registrySpace) finallyRunsDespiteAConflict(string) {
+	const cache = "mkdir -p node_modules/.cache; echo $(context.taskRun.name) >node_modules/.cache/index"
+	tasks := fileTask("setup", "", "echo env-42 >env-id") + fileTask("lint", "runAfter: [setup]", cache) + fileTask("test", "runAfter: [setup]", cache)
+	for run, annotations := range map[string]string{"all": "", "excluded": "millrace.dev/workspace-exclude: node_modules/.cache"} {
+		s.create(s.pipelineRun(run, annotations, tasks, fileTask("teardown", "", "echo destroying $(cat env-id)")))
+	}
+	s.completes("pipelinerun/all", "", "Failed", `task "teardown" ran on incomplete files`, `"node_modules/.cache/index"`, "runAfter")
+	s.completes("pipelinerun/excluded", "", "Succeeded")
+	for _, run := range []string{"all", "excluded"} {
+		s.completes("taskrun/"+run+"-teardown", "", "Succeeded")
+		s.wantOut(run+"-teardown", "destroying env-42")
+	}
+}
+
+func (s registrySpace) retriedPushNamesItsCause(string) {
+	s.host = serveOnNode(s.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	s.create(s.pipelineRun("r", "", fileTask("a", "onError: continue, timeout: 45s", "touch file"), ""))
+	s.untilMessage("taskrun/r-a", `"workspace-push" is retrying after an error: `)
+	s.completes("pipelinerun/r", "", "Failed", `task "a": `, "503")
+	s.completes("taskrun/r-a", "", "WorkspacePushFailed")
+}
