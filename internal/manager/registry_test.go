@@ -16,7 +16,8 @@ func TestWarningAboutPlainHTTPNeedsAnUnlistedPrivateAddress(t *testing.T) {
 		{"none", "10.0.0.1:5000/ci", false}, {"auto", "r.example/ci", false}, {"auto", "none", false}, {"auto", "", false},
 	} {
 		policy, err := plainhttp.Parse(c.policy)
-		if got := plainHTTPWarning(policy, c.repository); err != nil || strings.Contains(got, "10.0.0.1:5000 over plain HTTP") != c.want || c.want != (got != "") {
+		got := plainHTTPWarning(policy, c.repository)
+		if err != nil || strings.Contains(got, "10.0.0.1:5000 over plain HTTP") != c.want || c.want != (got != "") {
 			t.Errorf("%s with %s: got the warning %q (%v)", c.repository, c.policy, got, err)
 		}
 	}

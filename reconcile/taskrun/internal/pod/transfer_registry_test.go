@@ -11,12 +11,12 @@ func TestTransferGetsTheRegistrySettings(t *testing.T) {
 	run := &crds.TaskRun{}
 	run.Namespace = "team"
 	for want, config := range map[string]Config{
-		"":                                       {WorkspacePlainHTTP: "auto"},
-		" -plain_http none -ca_certificates PEM": {WorkspacePlainHTTP: "none", RegistryCertificates: "PEM"},
+		"-repository r.example/ci/team":                                       {WorkspacePlainHTTP: "auto"},
+		"-repository r.example/ci/team -plain_http none -ca_certificates PEM": {WorkspacePlainHTTP: "none", RegistryCertificates: "PEM"},
 	} {
 		b := podBuilder{Run: run, Config: config}
-		if got := strings.Join(b.registryArgs("r.example/ci/$(context.namespace)"), " "); got != "-repository r.example/ci/team"+want {
-			t.Errorf("got %q, want the repository r.example/ci/team and %q", got, want)
+		if got := strings.Join(b.registryArgs("r.example/ci/$(context.namespace)"), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
