@@ -15,7 +15,8 @@ func testCommandAndUsers(t *testing.T, cli string, newSpace func(*testing.T) reg
 	t.Run("Repository", func(t *testing.T) { newSpace(t).commandObeysTheDefinitionsRepository(cli) }) // it changes the cluster's default
 	for name, test := range map[string]func(registrySpace, string){
 		"OutOfSeveralUsers": registrySpace.downloadReadsEveryUsersFiles, "OutWithoutRoot": registrySpace.downloadNeedsNoRoot,
-		"OutAfterConflict": registrySpace.downloadSurvivesAConflict, "Users": registrySpace.filesPassBetweenUsers,
+		"OutConflict": registrySpace.downloadSurvivesAConflict, "OutLost": registrySpace.downloadSurvivesLostFiles,
+		"Users": registrySpace.filesPassBetweenUsers,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -118,6 +119,26 @@ func (s registrySpace) downloadSurvivesAConflict(cli string) {
 	s.expectOutput(report, "ok\n")
 	_, warning, _ := strings.Cut(output, "millrace: warning: ")
 	s.expectParts(warning, `changed "file" differently`, "Downloaded 2 files")
+}
+
+func (s registrySpace) downloadSurvivesLostFiles(cli string) {
+	dir, command := s.project(cli, s.pipelineRun("r", "", fileTask("a", "", "echo ok >report")+fileTask("b", "runAfter: [a]", "sleep 3600"), ""), "")
+	var output strings.Builder
+	cmd := command("--out", "w:.=out")
+	cmd.Stderr = &output
+	if err := cmd.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	const second = "--selector=tekton.dev/pipelineTask=b"
+	eventually(s.t, "the second task to run", func() bool {
+		return s.must("get", "taskruns", second, "-o", "jsonpath={.items[*].status.conditions[0].reason}") == "Running"
+	})
+	s.must("delete", "pods", second, "--force", "--grace-period=0")
+	_ = cmd.Wait()
+	report, _ := os.ReadFile(filepath.Join(dir, "out/report"))
+	s.expectOutput(fmt.Sprint(string(report), cmd.ProcessState.ExitCode()), "ok\n1")
+	_, warning, _ := strings.Cut(output.String(), "millrace: warning: ")
+	s.expectParts(warning, `workspace "w"`, "lost", "Downloaded 1 file")
 }
 
 func (s registrySpace) filesPassBetweenUsers(string) {
