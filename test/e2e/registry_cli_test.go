@@ -10,9 +10,11 @@ import (
 	"testing"
 )
 
-// testCommandAndUsers runs the subtests of this file. newSpace returns a namespace that can use the registry.
-func testCommandAndUsers(t *testing.T, cli string, newSpace func(*testing.T) registrySpace) {
-	t.Run("Repository", func(t *testing.T) { newSpace(t).commandObeysTheDefinitionsRepository(cli) }) // it changes the cluster's default
+// testCommandAndUsers runs the subtests of this file.
+func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
+	t.Helper()
+	// This subtest changes the cluster's default, so it runs alone.
+	t.Run("Repository", func(t *testing.T) { newRegistrySpace(newSpace(t), registry).commandObeysTheDefinitionsRepository(cli) })
 	for name, test := range map[string]func(registrySpace, string){
 		"OutOfSeveralUsers": registrySpace.downloadReadsEveryUsersFiles, "OutWithoutRoot": registrySpace.downloadNeedsNoRoot,
 		"OutConflict": registrySpace.downloadSurvivesAConflict, "OutLost": registrySpace.downloadSurvivesLostFiles,
@@ -20,7 +22,7 @@ func testCommandAndUsers(t *testing.T, cli string, newSpace func(*testing.T) reg
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test(newSpace(t), cli)
+			test(newRegistrySpace(newSpace(t), registry), cli)
 		})
 	}
 }

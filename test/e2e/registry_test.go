@@ -80,9 +80,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		})
 	})
 	t.Run("RequireTLS", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).settingRequiresTLS() })
-	t.Run("CommandAndUsers", func(t *testing.T) {
-		testCommandAndUsers(t, cli, func(t *testing.T) registrySpace { return newRegistrySpace(newSpace(t), secure) })
-	})
+	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {
 		s, node := newWorkerSpace(t)
 		newRegistrySpace(s, secure).filesOutliveTheirNode(node)
