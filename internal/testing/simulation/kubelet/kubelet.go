@@ -24,6 +24,16 @@ type Config struct {
 	Clock func(*corev1.Pod) time.Duration
 	// OnStep is called when a step's command starts. Optional.
 	OnStep func(StepStart)
+	// Files gives pods real files. Optional.
+	Files Files
+}
+
+// Files does the work on files that the model otherwise only pretends to do.
+type Files interface {
+	// Transfer runs a container that pulls or pushes workspaces, and returns its termination message.
+	Transfer(pod types.UID, c corev1.Container) (message string, ok bool)
+	// Step runs when a step's command starts. The step fails if it returns false.
+	Step(s StepStart) (ok bool)
 }
 
 // A StepStart records that a step's command has started. The pod status shows only when the step's container started, which is earlier.

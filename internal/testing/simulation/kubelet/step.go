@@ -276,7 +276,8 @@ func (k *Kubelet) awaitTurn(m *podState, i int) {
 func (k *Kubelet) runProgram(m *podState, i int) {
 	c := m.main[i]
 	filled := m.fill(&c.step)
-	k.cfg.OnStep(StepStart{Pod: m.key, UID: m.uid, Container: c.spec.Name, Words: c.step.words, Env: c.step.env})
+	start := StepStart{Pod: m.key, UID: m.uid, Container: c.spec.Name, Words: c.step.words, Env: c.step.env}
+	k.cfg.OnStep(start)
 	p := c.step.program
 	o, work := outcome{ran: true}, p.sleep
 	if p.fails(p.attempt) {
@@ -286,6 +287,9 @@ func (k *Kubelet) runProgram(m *podState, i int) {
 		}
 	} else {
 		p.oom = false
+	}
+	if k.cfg.Files != nil && !k.cfg.Files.Step(start) {
+		o.code = 1
 	}
 	reason := "Completed"
 	switch {

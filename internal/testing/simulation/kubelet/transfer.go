@@ -58,10 +58,21 @@ func (k *Kubelet) runPull(m *podState, c *container) {
 			k.endInit(m, c, 0, "Completed", `{"conflict":"`+Conflict+`"}`)
 		case m.registryFault == FilesConflict, m.registryFault == PullFails:
 			k.endInit(m, c, 1, "Error", TransferError)
+		case k.cfg.Files != nil:
+			code, reason, message := k.transferFiles(m, c)
+			k.endInit(m, c, code, reason, message)
 		default:
 			k.endInit(m, c, 0, "Completed", "")
 		}
 	})
+}
+
+func (k *Kubelet) transferFiles(m *podState, c *container) (code int32, reason, message string) {
+	message, ok := k.cfg.Files.Transfer(m.uid, c.spec)
+	if !ok {
+		return 1, "Error", message
+	}
+	return 0, "Completed", message
 }
 
 // runningPush returns the container that pushes the workspaces, if it runs.
@@ -90,7 +101,7 @@ func (k *Kubelet) awaitPush(m *podState) {
 	}
 	k.later(m, k.pushTime(m), k.pushTime(m)+time.Millisecond, "push", func(m *podState) {
 		if !m.over() && push.running != nil {
-			m.endPush(push, TransferError)
+			k.endPush(m, push, TransferError)
 			k.settle(m)
 			k.report(m)
 		}
@@ -111,7 +122,7 @@ func (k *Kubelet) stop(m *podState, code int32, then func()) {
 	wait := min(k.pushTime(m), gracePeriod)
 	k.later(m, wait, wait+time.Millisecond, "save", func(m *podState) {
 		if m.saving = false; wait < gracePeriod {
-			m.endPush(push, "the registry is unavailable")
+			k.endPush(m, push, "the registry is unavailable")
 		} else {
 			push.end(137, "Error", "")
 		}
@@ -119,9 +130,13 @@ func (k *Kubelet) stop(m *podState, code int32, then func()) {
 	})
 }
 
-func (m *podState) endPush(push *container, failure string) {
+func (k *Kubelet) endPush(m *podState, push *container, failure string) {
 	if m.registryFault == PushFails {
 		push.end(1, "Error", failure)
+		return
+	}
+	if k.cfg.Files != nil {
+		push.end(k.transferFiles(m, push))
 		return
 	}
 	outputs := map[string]string{}

@@ -1,0 +1,172 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+	"millrace/internal/testing/race"
+	"millrace/internal/testing/simulation"
+	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/testing/simulation/kubelet"
+	"millrace/internal/testing/simulation/schedule"
+)
+
+// The controller runs each random pipeline twice, with the same timeouts, lost pods and ignored failures: on a shared
+// volume, and through a registry that has faults of its own. The steps and transfers work on real files.
+//
+//   - A task that runs on both sees the same files, and a run that fails on the volume does not succeed in the registry.
+//   - A run fails only in the registry if it has a cause for that, and its message then names the workspace.
+//
+// PIPELINES and FROM select the seeds.
+func TestRegistryRunEndsAsOnASharedVolume(t *testing.T) {
+	onlyIf(t)
+	silenceKlog(t)
+	users, outcomes, count := []int{os.Geteuid()}, map[string]int{}, fromEnvironment("PIPELINES", race.Pick(60, 5))
+	if os.Geteuid() == 0 {
+		users = append(users, 1000, 2000)
+	}
+	for i := range count {
+		seed := uint64(firstSeed() + i)
+		t.Run(fmt.Sprint("FROM=", seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := drawFilePipeline(rand.New(rand.NewPCG(seed, 0)), users)
+				if outcomes[compareOutcomes(t, p, schedule.Seed(seed))]++; t.Failed() {
+					t.Log(p)
+				}
+			})
+		})
+	}
+	if t.Log(outcomes); count >= 60 && min(outcomes["both succeed"], outcomes["both fail"], outcomes["only the registry fails"]) == 0 {
+		t.Error("the generator draws none of one kind")
+	}
+}
+
+func compareOutcomes(t *testing.T, p *filePipeline, seed schedule.Seed) (kind string) {
+	t.Helper()
+	files := newRealFiles(t, p)
+	server := runOnBoth(t, files, seed)
+	volume, registry := outcomeIn(server, "volume"), outcomeIn(server, "registry")
+	if volume.Status == corev1.ConditionUnknown || registry.Status == corev1.ConditionUnknown {
+		t.Fatalf("a run has not completed: %+v, %+v\n%s", volume, registry, p)
+	}
+	onVolume, inRegistry := volume.Status == corev1.ConditionTrue, registry.Status == corev1.ConditionTrue
+	// Nothing shows whether equal changes to a new file were appends, so a warning is all that a run can give.
+	if files.appendedToNewFile && warnsOfEqualChanges(server) {
+		return "equal appends to a new file, with a warning"
+	}
+	for _, task := range p.leaves {
+		got, ran := files.seen["registry"][task.name]
+		want, ranOnVolume := files.seen["volume"][task.name]
+		// After a failure, timing decides which tasks run before finally.
+		if ran && ranOnVolume && got != want && (!task.final || inRegistry) || inRegistry && onVolume && ran != ranOnVolume {
+			t.Errorf("task %s ran: %t, and saw\n%sbut on a shared volume it ran: %t, and saw\n%s", task.name, ran, got, ranOnVolume, want)
+		}
+	}
+	switch {
+	case inRegistry && onVolume:
+		return "both succeed"
+	case inRegistry:
+		t.Errorf("the run succeeds, but on a shared volume it fails: %s", volume.Message)
+	case !onVolume:
+		return "both fail"
+	case !p.mayFailInRegistry() || !strings.Contains(registry.Message, "workspace") && !strings.Contains(registry.Message, kubelet.TransferError):
+		t.Errorf("the run succeeds on a shared volume, but fails without a cause: %s", registry.Message)
+	}
+	return "only the registry fails"
+}
+
+func warnsOfEqualChanges(server *apiserver.Server) bool {
+	return slices.ContainsFunc(server.Objects("taskruns"), func(o *apiserver.Object) bool {
+		return strings.Contains(apiserver.As[crds.TaskRun](o).Status.Annotations[crds.StatusWorkspaceWarning], "wrote the same content")
+	})
+}
+
+func outcomeIn(server *apiserver.Server, namespace string) crds.Condition {
+	run, _ := server.Object("pipelineruns", types.NamespacedName{Namespace: namespace, Name: "r"})
+	return apiserver.As[crds.PipelineRun](run).Succeeded()
+}
+
+// runOnBoth runs the pipeline in the namespaces "volume" and "registry" of a simulated cluster.
+func runOnBoth(t *testing.T, files *realFiles, seed schedule.Seed) *apiserver.Server {
+	t.Helper()
+	var kubelets *kubelet.Kubelet
+	agenda, server := schedule.NewAgenda(), apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) { kubelets.OnExchange(e) }})
+	kubelets = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: seed, PodFault: files.podFault, Files: files})
+	create := func(resource string, object any) {
+		_, err := server.Actor("user").Create(resource, object)
+		files.check(err)
+	}
+	create("configmaps", &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "tekton-pipelines", Name: "feature-flags"}, Data: map[string]string{"enable-api-fields": "alpha"},
+	})
+	for _, side := range [][2]string{{"volume", crds.NoWorkspaceRepository}, {"registry", "registry.example/ci"}} {
+		var run crds.PipelineRun
+		files.check(yaml.UnmarshalStrict([]byte(files.pipeline.yaml(side[0], side[1])), &run))
+		create("serviceaccounts", &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: side[0], Name: "default"}})
+		create("pipelineruns", &run)
+	}
+	cluster, stopCluster := context.WithCancel(t.Context())
+	controller, stopController := context.WithCancel(cluster)
+	link, parts := server.Connect("millrace"), sync.WaitGroup{}
+	parts.Go(func() { agenda.Run(cluster) })
+	parts.Go(func() { _ = server.Run(cluster) })
+	parts.Go(func() {
+		defer stopCluster()
+		defer link.Disconnect()
+		files.check(runController(controller, simulation.Machine{
+			PodName: "millrace", Listener: newIdleListener(cluster), Random: func(use string) rand.Source { return seed.Source(use) },
+			RestConfig: &rest.Config{Host: "http://apiserver", Transport: &http.Transport{DialContext: link.Dial, DisableKeepAlives: true}},
+		}, "--leader-elect=false"))
+	})
+	running := func(namespace string) bool {
+		status := outcomeIn(server, namespace).Status
+		return status != corev1.ConditionTrue && status != corev1.ConditionFalse
+	}
+	for start := time.Now(); time.Since(start) < 2*time.Hour && (running("volume") || running("registry")); {
+		time.Sleep(time.Minute)
+	}
+	stopController()
+	parts.Wait()
+	time.Sleep(time.Hour) // lets the goroutines that still sleep exit
+	return server
+}
+
+// An idleListener accepts nothing until it is closed.
+type idleListener struct {
+	closed <-chan struct{}
+	cancel func()
+}
+
+func newIdleListener(ctx context.Context) idleListener {
+	ctx, cancel := context.WithCancel(ctx)
+	return idleListener{ctx.Done(), cancel}
+}
+
+func (l idleListener) Accept() (net.Conn, error) {
+	<-l.closed
+	return nil, net.ErrClosed
+}
+
+func (l idleListener) Close() error {
+	l.cancel()
+	return nil
+}
+
+func (idleListener) Addr() net.Addr { return &net.TCPAddr{} }
