@@ -55,8 +55,8 @@ func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
 func drawFilePipeline(r *rand.Rand, users []int) *filePipeline {
 	p := &filePipeline{annotations: pick(r, "", "", "", `millrace.dev/max-parallel: "1"`, `millrace.dev/fail-fast: "true"`)}
-	regular := 2 + r.IntN(3)
-	for i := range regular + r.IntN(2) {
+	regular := 2 + r.IntN(2)
+	for i := range regular + min(r.IntN(3), 1) {
 		t := &fileTask{name: fmt.Sprint("t", i), final: i == regular, ancestors: map[*fileTask]bool{}}
 		for _, earlier := range p.tasks {
 			if t.final || r.IntN(3) > 0 {
@@ -79,6 +79,12 @@ func drawFilePipeline(r *rand.Rand, users []int) *filePipeline {
 	}
 	for _, t := range p.leaves {
 		t.drawBehaviour(r, users)
+	}
+	if first := p.leaves[0]; r.IntN(2) == 0 { // it creates the files, like a clone
+		*first = fileTask{name: first.name, ancestors: first.ancestors, bound: true, user: first.user}
+		for _, name := range first.visibleFiles() {
+			first.writes = append(first.writes, fileWrite{pick(r, "empty", "write"), name, "ok"})
+		}
 	}
 	// What a task finds of a parallel task's files depends on timing. So it reads none, and a removal or an append meets only its own kind.
 	for _, t := range p.leaves {
@@ -109,7 +115,7 @@ func (t *fileTask) follow(earlier *fileTask) {
 
 func (t *fileTask) drawBehaviour(r *rand.Rand, users []int) {
 	t.bound, t.readOnly, t.subPath, t.user = r.IntN(8) > 0, r.IntN(6) == 0, pick(r, "", "", "x", "y"), pick(r, users...)
-	t.matrix, t.retries, t.tolerated = r.IntN(8) == 0, pick(r, 0, 0, 0, 1), pick(r, 0, 1, 1, 9)
+	t.matrix, t.retries, t.tolerated = r.IntN(5) == 0, pick(r, 0, 0, 0, 1), pick(r, 0, 1, 1, 9)
 	if t.ignoreFailure = r.IntN(6) == 0; r.IntN(3) == 0 {
 		t.failure, t.failures, t.ignoreFailure = pick(r, pick(r, stepFailures...), pick(r, podFaults...)), 1+r.IntN(2), r.IntN(10) > 0
 		if t.retries == 0 && r.IntN(8) == 0 {

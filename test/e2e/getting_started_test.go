@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +26,7 @@ func TestGettingStartedTutorialWorks(t *testing.T) {
 	if os.Getenv("KUBECONFIG") == "" {
 		t.Fatal("KUBECONFIG is not set: this test needs a cluster with Millrace (make test starts one)")
 	}
-	pageShell{t, t.TempDir(), filepath.Dir(program(t))}.follow("use/getting-started.md", "tutorial")
+	pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(program(t))}.follow("use/getting-started.md", "tutorial")
 }
 
 // follow plays the code blocks of a page, which creates the given namespace.
@@ -64,13 +65,14 @@ func readDoc(t *testing.T, name string) string {
 type pageShell struct {
 	t        *testing.T
 	dir, bin string
+	env      []string
 }
 
 func (s pageShell) command(script string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*patience)
 	s.t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", script)
-	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), "PATH="+s.bin+":"+os.Getenv("PATH"))
+	cmd.Dir, cmd.Env = s.dir, slices.Concat(os.Environ(), s.env, []string{"PATH=" + s.bin + ":" + os.Getenv("PATH")})
 	return cmd
 }
 

@@ -16,7 +16,7 @@ func TestLocalFiles(t *testing.T) {
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
 		"Manual": func(s space, cli string) {
-			pageShell{s.t, s.t.TempDir(), filepath.Dir(cli)}.follow("use/local-files.md", "local-files")
+			pageShell{t: s.t, dir: s.t.TempDir(), bin: filepath.Dir(cli)}.follow("use/local-files.md", "local-files")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -35,7 +35,7 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 	dir, _ := s.project(cli, sourceTask("find . -type f | sort | xargs echo; mkdir .git; echo CI | tee .git/HEAD .git/config .env both"),
 		`git init -q; git remote add origin https://git.example.com/a.git; echo .env >.gitignore
 		mkdir svc; echo MINE | tee .env svc/.env svc/main.c both edited deleted`)
-	shell := pageShell{s.t, filepath.Join(dir, "src"), filepath.Dir(cli)}
+	shell := pageShell{t: s.t, dir: filepath.Join(dir, "src"), bin: filepath.Dir(cli)}
 	// The edits follow the upload, and the download's pod has yet to start.
 	out := s.expectExit(shell.command(`millrace run -n `+s.ns+` -f ../run.yaml -w source=. --out source:.=. 2>&1 | tee ci.log |
 		while IFS= read -r line; do echo "$line"; case $line in Uploaded*) echo EDIT | tee both >edited; rm deleted; esac; done`), 0)

@@ -73,6 +73,11 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 				test(newRegistrySpace(newSpace(t), secure), cli)
 			})
 		}
+		t.Run("Manual", func(t *testing.T) {
+			t.Parallel()
+			env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
+			pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: env}.follow("use/registry-workspaces.md", "registry-files")
+		})
 		registryOutcomes(t, secure, cli)
 		t.Run("PlainHTTP", func(t *testing.T) {
 			t.Parallel()
