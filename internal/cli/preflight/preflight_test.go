@@ -58,7 +58,7 @@ func serve(t *testing.T, file string) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
-		"0.4.0": "",
+		"0.4.0": "registry",
 		"0.3.0": "binding binding-a | prestarted | registry",
 		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure",
 		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task",

@@ -16,7 +16,7 @@ const (
 	firstRelease = "0.1.0"
 	// releaseWithoutControls takes any matrix that status.childReferences lists for complete.
 	releaseWithoutControls = "0.2.0"
-	// previousRelease can finish every run that this release starts.
+	// previousRelease can finish every run that this release starts, unless its files are in a registry.
 	previousRelease = "0.4.0"
 )
 
@@ -58,8 +58,10 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn says what the release would do wrong with the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime != nil, release == previousRelease:
+	case r.Status.CompletionTime != nil, release == previousRelease && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
 		return ""
+	case release == previousRelease:
+		return release + " cannot read every newer workspace layer, and would ignore lost files and the settings for TLS"
 	case release == firstRelease:
 		return release + " cannot start or stop newer sidecars, and names some matrix children differently"
 	case release == releaseWithoutControls && r.mayHaveIncompleteMatrix():
