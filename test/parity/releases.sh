@@ -24,7 +24,9 @@ upgrade_from() {
     return
   fi
   unpack_registry
-  UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$'
+  UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e -v ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$' |
+    tee .build/upgrade-registry.log
+  grep -q '^--- PASS' .build/upgrade-registry.log || die "the test did not run, so nothing was upgraded"
 }
 
 case ${1:-} in
