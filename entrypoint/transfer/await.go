@@ -12,8 +12,10 @@ import (
 // awaitSteps waits until no step can change a file. The last step's post file does not show that, because a step that
 // waits writes its own as soon as the pod is stopped. ctx ends at that point, and the kubelet bounds the rest of the wait.
 func awaitSteps(ctx context.Context, postFiles []string) {
+	poll := time.NewTicker(25 * time.Millisecond)
+	defer poll.Stop()
 	for slices.ContainsFunc(postFiles, func(file string) bool { return !isPosted(file) && (ctx.Err() == nil || isAlive(file)) }) {
-		time.Sleep(25 * time.Millisecond)
+		<-poll.C
 	}
 }
 

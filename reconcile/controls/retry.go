@@ -14,12 +14,12 @@ type RetryPolicy struct{ On, Backoff string }
 
 // A Cause is what a retry policy knows about a failed attempt.
 type Cause struct {
-	Reason   crds.TaskRunReason // never FailureIgnored
-	ExitCode int32              // of the first failed step; 0 unless a step's own failure ended the attempt
+	Reason   crds.TaskRunReason `json:"reason"`             // never FailureIgnored
+	ExitCode int32              `json:"exitCode,omitempty"` // of the first failed step; 0 unless a step's own failure ended the attempt
 	// Evicted is set if the cluster stopped the pod, whatever Reason says. Drains, preemption by the
 	// scheduler and NoExecute taints delete the pod. Every deletion counts, because the pod, which
 	// alone shows who deleted it, may be gone before the controller reads it.
-	Evicted bool
+	Evicted bool `json:"evicted,omitempty"`
 }
 
 // Rejection returns why a failure is not retried, or "" if it may be retried.

@@ -97,7 +97,7 @@ func TestDeletedTaskRunLosesWhatItCouldChange(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, runWithFiles(repositoryAnnotation, "tasks: [{name: a, onError: continue, "+task+"}, {name: b, runAfter: [a], FILES}]"))
 			c.settleAll()
-			c.server.Remove(crds.ResourceTaskRuns, "run-a")
+			c.Remove(crds.ResourceTaskRuns, "run-a")
 			c.settleAll()
 			c.wantLost(t, "run-b", want)
 		})
@@ -111,7 +111,7 @@ func TestDeletedTaskRunLosesNothingThatALaterTaskHasPassedOn(t *testing.T) {
 		c.settleAll()
 		c.pushes("run-a")
 		c.settleAll()
-		c.server.Remove(crds.ResourceTaskRuns, "run-a")
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.pushes("run-b")
 		c.settleAll()
 		c.wantLost(t, "run-c", "")
@@ -168,7 +168,8 @@ func TestNestedRunThatTimesOutWaitsForItsTasksFiles(t *testing.T) {
 		c.settleAll()
 		time.Sleep(time.Minute)
 		c.settleAll()
-		c.wantOutcome(t, "run-in", `Unknown PipelineRunStopping: PipelineRun "run-in" failed to finish within "1m0s"; its tasks are saving their workspace files`)
+		c.wantOutcome(t, "run-in",
+			`Unknown PipelineRunStopping: PipelineRun "run-in" failed to finish within "1m0s"; its tasks are saving their workspace files`)
 		c.pushes("run-in-a")
 		c.endsWith("run-in-a", crds.TaskRunReasonCancelled, crds.WorkspaceProblems{})
 		c.settleAll()

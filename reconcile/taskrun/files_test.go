@@ -15,6 +15,8 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
+const pushReport = `{"outputs":{"w":"after"}}`
+
 // startWithFiles starts a child with onError: continue, a timeout of 1m and two steps. It mounts "dir" of the workspace "w".
 func startWithFiles(t *testing.T, inputs crds.RegistryWorkspaces, spec, declaration string) *cluster {
 	t.Helper()
@@ -32,7 +34,8 @@ func startWithFiles(t *testing.T, inputs crds.RegistryWorkspaces, spec, declarat
 func (c *cluster) shows(states ...string) {
 	now, status := metav1.Now(), corev1.PodStatus{Phase: corev1.PodFailed}
 	exited := func(code int32, reason, message string) corev1.ContainerState {
-		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: reason, Message: message, StartedAt: now, FinishedAt: now}}
+		state := corev1.ContainerStateTerminated{ExitCode: code, Reason: reason, Message: message, StartedAt: now, FinishedAt: now}
+		return corev1.ContainerState{Terminated: &state}
 	}
 	const started = `[{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3}`
 	for i, name := range []string{layout.PullContainer, "step-a", "step-b", layout.PushContainer} {
@@ -41,7 +44,7 @@ func (c *cluster) shows(states ...string) {
 			"noImage": {Waiting: &corev1.ContainerStateWaiting{Reason: "InvalidImageName"}},
 			"done":    exited(0, "Completed", started+"]"), "signalled": exited(255, "Error", started+`,{"key":"Signalled","value":"true","type":3}]`),
 			"oom": exited(137, "OOMKilled", ""), "killed": exited(137, "Error", ""), "503": exited(1, "Error", "503"),
-			"pushed": exited(0, "Completed", `{"outputs":{"w":"after"}}`),
+			"pushed": exited(0, "Completed", pushReport),
 		}[states[i]]
 		if !known {
 			state = exited(0, "Completed", states[i])
@@ -124,6 +127,11 @@ func TestAttemptRecordsWhetherItsFilesWereSaved(t *testing.T) {
 			c.shows("", "signalled", "signalled", "503")
 			c.wantFiles("TaskRunTimeout lost:/dir", "were not passed on: 503")
 		}},
+		"StepIgnoresTheSignal": {play: func(c *cluster) {
+			timesOut(c)
+			c.shows("", "killed", "signalled", "killed")
+			c.wantFiles("TaskRunTimeout lost:/dir", "the steps must exit on SIGTERM")
+		}},
 		"TimeoutOfAReader": {declaration: "readOnly: true", play: func(c *cluster) {
 			timesOut(c)
 			c.wantFiles("TaskRunTimeout")
@@ -156,7 +164,7 @@ func TestAttemptRecordsWhetherItsFilesWereSaved(t *testing.T) {
 		"DeletedAfterItsPush": {play: func(c *cluster) {
 			c.shows("", "runs", "runs", "runs")
 			last := c.pod()
-			last.Status.ContainerStatuses[2].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"outputs":{"w":"after"}}`}}
+			last.Status.ContainerStatuses[2].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: pushReport}}
 			delete(c.server.pods, last.Name)
 			c.rec.PodGone(last, true)
 			c.settle(nil)
@@ -179,6 +187,15 @@ func TestAttemptRecordsWhetherItsFilesWereSaved(t *testing.T) {
 		"PullOutOfMemory": {play: func(c *cluster) {
 			c.shows("oom", "waits", "waits", "waits")
 			c.wantFiles("WorkspacePullFailed fails", "raise its memory limit")
+		}},
+		"PullFillsTheDisk": {play: func(c *cluster) {
+			killed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137}}
+			c.kubelet(corev1.PodStatus{
+				Phase: corev1.PodFailed, Reason: "Evicted", Message: "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. ",
+				InitContainerStatuses: []corev1.ContainerStatus{{Name: layout.PullContainer, State: killed}},
+			})
+			c.settle(nil)
+			c.wantFiles("WorkspacePullFailed fails", "exceeds the total limit", "or use a PVC")
 		}},
 		"TimeoutDuringThePull": {play: func(c *cluster) {
 			c.server.log = retrying
@@ -204,7 +221,7 @@ func TestAttemptRecordsWhetherItsFilesWereSaved(t *testing.T) {
 		"PushOutlastsTheTimeout": {play: func(c *cluster) {
 			c.shows("", "done", "done", "runs")
 			c.after(time.Minute)
-			c.pod().Status.ContainerStatuses[2].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"outputs":{"w":"after"}}`}}
+			c.pod().Status.ContainerStatuses[2].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: pushReport}}
 			c.settle(nil)
 			c.wantFiles("Succeeded after")
 		}},
@@ -255,6 +272,26 @@ func TestCleanupRunsOnIncompleteFilesAndSaysSo(t *testing.T) {
 			c.wantFiles("Succeeded after")
 			if got, _ := crds.WorkspaceProblemsOf(c.server.run.Status.Annotations); got.Incomplete != test.wantIncomplete {
 				t.Errorf("got %+v, want %q", got, test.wantIncomplete)
+			}
+		})
+	}
+}
+
+func TestTransferGetsOnlyTheFlagsThatItNeeds(t *testing.T) {
+	for _, allow := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			c := startWithFiles(t, crds.RegistryWorkspaces{AllowIncomplete: allow}, "", "")
+			want := ""
+			if allow {
+				want = "cache,$$x"
+				c.server.userPatch(fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"cache,$x"}}}`, crds.AnnotationWorkspaceExclude))
+				delete(c.server.pods, c.pod().Name)
+				c.settle(nil)
+			}
+			pod := c.pod().Spec
+			pull, push := pod.InitContainers[len(pod.InitContainers)-1], pod.Containers[2]
+			if slices.Contains(pull.Args, "-allow_conflicts") != allow || flagOf(pull, "-exclude") != want || flagOf(push, "-exclude") != want {
+				t.Errorf("the pull got %q and the push %q", pull.Args, push.Args)
 			}
 		})
 	}

@@ -77,10 +77,12 @@ func (s registrySpace) finallySeesWhatACancelledTaskWrote(string) {
 }
 
 func (s registrySpace) lostFilesStopTheirUsers(cli string) {
-	const lost = `the changes of task "scan (r-scan)" to workspace "w" are lost (pod "r-scan-pod" was deleted before its steps completed)`
+	const lost = `the changes of task "scan (r-scan)" to workspace "w" are lost (pod "r-scan-pod" was deleted before its steps completed; ` +
+		"its workspace files were not passed on: its pod is gone)"
 	s.create(s.pipelineRun("r", "",
-		fileTask("scan", "onError: continue, workspaces: [{name: w, subPath: reports}]", "echo found >findings; test $(context.taskRun.name) != r-scan || { true"+
-			hangs+"; }")+fileTask("docs", "runAfter: [scan], workspaces: [{name: w, subPath: docs}]", "echo built | tee page")+
+		fileTask("scan", "onError: continue, workspaces: [{name: w, subPath: reports}]",
+			"echo found >findings; test $(context.taskRun.name) != r-scan || { true"+hangs+"; }")+
+			fileTask("docs", "runAfter: [scan], workspaces: [{name: w, subPath: docs}]", "echo built | tee page")+
 			fileTask("gate", "runAfter: [docs], onError: continue", "cat reports/findings docs/page | xargs"),
 		fileTask("clean", "", "cat docs/page")))
 	s.untilHangs("r-scan")

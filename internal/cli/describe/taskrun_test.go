@@ -37,7 +37,8 @@ func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
 
 func TestEachWarningAboutFilesIsShownOnce(t *testing.T) {
 	join := &Task{Name: "join", filesWarning: "merged"}
-	root := &Task{Name: "run", Tasks: []*Task{{Name: "a"}, join, {Name: "in", Tasks: []*Task{{Name: "b", filesWarning: "merged"}}}, {Name: "z", filesWarning: "lost"}}}
+	nested := &Task{Name: "in", Tasks: []*Task{{Name: "b", filesWarning: "merged"}}}
+	root := &Task{Name: "run", Tasks: []*Task{{Name: "a"}, join, nested, {Name: "z", filesWarning: "lost"}}}
 	for task, want := range map[*Task][]string{root: {"Files of join, in/b: merged", "Files of z: lost"}, join: {"Files of join: merged"}} {
 		if got := filesWarnings(task); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)

@@ -14,7 +14,8 @@ func TestLossOfAnOlderReleaseIsInferred(t *testing.T) {
 		return fmt.Sprintf(`conditions: [{type: Succeeded, status: "False", reason: %s, message: '%s'}], steps: [%s], annotations: {%s: %q}`,
 			reason, message, step, crds.StatusWorkspaceOutputs, outputs)
 	}
-	const exited, oom = `{terminated: {reason: Error, startedAt: "2000-01-01T00:00:00Z"}}`, `{terminated: {reason: OOMKilled, startedAt: "2000-01-01T00:00:00Z"}}`
+	const exited = `{terminated: {reason: Error, startedAt: "2000-01-01T00:00:00Z"}}`
+	const oom = `{terminated: {reason: OOMKilled, startedAt: "2000-01-01T00:00:00Z"}}`
 	pushed := attempt("FailureIgnored", `"step-a" exited`, exited, "1")
 	retried := ", retriesStatus: [{" + pushed + "}]"
 	for status, want := range map[string]string{

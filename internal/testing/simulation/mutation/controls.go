@@ -66,8 +66,8 @@ func controlMutations() []Mutation {
 		{
 			Name: "retry-on-ignored", Description: "a failure is retried although retry-on does not list it", CaughtBy: "I28",
 			Dir: "reconcile/taskrun", Plans: controlPlans(),
-			Old: `cause := status.CauseOf(`,
-			New: `if mutated("retry-on-ignored") { return "" }; cause := status.CauseOf(`,
+			Old: `cause := r.cause(`,
+			New: `if mutated("retry-on-ignored") { return "" }; cause := r.cause(`,
 		},
 		{
 			Name: "retry-on-no-codes", Description: "retry-on never matches an exit code", CaughtBy: "I28",

@@ -457,7 +457,8 @@ func Mutations() []Mutation {
 	f.mu.Lock()
 `,
 		},
-	}, slices.Concat(concurrencyMutations(), fileMutations(), rerunMutations(), cleanupMutations(), prestartMutations(), controlMutations(), quotaMutations())...)
+	}, slices.Concat(concurrencyMutations(), fileMutations(), rerunMutations(), cleanupMutations(),
+		prestartMutations(), controlMutations(), quotaMutations())...)
 }
 
 // distinctPlans returns the simulation plans that the given mutations are tested with, without duplicates.

@@ -18,7 +18,8 @@ func fileMutations() []Mutation {
 		{
 			Name: "loss-stays-nested", Description: "a nested pipeline does not report the files that it lost", CaughtBy: "I31",
 			Dir: "reconcile/pipelinerun", Plans: lostFiles,
-			Old: `crds.WorkspaceProblems{Lost: files.Lost,`, New: `crds.WorkspaceProblems{Lost: map[bool][]crds.LostFiles{false: files.Lost}[mutated("loss-stays-nested")],`,
+			Old: `crds.WorkspaceProblems{Lost: files.Lost,`,
+			New: `crds.WorkspaceProblems{Lost: map[bool][]crds.LostFiles{false: files.Lost}[mutated("loss-stays-nested")],`,
 		},
 		{
 			Name: "finally-trusted", Description: "a run succeeds although finally ran on lost or conflicting files", CaughtBy: "I31",

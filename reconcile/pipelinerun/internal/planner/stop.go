@@ -103,7 +103,8 @@ func (p *planner) cancelAndComplete(f *failure.Failure, childMessage string) Pla
 	}
 	if (!p.Run.IsCancelled() || runinfo.IsNested(p.Run)) && dag.HasUnsavedFiles(p.dag) {
 		plan := cancelAllChildren(p.Children, childMessage)
-		plan.Why, plan.Actions = "the stopped tasks save their files", append(plan.Actions, p.writeStatus("", p.statusBuilder().Saving(f, p.Children)).Actions...)
+		status := p.statusBuilder().Saving(f, p.Children)
+		plan.Why, plan.Actions = "the stopped tasks save their files", append(plan.Actions, p.writeStatus("", status).Actions...)
 		return plan
 	}
 	p.dag.RecordAll()

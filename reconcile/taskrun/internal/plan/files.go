@@ -184,10 +184,10 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	case saved && (ran || condition.Status == corev1.ConditionTrue):
 		problems.Lost = nil
 	case ran && !saved && len(files.writable) > 0: // otherwise the loss of an earlier attempt remains
-		problems.Lost = workspacefiles.Lose(workspacefiles.Author(pl.Run), condition.Message, files.RegistryWorkspaces, files.writable)
 		if !strings.Contains(condition.Message, cause) {
 			condition = status.Failed(crds.TaskRunReason(condition.Reason), condition.Message+"; its workspace files were not passed on: "+cause)
 		}
+		problems.Lost = workspacefiles.Lose(workspacefiles.Author(pl.Run), condition.Message, files.RegistryWorkspaces, files.writable)
 	}
 	if transferFailed || crds.IsWorkspaceFailure(condition.Reason) {
 		problems.Failure = condition.Message
@@ -200,12 +200,12 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	return runStatus, condition
 }
 
-// withTransferFailure names a transfer that failed or was interrupted. A failed step without onError and a cancellation
-// keep their reasons, because the run does not succeed after either.
+// withTransferFailure names a transfer that failed or was interrupted. A cancellation keeps its reason, and so do an
+// eviction and a failed step without onError, because the run does not succeed after any of them.
 func withTransferFailure(c crds.Condition, transfer status.Transfer) crds.Condition {
 	reason := crds.TaskRunReason(c.Reason)
 	switch {
-	case reason == crds.TaskRunReasonCancelled:
+	case reason == crds.TaskRunReasonCancelled, reason == crds.TaskRunReasonPodEvicted:
 	case transfer.Container == layout.PullContainer:
 		reason = crds.TaskRunReasonWorkspacePullFailed
 	case reason == crds.TaskRunReasonTimedOut, reason == crds.TaskRunReasonFailureIgnored:

@@ -48,10 +48,14 @@ func readPush(pod *corev1.Pod) (report pushReport, _ *failure.Error) {
 
 // transferError describes a pull or push that has failed.
 func transferError(container corev1.ContainerStatus) string {
-	if container.State.Terminated.Reason == reasonOOMKilled {
+	switch terminated := container.State.Terminated; {
+	case terminated.Reason == reasonOOMKilled:
 		return exitMessage(container) + "; raise its memory limit in default-container-resource-requirements or the namespace's LimitRange"
+	case terminated.ExitCode == exitCodeKilled && terminated.Message == "":
+		return fmt.Sprintf("%q was killed with its pod; the steps must exit on SIGTERM, and the push must end, within the grace period", container.Name)
+	default:
+		return cmp.Or(terminated.Message, exitMessage(container))
 	}
-	return cmp.Or(container.State.Terminated.Message, exitMessage(container))
 }
 
 // savesWhenStopped is false for a pod of an older release, whose push does not wait for steps that were interrupted.
@@ -93,15 +97,20 @@ type Transfer struct {
 // UnfinishedTransfer returns the pod's running or failed transfer. It returns none if the cluster or a user has stopped the
 // pod, because that is then the cause of the failure.
 func UnfinishedTransfer(pod *corev1.Pod) Transfer {
+	pull, _ := findContainerStatus(pod.Status.InitContainerStatuses, layout.PullContainer)
+	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
+	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") { // a PVC would have held the files
+		return Transfer{Container: layout.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC"}
+	}
 	timedOut := pod.Status.Reason == "DeadlineExceeded"
 	if !pushesWorkspaces(pod) || pod.DeletionTimestamp != nil || pod.Status.Reason != "" && !timedOut || hasStopDeadline(pod) ||
 		disruptionTarget(pod) != "" || lostContainer(pod) {
 		return Transfer{}
 	}
-	switch pull, _ := findContainerStatus(pod.Status.InitContainerStatuses, layout.PullContainer); {
+	switch {
 	case pull.State.Running != nil:
 		return Transfer{Container: layout.PullContainer, Since: pull.State.Running.StartedAt.Time}
-	case pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0:
+	case pullFailed:
 		return Transfer{Container: layout.PullContainer, Error: transferError(pull)}
 	case !allStepsTerminated(pod) || anyStepReceivedSignal(pod) || failedStepBlockingNext(pod) != "":
 		return Transfer{}
@@ -132,7 +141,10 @@ func WithPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) 
 	if terminated == nil || terminated.ExitCode != 0 {
 		return status
 	}
-	var report struct{ Warning, Conflict string }
+	var report struct {
+		Warning  string `json:"warning"`
+		Conflict string `json:"conflict"`
+	}
 	if message := terminated.Message; message != "" && json.Unmarshal([]byte(message), &report) != nil { // the kubelet has truncated it
 		key, text, _ := strings.Cut(message, `":"`)
 		if text += fmt.Sprintf(" (see the log of %q)", layout.PullContainer); key == `{"warning` { // a conflict would come first
