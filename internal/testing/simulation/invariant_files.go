@@ -26,7 +26,10 @@ func ancestorsFilesArrive(f *Facts, report report) Check {
 			}
 		}
 		if e.Resource == "pods" && e.Committed() && e.After != nil && k.pods[e.After.GetUID()] != nil {
-			k.pods[e.After.GetUID()].last = e.After
+			pod := k.pods[e.After.GetUID()]
+			if pod.ran && strings.Contains(text(apiserver.As[corev1.Pod](e.After).Status.InitContainerStatuses), kubelet.Conflict) {
+				k.ranOnIncompleteFiles(pod, fmt.Sprintf("pod %s runs on conflicting files", e.Key))
+			}
 		}
 		if _, after, ok := taskRunUpdate(e); ok {
 			k.seeStatus(after)
@@ -48,11 +51,11 @@ type filesCheck struct {
 
 // A filesPod is a pod whose workspaces pass through a registry.
 type filesPod struct {
-	name    string
-	run     types.UID
-	authors map[string][]string
-	last    *apiserver.Object
-	ran     bool // a command has started
+	name      string
+	run       types.UID
+	authors   map[string][]string
+	inFinally bool
+	ran       bool // a command has started
 	// known is true once the TaskRun's status has shown that all steps started. Otherwise the attempt may have ended before
 	// the kubelet reported that, which no controller can tell from an attempt that never started.
 	known bool
@@ -85,10 +88,9 @@ func (k filesCheck) seeStep(s kubelet.StepStart) {
 	}
 	pod.ran = true
 	var earlier []*filesPod
-	inFinally := false
 	for uid, p := pod.run, k.parent(k.Runs[pod.run].Last); p != nil && p.Children[uid] != nil; uid, p = p.Last.GetUID(), p.Parent {
 		before := tasksBefore(specOf(p), p.Children[uid].Task)
-		inFinally = inFinally || p.isFinally(p.Children[uid].Task)
+		pod.inFinally = pod.inFinally || p.isFinally(p.Children[uid].Task)
 		earlier = append(earlier, k.lastAttempts(p, func(task string) bool { return slices.Contains(before, task) })...)
 	}
 	var problems []string
@@ -99,15 +101,16 @@ func (k filesCheck) seeStep(s kubelet.StepStart) {
 			}
 		}
 	}
-	if strings.Contains(text(apiserver.As[corev1.Pod](pod.last).Status.InitContainerStatuses), kubelet.Conflict) {
-		problems = append(problems, fmt.Sprintf("pod %s runs on conflicting files", s.Pod))
+	if len(problems) > 0 {
+		k.ranOnIncompleteFiles(pod, slices.Min(problems))
 	}
-	switch {
-	case len(problems) == 0:
-	case inFinally:
-		k.forbidSuccess(pod.run, slices.Min(problems))
-	default:
-		k.report("%s", slices.Min(problems))
+}
+
+func (k filesCheck) ranOnIncompleteFiles(pod *filesPod, problem string) {
+	if pod.inFinally {
+		k.forbidSuccess(pod.run, problem)
+	} else {
+		k.report("%s", problem)
 	}
 }
 
