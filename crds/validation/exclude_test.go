@@ -13,6 +13,7 @@ func TestExcludedPathThatCannotMatchIsRejected(t *testing.T) {
 		"./cache": "without ./", "../cache": "without ./", "~/.cache": "without ./", "/workspace/source/cache": "inside the workspace",
 		"$(workspaces.w.path)/cache": "or variables", "a, !b": "not supported", "a/**/b": "not supported", "[a": "close each [",
 		"- a\n- b": "commas between them", `["a", "b"]`: "commas between them", "*.{a,b}": "commas between them",
+		".cache tmp": "commas between them", "a;b": "commas between them", "# not ./this, or [that\na # nor !this": "",
 		strings.Repeat("a,", 3000): "at most 4096 bytes",
 	} {
 		got := Annotations(crds.KindPipelineRun, map[string]string{crds.AnnotationWorkspaceExclude: value})

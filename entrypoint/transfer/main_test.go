@@ -94,6 +94,18 @@ func TestPullAppliesTheFSGroupAsTheKubeletDoesToAPVC(t *testing.T) {
 	}
 }
 
+func TestSpareSlashesInTheRepositoryAreIgnored(t *testing.T) {
+	repository := serveRegistry(t, func(r *http.Request) bool { return !strings.Contains(r.URL.Path, "//") })
+	first := newPod(t.TempDir(), strings.Replace(repository, "/", "//", 1)+"/", "")
+	must(run(t.Context(), first.args("pull")))
+	check(os.WriteFile(filepath.Join(first.files, "file"), []byte("text"), 0o600))
+	second := newPod(t.TempDir(), repository, digestIn(must(run(t.Context(), first.args("push")))))
+	must(run(t.Context(), second.args("pull")))
+	if got := string(must(os.ReadFile(filepath.Join(second.files, "file")))); got != "text" {
+		t.Errorf("the second task sees %q", got)
+	}
+}
+
 func TestPushUsesARotatedLoginAndOutlastsASignal(t *testing.T) {
 	secrets := t.TempDir()
 	check(os.Mkdir(filepath.Join(secrets, "s"), 0o755))

@@ -3,6 +3,7 @@ package main
 import (
 	"flag"
 	"log"
+	"path"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
@@ -22,7 +23,7 @@ func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository
 	})
 	logins := addCredentialFlags(flags)
 	return func() (_ *layers.Repository, err error) {
-		if logins.repository, err = name.NewRepository(*repositoryName); err != nil {
+		if logins.repository, err = name.NewRepository(path.Clean(*repositoryName)); err != nil { // a spare slash would break the URLs
 			return nil, err
 		}
 		return connection.Open(logins.repository, log.Printf, remote.WithAuth(logins))

@@ -28,7 +28,7 @@ func TestFlagsSetTheCAsAndRequireTLS(t *testing.T) {
 		want   string
 	}{
 		{secure, []string{ca, "-plain_http=none"}, "<nil>"},
-		{secure, nil, "is not trusted; put its CA first in the key cert of the ConfigMap config-registry-cert"},
+		{secure, nil, "is not trusted; put its CA in the key cert of the ConfigMap config-registry-cert"},
 		{plain, []string{ca, "-plain_http=none"}, "serves plain HTTP, but TLS is required"},
 		{plain, []string{"-plain_http=127.0.0.1"}, "<nil>"},
 	} {

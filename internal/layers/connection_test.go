@@ -135,12 +135,12 @@ func TestEachServerIsReachedOnlyAsThePolicyAllows(t *testing.T) {
 		{"auto", private, private, "http://10.0.0.1:9000", ""},
 		{"auto", secure, "https://auth.example", "http://[fd00::2]:9000", ""},
 		{"auto", "http://127.0.0.1:5000", "http://127.0.0.1:5001", "http://127.0.0.2:9000", ""},
-		{"auto", service, "", "", "registry.ci.svc:5000 serves plain HTTP, but TLS is required; serve it with TLS, or add registry.ci.svc:5000 to"},
+		{"auto", service, "", "", "registry.ci.svc:5000 serves plain HTTP, but TLS is required; serve it with TLS, or list registry.ci.svc:5000 in"},
 		{"auto", secure, "http://auth.example", "", "refers to http://auth.example, but TLS is required"},
 		{"none", "https://10.0.0.1", "https://10.0.0.2", "https://storage.example", ""},
 		{"none", private, "", "", "10.0.0.1:5000 serves plain HTTP, but TLS is required"},
 		{"none", secure, "http://10.0.0.2", "", "refers to http://10.0.0.2, but TLS is required"},
-		{"none", secure, "", "http://storage.example", "add storage.example to workspace-plain-http"},
+		{"none", secure, "", "http://storage.example", "list storage.example in workspace-plain-http"},
 		{"registry.ci.svc:5000", service, service, "", ""},
 		{"registry.ci.svc:5000", "https://registry.ci.svc:5000", "", "", ""},
 		{"registry.ci.svc:5000", private, "", "", "serves plain HTTP"},
@@ -272,7 +272,7 @@ func TestErrorsNameTheirCauseAndRemedy(t *testing.T) {
 		want    string
 	}{
 		{ping, fail(&tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}), false,
-			"the TLS certificate of 10.0.0.1:5000 is not trusted; put its CA first in the key cert of the ConfigMap config-registry-cert"},
+			"the TLS certificate of 10.0.0.1:5000 is not trusted; put its CA in the key cert of the ConfigMap config-registry-cert"},
 		{download, fail(&tls.CertificateVerificationError{Err: x509.CertificateInvalidError{Reason: x509.Expired}}), false,
 			"the TLS certificate of storage.example is not valid (x509: certificate has expired"},
 		{token, fail(&net.DNSError{Name: "auth.example", Err: "no such host"}), true, "the DNS lookup of auth.example failed (no such host); check the name"},

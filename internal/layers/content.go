@@ -134,8 +134,6 @@ type contentHash struct {
 	gaps []byte // where each run of zeros starts and ends
 }
 
-var zeros [blockSize]byte
-
 func newContentHash() *contentHash { return &contentHash{data: sha256.New()} }
 
 // copy reads one extent's data, and writes it to file unless that is nil. buffer holds whole blocks, or the whole extent.
@@ -160,7 +158,7 @@ func (h *contentHash) copy(file *os.File, data io.Reader, e extent, buffer []byt
 }
 
 func (h *contentHash) add(block []byte, offset int64) {
-	if bytes.Equal(block, zeros[:len(block)]) {
+	if block[0] == 0 && bytes.Equal(block[1:], block[:len(block)-1]) { // only zeros
 		return
 	}
 	if offset != h.end {

@@ -120,7 +120,7 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 	network, isNetwork := errors.AsType[*net.OpError](err)
 	switch {
 	case isCertificate && errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Sprintf("the TLS certificate of %s is not trusted; put its CA first in the key cert of the ConfigMap config-registry-cert, "+
+		return fmt.Sprintf("the TLS certificate of %s is not trusted; put its CA in the key cert of the ConfigMap config-registry-cert, "+
 			"in the controller's namespace, and restart the controller", host), true
 	case isCertificate:
 		return fmt.Sprintf("the TLS certificate of %s is not valid (%v); renew it, or use a name that it lists", host, certificate.Err), true
@@ -141,7 +141,7 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 }
 
 func allowHTTPRemedy(host string) string {
-	return fmt.Sprintf("serve it with TLS, or add %s to %s in the ConfigMap config-defaults", host, plainhttp.Setting)
+	return fmt.Sprintf("serve it with TLS, or list %s in %s (without none) in the ConfigMap config-defaults", host, plainhttp.Setting)
 }
 
 // Registries have no standard codes for these causes, and often report them as a lack of permission.
@@ -183,7 +183,8 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 		status == http.StatusNotFound && isForContent(request):
 		cause, remedy = "has no repository "+repository.RepositoryStr(), "create the repository or its project, or correct the name"
 	case denied:
-		cause, remedy = "denied the "+action, fmt.Sprintf("list a Secret that can %s in the secrets of the run's ServiceAccount", action)
+		cause = "denied the " + action
+		remedy = fmt.Sprintf("list a Secret that can %s in the secrets (not imagePullSecrets) of the run's ServiceAccount, and check its host and password", action)
 	case !isForContent(request):
 		cause, remedy = "does not serve the registry API at "+request.URL.Path, "check the repository's host and port, and the registry's token realm"
 	default:

@@ -2,6 +2,7 @@ package layers
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,10 +11,12 @@ import (
 // negation, and with ** only at the start or end.
 type Exclusion []string
 
-// ParseExclusion reads patterns that are separated by commas or line breaks.
+var comment = regexp.MustCompile(`(^|[\s,])#.*`)
+
+// ParseExclusion reads patterns that are separated by commas or line breaks. A comment ends with its line.
 func ParseExclusion(text string) (e Exclusion) {
-	for pattern := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '\n' }) {
-		if pattern = strings.TrimSpace(pattern); pattern != "" && pattern[0] != '#' {
+	for pattern := range strings.FieldsFuncSeq(comment.ReplaceAllString(text, ""), func(r rune) bool { return r == ',' || r == '\n' }) {
+		if pattern = strings.TrimSpace(pattern); pattern != "" {
 			e = append(e, pattern)
 		}
 	}

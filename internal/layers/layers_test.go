@@ -152,7 +152,7 @@ func TestJoinFailsOnlyForDifferentChanges(t *testing.T) {
 		t.Errorf("equal changes: %v", err)
 	}
 	const want = `the parallel tasks "left" and "right" changed "file" differently; order them with runAfter, give each its own path, ` +
-		"or list the path in the annotation millrace.dev/workspace-exclude"
+		"or, if no later task reads it, list it in the annotation millrace.dev/workspace-exclude"
 	if _, err := r.task("join", func(string) {}, left[0], right[0]); err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

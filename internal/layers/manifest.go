@@ -65,7 +65,9 @@ func (r *Repository) putManifest(ctx context.Context, created time.Time, layers 
 	if len(earlier) > 0 {
 		annotations[annotationEarlier] = strings.Join(earlier, ",")
 	}
-	manifest, err := json.Marshal(v1.Manifest{SchemaVersion: 2, MediaType: types.OCIManifestSchema1, Config: *descriptor, Layers: layers, Annotations: annotations})
+	manifest, err := json.Marshal(v1.Manifest{
+		SchemaVersion: 2, MediaType: types.OCIManifestSchema1, Config: *descriptor, Layers: layers, Annotations: annotations,
+	})
 	if err != nil {
 		return "", err
 	}

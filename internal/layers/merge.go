@@ -177,7 +177,7 @@ func (e ConflictError) Error() string {
 		what = "both appended to %s, so lines would be lost"
 	}
 	return fmt.Sprintf("the parallel tasks %q and %q "+what+"; order them with runAfter, give each its own path, "+
-		"or list the path in the annotation millrace.dev/workspace-exclude", e.First, e.Second, quotePaths(e.Path, e.Others))
+		"or, if no later task reads it, list it in the annotation millrace.dev/workspace-exclude", e.First, e.Second, quotePaths(e.Path, e.Others))
 }
 
 func quotePaths(first string, others int) string {

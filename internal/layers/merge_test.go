@@ -97,7 +97,7 @@ func TestExcludedChangesStayInTheirTask(t *testing.T) {
 	r := newTestRegistry(t)
 	base, _, err := r.script("upload", "echo 0 >old.pyc")
 	must(t, err)
-	r.options.Exclude = ParseExclusion("node_modules/.cache, *.pyc\n# comment\n build/,/top\n**/x/y, out/**")
+	r.options.Exclude = ParseExclusion("node_modules/.cache, *.pyc\n# caches, build\n build/,/top # not these, a\n**/x/y, out/**")
 	const write = `for f in node_modules/.cache/index a/b.pyc old.pyc a/build/f top a/x/y out/f; do mkdir -p $(dirname $f); echo $v >$f; done
 		mkdir -p a/node_modules; touch a/node_modules/.cache build a/top`
 	var heads []string

@@ -71,9 +71,6 @@ func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, fil
 }
 
 func (r *Repository) explain(err error, author, digest string) error {
-	if conflict, ok := errors.AsType[ConflictError](err); ok {
-		return conflict
-	}
 	if isMissing(err) {
 		return fmt.Errorf("the files of %s are no longer in the registry, so run the whole pipeline again: %s@%s is missing", author, r.name, digest)
 	}
