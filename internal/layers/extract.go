@@ -28,8 +28,9 @@ type extractor struct {
 	buffer []byte
 	// dirs holds each directory's last state. It is applied at the end, because a mode may forbid writing, and each
 	// write changes the time.
-	dirs      map[string]*tar.Header
-	checksums map[string]checksum // of the regular files
+	dirs       map[string]*tar.Header
+	checksums  map[string]checksum // of the regular files
+	smallFiles chan<- smallFile    // of the current layer
 
 	takesOwnership bool
 }
@@ -58,7 +59,12 @@ func (e *extractor) apply(layer io.Reader, annotations map[string]string, record
 	return err
 }
 
-func (e *extractor) applyArchive(archive *tar.Reader, record func(name string, c change) error) error {
+func (e *extractor) applyArchive(archive *tar.Reader, record func(name string, c change) error) (err error) {
+	var wait func() error
+	if e.smallFiles, wait, err = completeSmallFiles(e.dir); err != nil {
+		return err
+	}
+	defer func() { err = cmp.Or(wait(), err) }()
 	for entries, size := 0, int64(0); ; entries++ {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
@@ -180,14 +186,28 @@ func (e *extractor) createFile(parent int, name string, header *tar.Header, cont
 	if header.Size == 0 {
 		markEmpty(file)
 	}
+	if header.Typeflag == tar.TypeReg && header.Size <= maxSmallFileBytes && !isGitIndex(header.Name) {
+		data := make([]byte, header.Size) // readFile leaves the content in a buffer that is large enough
+		e.checksums[header.Name], err = readFile(nil, header, content, data)
+		e.smallFiles <- smallFile{file, header, data}
+		return err
+	}
 	e.checksums[header.Name], err = readFile(file, header, content, e.buffer)
 	if isGitIndex(header.Name) {
 		if sum, err := readChecksum(e.tree, header.Name, header.Size); err == nil {
 			e.checksums[header.Name] = sum
 		}
 	}
+	return cmp.Or(err, closeWithAttributes(e.tree, file, header))
+}
+
+func closeWithAttributes(root *tree, file *os.File, header *tar.Header) error {
+	parent, name, err := root.parentOf(header.Name)
+	if err != nil {
+		return cmp.Or(err, file.Close())
+	}
 	// A change of the owner clears the setuid bit, so the mode comes second.
-	return cmp.Or(err, chown(parent, name, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), file.Close(), setTime(parent, name, header))
+	return cmp.Or(chown(parent, name, header), unix.Fchmod(int(file.Fd()), uint32(header.Mode&0o7777)), file.Close(), setTime(parent, name, header))
 }
 
 // finish gives the directories their owners, modes and times, children first.
