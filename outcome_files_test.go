@@ -111,7 +111,8 @@ func (f *realFiles) Transfer(pod types.UID, c corev1.Container) (message string,
 			report = map[string]string{"conflict": f.pulled[pod].Conflict, "warning": f.pulled[pod].Warning}
 		}
 	} else {
-		digest, outputs := "", map[string]string{}
+		var digest string
+		outputs := map[string]string{}
 		if digest, err = r.Push(f.t.Context(), f.pulled[pod], w, flag("-author")); digest != "" {
 			outputs["w"] = digest
 		}

@@ -201,7 +201,8 @@ func tasksYAML(tasks []*fileTask) (text string) {
 
 func (p *filePipeline) String() (text string) {
 	for _, t := range p.leaves {
-		text += fmt.Sprintf("%s reads %v, tolerates %d, writes %v; %d×%q, registry %q\n", t.name, t.reads, t.tolerated, t.writes, t.failures, t.failure, t.registryFault)
+		text += fmt.Sprintf("%s reads %v, tolerates %d, writes %v; %d×%q, registry %q\n",
+			t.name, t.reads, t.tolerated, t.writes, t.failures, t.failure, t.registryFault)
 	}
 	return text + p.yaml("registry", "REPOSITORY")
 }

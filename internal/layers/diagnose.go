@@ -184,7 +184,8 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 		cause, remedy = "has no repository "+repository.RepositoryStr(), "create the repository or its project, or correct the name"
 	case denied:
 		cause = "denied the " + action
-		remedy = fmt.Sprintf("list a Secret that can %s in the secrets (not imagePullSecrets) of the run's ServiceAccount, and check its host and password", action)
+		remedy = fmt.Sprintf("list a Secret that can %s in the secrets (not imagePullSecrets) of the run's ServiceAccount, "+
+			"and check its host and password", action)
 	case !isForContent(request):
 		cause, remedy = "does not serve the registry API at "+request.URL.Path, "check the repository's host and port, and the registry's token realm"
 	default:

@@ -76,7 +76,8 @@ func TestCompletedChildThatAppearsAfterTheRunEndsIsIgnored(t *testing.T) {
 // A previous leader created task b's TaskRun and did not record it, and the new leader's cache lacks it too.
 func TestFinallyWaitsForAnUncachedChildOfAStoppingRun(t *testing.T) {
 	for stop, want := range map[string]string{"": "b", "StoppedRunFinally": "b", "CancelledRunFinally": "b!"} {
-		c := startControlledRun(t, "", `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, STEPS}], finally: [{name: f, STEPS}]}`)
+		c := startControlledRun(t, "", `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, STEPS}],
+			finally: [{name: f, STEPS}]}`)
 		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.Faults[len(c.Calls)], c.frozen = fakeapi.LostReply, true
 		if _, err := c.rec.Reconcile(t.Context(), runKey); err == nil {
