@@ -68,7 +68,7 @@ rules:
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list, watch]
-# Results that do not fit a termination message: results-from sidecar-logs.
+# Results that do not fit a termination message (results-from: sidecar-logs), and the errors that a workspace transfer retries.
 - apiGroups: [""]
   resources: [pods/log]
   verbs: [get]

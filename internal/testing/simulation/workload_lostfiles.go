@@ -25,18 +25,18 @@ func lostFiles() Workload {
 			"pull-first-pod": {Kind: kubelet.PullFails}, "push-first-pod": {Kind: kubelet.PushFails}, "conflict-last-pod": {Kind: kubelet.FilesConflict},
 		},
 		Users: func(w *World) {
-			w.account(filesNamespace)
+			w.account("blue")
 			w.flags(map[string]string{"enable-api-fields": "alpha"})
 			quick, next, last := ignored("sleep=5s"), withFiles(after(pipelineTask("next"), "first")), withFiles(pipelineTask("last"))
 			nested := crds.PipelineTask{Name: "in", PipelineSpec: new(filesPipeline([]crds.PipelineTask{quick})), Workspaces: quick.Workspaces}
-			w.createsPipeline(soon, filesNamespace, "timeout", ignoredFailure("hang", true, true))
-			w.createsPipeline(soon, filesNamespace, "lost", withFilesPipeline([]crds.PipelineTask{quick, next}, last))
-			w.createsPipeline(soon, filesNamespace, "nested", withFilesPipeline([]crds.PipelineTask{nested, after(next, "in")}))
+			w.createsPipeline(soon, "blue", "timeout", ignoredFailure("hang", true, true))
+			w.createsPipeline(soon, "blue", "lost", withFilesPipeline([]crds.PipelineTask{quick, next}, last))
+			w.createsPipeline(soon, "blue", "nested", withFilesPipeline([]crds.PipelineTask{nested, after(next, "in")}))
 			for _, name := range []string{"before-finally", "conflict"} {
-				w.createsPipeline(soon, filesNamespace, name, withFilesPipeline([]crds.PipelineTask{quick}, last))
+				w.createsPipeline(soon, "blue", name, withFilesPipeline([]crds.PipelineTask{quick}, last))
 			}
 			for _, name := range []string{"pull", "push"} {
-				w.createsPipeline(soon, filesNamespace, name, withFilesPipeline([]crds.PipelineTask{quick}))
+				w.createsPipeline(soon, "blue", name, withFilesPipeline([]crds.PipelineTask{quick}))
 			}
 		},
 	}
