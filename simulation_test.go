@@ -320,6 +320,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
+		// A create's response is lost, every list fails, and the child is deleted unseen. Invariant I3 must allow a second create.
+		`seed=1788644916 workload="features" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.

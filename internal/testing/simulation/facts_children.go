@@ -23,6 +23,8 @@ type childVisibility struct {
 	by              string
 	creatorSurvived bool // the controller process that created the child lived to make another write for the PipelineRun
 	responseLost    bool // the create response was dropped, and the controller did not read or write the PipelineRun while the child ran
+	unlisted        bool // the create response was dropped, and no list of children or write of the PipelineRun succeeded while the child existed
+	listFailed      bool // the process that created it tried such a list, so its read of the PipelineRun showed it nothing
 	noticed         bool // the child was updated, or the process that created it received its watch event
 	deleted         bool
 	met             []string // the other processes that could have seen the child before it was deleted
@@ -76,7 +78,9 @@ func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 
 // looksUncreated reports whether the controller has no evidence that it created a child run, because it received neither the create response nor
 // a watch event. Such a child never started, so creating it again repeats no work.
-func (c *Child) looksUncreated() bool { return c.responseLost && !c.noticed }
+func (c *Child) looksUncreated() bool {
+	return (c.responseLost || c.unlisted && c.listFailed) && !c.noticed
+}
 
 // remember forbids the recreation of each deleted child run that status.childReferences lists. The reference proves that the controller saw the
 // child, even if the simulation recorded no such read.
@@ -136,8 +140,8 @@ func (p *PipelineRun) expected() map[string]int {
 // seeAccess records which PipelineRuns a controller process has seen through a list, get or write request.
 func (f *Facts) seeAccess(e apiserver.Exchange) {
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
-	if isController(e.Actor) && answered && listsChildren(e.Request) {
-		f.listedIn(e.Key.Namespace, e.Actor)
+	if isController(e.Actor) && listsChildren(e.Request) {
+		f.listedIn(e, answered)
 	}
 	if e.Resource != "pipelineruns" || !isController(e.Actor) || !answered && !e.IsWrite() {
 		return
@@ -148,6 +152,9 @@ func (f *Facts) seeAccess(e apiserver.Exchange) {
 		}
 		if e.Key == p.Key {
 			p.accessedBy(e.Actor)
+			for _, c := range p.Children {
+				c.unlisted = c.unlisted && (c.deleted || !e.IsWrite())
+			}
 		}
 	}
 }
@@ -157,10 +164,17 @@ func listsChildren(r apiserver.Request) bool {
 	return r.Verb == "list" && r.Key.Namespace != "" && r.OnlyName == "" && slices.Contains([]string{"taskruns", "customruns", "pipelineruns"}, r.Resource)
 }
 
-func (f *Facts) listedIn(namespace, actor string) {
+func (f *Facts) listedIn(e apiserver.Exchange, answered bool) {
 	for _, p := range f.PipelineRuns {
-		if p.Key.Namespace == namespace {
-			p.accessedBy(actor)
+		if p.Key.Namespace != e.Key.Namespace {
+			continue
+		}
+		if answered {
+			p.accessedBy(e.Actor)
+		}
+		for _, c := range p.Children {
+			c.unlisted = c.unlisted && (c.deleted || !answered)
+			c.listFailed = c.listFailed || !answered && c.by == e.Actor
 		}
 	}
 }

@@ -82,7 +82,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 			f.forgetUnseenBy(p, e.Actor)
 			p.Children[e.After.GetUID()] = &Child{
 				Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"],
-				childVisibility: childVisibility{by: e.Actor, responseLost: e.Lost}, childHistory: childHistory{created: e.At},
+				childVisibility: childVisibility{by: e.Actor, responseLost: e.Lost, unlisted: e.Lost}, childHistory: childHistory{created: e.At},
 			}
 		}
 		return
