@@ -54,6 +54,10 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("b") },
 		func(l *fixture) { l.loseCreateResponse(func() { l.pipeline("b ends") }); l.pipeline("b") },
 	}, {
+		// Reading the PipelineRun shows the controller no child if it then cannot list them.
+		func(l *fixture) { l.loseCreateResponse(func() { l.readsAndLists(403) }); l.pipeline("b") },
+		func(l *fixture) { l.loseCreateResponse(func() { l.readsAndLists(403, 200) }); l.pipeline("b") },
+	}, {
 		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
 		func(l *fixture) { l.deletedAfterCrash(); l.pipeline("a") },
 		func(l *fixture) { l.deletedAfterCrash(); l.pipeline("told", "a") },
@@ -236,6 +240,15 @@ leader_election_master_status{name=%q} %d
 informer_store_objects{resource="pods",tier="plain"} 0
 informer_relists_total{cause="start",resource="pods"} %d
 `, leaseName, leading, firstLists)})
+}
+
+// readsAndLists makes the leader get the PipelineRun, and then list TaskRuns with the given outcomes.
+func (l *fixture) readsAndLists(codes ...int) {
+	l.facts.see(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "get", Resource: "pipelineruns", Key: aPipelineRun}, Code: 200})
+	list := apiserver.Request{Actor: leader, Verb: "list", Resource: "taskruns", Key: types.NamespacedName{Namespace: "blue"}}
+	for _, code := range codes {
+		l.facts.see(apiserver.Exchange{Request: list, Code: code})
+	}
 }
 
 func (l *fixture) childGone(task string) {
