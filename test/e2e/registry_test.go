@@ -73,18 +73,18 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 				test(newRegistrySpace(newSpace(t), secure), cli)
 			})
 		}
-		t.Run("Manual", func(t *testing.T) {
-			t.Parallel()
-			env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
-			pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: env}.follow("use/registry-workspaces.md", "registry-files")
-		})
 		registryOutcomes(t, secure, cli)
 		t.Run("PlainHTTP", func(t *testing.T) {
 			t.Parallel()
 			newRegistrySpace(newSpace(t), plain).plainHTTPWorksWithWarnings()
 		})
 	})
-	t.Run("RequireTLS", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).settingRequiresTLS() })
+	t.Run("RequireTLS", func(t *testing.T) {
+		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
+		// The manual's example runs with that setting, because the registry's private address would otherwise cause a warning.
+		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
+		pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: env}.follow("use/registry-workspaces.md", "registry-files")
+	})
 	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {
 		s, node := newWorkerSpace(t)
