@@ -4,14 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/validation"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
@@ -93,41 +90,6 @@ func (c Cluster) addPageToPlanner(ctx context.Context, p *planner, resource, tok
 		return err
 	})
 	return page.Continue, err
-}
-
-// descendantsUpToDate reports whether cached has the current version of every descendant of a
-// PipelineRun. A descendant's new annotation can protect the PipelineRun from deletion, and the
-// DELETE's preconditions detect only changes to the PipelineRun itself.
-func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string, uid types.UID, cached annotationCache) (bool, error) {
-	if len(validation.IsValidLabelValue(name)) > 0 {
-		return true, nil // children are found by a label with this name, and such a label would be invalid
-	}
-	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
-		raw, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(namespace).Resource(resource).
-			Param("labelSelector", labelPipelineRun+"="+name).
-			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
-		var list metav1.PartialObjectMetadataList
-		if err == nil {
-			err = json.Unmarshal(raw, &list)
-		}
-		if err != nil {
-			return false, fmt.Errorf("list the run's child %s: %w", resource, err)
-		}
-		for _, child := range list.Items {
-			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 ||
-				child.OwnerReferences[i].UID != uid {
-				continue
-			}
-			known := cached[child.UID].resourceVersion == child.ResourceVersion
-			if known && resource == crds.ResourcePipelineRuns {
-				known, err = c.descendantsUpToDate(ctx, namespace, child.Name, child.UID, cached)
-			}
-			if !known {
-				return false, err
-			}
-		}
-	}
-	return true, nil
 }
 
 // createIgnoredSettingEvent creates the warning Event for an ignored setting. Deletions wait for

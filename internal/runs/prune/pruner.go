@@ -127,7 +127,7 @@ var errCacheStale = errors.New("the cache lacks the current version of a child r
 
 func (p *Pruner) deleteRun(ctx context.Context, d *Deletion) error {
 	if d.Resource == crds.ResourcePipelineRuns {
-		if known, err := p.Cluster.descendantsUpToDate(ctx, d.Namespace, d.Name, d.uid, p.annotationsByUID); !known {
+		if known, err := p.descendantsUpToDate(ctx, types.NamespacedName{Namespace: d.Namespace, Name: d.Name}, d.uid); !known {
 			return cmp.Or(err, errCacheStale)
 		}
 	}

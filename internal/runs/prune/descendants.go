@@ -1,0 +1,101 @@
+package prune
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/indexer"
+)
+
+// descendantsUpToDate reports whether the last plan saw the current version of every descendant of a
+// PipelineRun. A descendant's new annotation can protect the PipelineRun from deletion, and the
+// DELETE's preconditions detect only changes to the PipelineRun itself.
+func (p *Pruner) descendantsUpToDate(ctx context.Context, run types.NamespacedName, uid types.UID) (bool, error) {
+	references := p.childReferences(run)
+	for _, kind := range [][2]string{{crds.KindTaskRun, crds.ResourceTaskRuns}, {crds.KindPipelineRun, crds.ResourcePipelineRuns}} {
+		children, err := p.Cluster.readChildren(ctx, run, kind[1], references[kind[0]])
+		if err != nil {
+			return false, fmt.Errorf("list the run's child %s: %w", kind[1], err)
+		}
+		for _, child := range children {
+			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 ||
+				child.OwnerReferences[i].UID != uid {
+				continue
+			}
+			known := p.annotationsByUID[child.UID].resourceVersion == child.ResourceVersion
+			if known && kind[0] == crds.KindPipelineRun {
+				known, err = p.descendantsUpToDate(ctx, types.NamespacedName{Namespace: run.Namespace, Name: child.Name}, child.UID)
+			}
+			if !known {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+// childReferences returns the names in a cached PipelineRun's status.childReferences, by kind.
+func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
+	type references struct {
+		Status struct {
+			ChildReferences []struct {
+				Kind string `json:"kind"`
+				Name string `json:"name"`
+			} `json:"childReferences"`
+		} `json:"status"`
+	}
+	names := map[string][]string{}
+	for _, cache := range p.Caches {
+		if cache.Name() == crds.ResourcePipelineRuns {
+			cached, _, _ := indexer.Read[references](cache).Get(run) // without them, the label still finds the children
+			for _, ref := range cached.Status.ChildReferences {
+				names[ref.Kind] = append(names[ref.Kind], ref.Name)
+			}
+		}
+	}
+	return names
+}
+
+// readChildren returns the runs that have a PipelineRun's label, and the named ones, which may have lost it.
+func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
+	read := func(request *rest.Request, kind string, into any) error {
+		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).
+			SetHeader("Accept", "application/json;as="+kind+";g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(raw, into)
+	}
+	var list metav1.PartialObjectMetadataList
+	if len(validation.IsValidLabelValue(run.Name)) == 0 {
+		request := c.Client.RESTClient().Get().Resource(resource).Param("labelSelector", labelPipelineRun+"="+run.Name)
+		if err := read(request, "PartialObjectMetadataList", &list); err != nil {
+			return nil, err
+		}
+	}
+	listed := map[string]bool{}
+	for _, child := range list.Items {
+		listed[child.Name] = true
+	}
+	for _, name := range names {
+		if listed[name] {
+			continue
+		}
+		var child metav1.PartialObjectMetadata
+		if err := read(c.Client.RESTClient().Get().Resource(resource).Name(name), "PartialObjectMetadata", &child); err == nil {
+			list.Items = append(list.Items, child)
+		} else if !apierrors.IsNotFound(err) {
+			return nil, err
+		}
+	}
+	return list.Items, nil
+}
