@@ -322,6 +322,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=407 workload="features" chaos=1`,
 		// A create's response is lost, every list fails, and the child is deleted unseen. Invariant I3 must allow a second create.
 		`seed=1788644916 workload="features" chaos=1`,
+		// An exempt child has lost its labels and is missing from the cache. Cleanup must keep its PipelineRun.
+		`seed=400777374 workload="features" chaos=1`,
+		// A superseded run's cached version is stale. Events on the newest run must not repeat its cancellation at once.
+		`seed=400777233 workload="features" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.

@@ -162,11 +162,28 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 		d = g.decideAdmission(group, run)
 	}
 	for _, m := range d.runsToCancel {
-		if err := call.UnlessGone(m.kind.cancelRun(ctx, m, d.supersededBy)); err != nil {
+		if time.Since(m.cancelRejected) < time.Second {
+			continue // d.wait retries
+		}
+		err := m.kind.cancelRun(ctx, m, d.supersededBy)
+		if err != nil {
+			g.noteRejectedCancel(group, m)
+		}
+		if err := call.UnlessGone(err); err != nil {
 			return nil, fmt.Errorf("cancel superseded run %s: %w", m.key.Name, err)
 		}
 	}
 	return d.wait, nil
+}
+
+// noteRejectedCancel slows down the next attempt with this version of the run. Each event on the newest run would otherwise
+// repeat it, for as long as the cache is stale.
+func (g *Groups) noteRejectedCancel(group groupKey, rejected member) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if m := g.members[group][rejected.UID]; m != nil && m.resourceVersion == rejected.resourceVersion {
+		m.cancelRejected = time.Now()
+	}
 }
 
 type admissionDecision struct {

@@ -25,6 +25,8 @@ type member struct {
 	willNotStart bool // the run has a spec.status or is being deleted
 	cancelled    bool
 	firstSeen    time.Time
+
+	cancelRejected time.Time // when a cancellation of this resourceVersion last failed
 }
 
 func (m *member) holdsSlot() bool { return m.started || m.admitted }

@@ -118,6 +118,7 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 		return m.holdsSlot()
 	}
 	m.membership, m.kind, m.resourceVersion, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
+	m.cancelRejected = time.Time{}
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
