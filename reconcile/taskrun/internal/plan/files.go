@@ -130,6 +130,9 @@ func awaitSavedFiles(pl planner) Plan {
 		}
 		return p
 	}
+	if owned && status.MaySaveFiles(pl.Pod) && !pl.PodFromServer {
+		return Plan{Why: "the push has not ended in time, according to the cache", FindPod: true}
+	}
 	reason, message := stopped.Reason, stopped.Message
 	if pl.Run.IsCancelled() && reason != crds.TaskRunReasonCancelled {
 		reason, message = crds.TaskRunReasonCancelled, cancelMessage(pl.Run)+"\nPrevious status: ["+string(reason)+"] "+message
