@@ -22,7 +22,7 @@ func usedPVCNotRecreated(f *Facts, report report) Check {
 		if uid, ok := createdFor(e, "persistentvolumeclaims"); ok && f.PipelineRuns[uid] == nil {
 			if !made[e.Key] {
 				names[uid]++
-			} else if slices.ContainsFunc(records.of(uid), func(l *podRecord) bool { return l.knownTo(e.Actor) }) {
+			} else if slices.ContainsFunc(records.of(uid), func(l *podRecord) bool { return l.knownTo(e) }) {
 				report("PVC %s was recreated after a step of its run had started", e.Key)
 			}
 			made[e.Key] = true

@@ -1,8 +1,10 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,11 +18,11 @@ import (
 type podRecord struct {
 	key         types.NamespacedName
 	run         types.UID
-	owned       bool            // the run is still the pod's controller owner
-	live        bool            // steps are unfinished, and the pod is not being deleted or stopped
-	started     bool            // the kubelet has reported the start of the first step
-	deliveredTo map[string]bool // controller processes that received a watch event showing that the first step started
-	inStatus    bool            // the run's status records the start of a step
+	owned       bool                 // the run is still the pod's controller owner
+	live        bool                 // steps are unfinished, and the pod is not being deleted or stopped
+	started     bool                 // the kubelet has reported the start of the first step
+	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
+	inStatus    bool                 // the run's status records the start of a step
 }
 
 // podRecords tracks the pods of TaskRuns. A pod that was created ahead of its TaskRun is added when the TaskRun becomes its owner.
@@ -39,7 +41,7 @@ func (p podRecords) see(e apiserver.Exchange) {
 	pod := apiserver.As[corev1.Pod](e.After)
 	record := p[pod.UID]
 	if record == nil {
-		record = &podRecord{key: e.Key, live: true, deliveredTo: map[string]bool{}}
+		record = &podRecord{key: e.Key, live: true, deliveredTo: map[string]time.Time{}}
 		if owner := metav1.GetControllerOf(pod); owner != nil {
 			record.run = owner.UID
 		}
@@ -72,13 +74,15 @@ func (p podRecords) seeRunStatus(e apiserver.Exchange) {
 // seeEvent records which processes have received a watch event showing that a pod's first step started.
 func (p podRecords) seeEvent(e apiserver.Event) {
 	if record := p[e.Object.GetUID()]; record != nil && e.Watch.Resource == "pods" && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
-		record.deliveredTo[e.Watch.Actor] = true
+		record.deliveredTo[e.Watch.Actor] = cmp.Or(record.deliveredTo[e.Watch.Actor], time.Now())
 	}
 }
 
 // knownTo reports whether a watch event or the TaskRun's status has shown the controller process that the pod's first step started.
-func (l *podRecord) knownTo(actor string) bool {
-	return l.started && (l.deliveredTo[actor] || l.inStatus)
+// An event that arrives after the process has sent its request is too late.
+func (l *podRecord) knownTo(e apiserver.Exchange) bool {
+	at, delivered := l.deliveredTo[e.Actor]
+	return l.started && (delivered && !at.After(e.Sent) || l.inStatus)
 }
 
 // stopRequested reports whether activeDeadlineSeconds was lowered to make the kubelet stop the pod.
@@ -204,9 +208,9 @@ func startedPodNotRecreated(f *Facts, report report) Check {
 					if earlier.key != e.Key {
 						continue // this pod belongs to a different attempt of the run
 					}
-					if earlier.knownTo(e.Actor) {
+					if earlier.knownTo(e) {
 						report("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",
-							e.Key, e.Actor, earlier.deliveredTo[e.Actor], earlier.inStatus)
+							e.Key, e.Actor, !earlier.deliveredTo[e.Actor].IsZero(), earlier.inStatus)
 						break
 					}
 				}

@@ -97,6 +97,19 @@ func (l *fixture) retriesDeletedPod(phase string) {
 	l.pod("a-pod-retry1", run)
 }
 
+// recreateShownPod creates a pod again after a watch event has shown its start, with a request that was sent a while ago.
+func (l *fixture) recreateShownPod(sent time.Duration) {
+	l.Helper()
+	run := l.run()
+	l.pod("a-pod", run)
+	const started = `{"status":{"containerStatuses":[{"name":"step-only","state":{"running":{}}}]}}`
+	pod := l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, started))
+	l.check.OnEvent(apiserver.Event{Watch: apiserver.Request{Actor: leader, Resource: "pods"}, Object: pod})
+	l.gone(aPod)
+	l.sent = sent
+	l.pod("a-pod", run)
+}
+
 // podWith creates a pod that mounts the given PVC.
 func (l *fixture) podWith(claim string, of *apiserver.Object) {
 	l.Helper()
@@ -207,6 +220,9 @@ var taskRunTraces = map[string][]tracePair{
 			l.gone(aPod)
 			l.pod("a-pod", run)
 		},
+	}, {
+		func(l *fixture) { l.recreateShownPod(time.Hour) },
+		func(l *fixture) { l.recreateShownPod(0) },
 	}, {
 		func(l *fixture) { run := l.run(); l.status(secondAttempt); l.pod("a-pod-retry1", run) },
 		func(l *fixture) { run := l.run(); l.pod("a-pod-retry1", run) },
