@@ -13,7 +13,8 @@
 //
 // An omitted reason or message matches anything, and a message matches as a substring.
 // `namespace: default` is replaced by the file's namespace. Without -list, all files below DIR are
-// applied, except in folders that contain Go source.
+// applied, except in folders that contain Go source, and except files with a comment such as
+// "# page: docs/use/prestart.md". The commands on that page prepare and run such a file.
 //
 // With -cases, FILE is a JSON list of objects that are created as a dry run:
 //
@@ -36,6 +37,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -171,6 +173,8 @@ func listed(list string) ([]string, error) {
 	return files, lines.Err()
 }
 
+var pageComment = regexp.MustCompile(`(?m)^# page: docs/`)
+
 func found(dir string) (files []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -186,7 +190,13 @@ func found(dir string) (files []string, err error) {
 			if err != nil {
 				return err
 			}
-			files = append(files, rel)
+			text, err := os.ReadFile(path)
+			if err != nil {
+				return err
+			}
+			if !pageComment.Match(text) {
+				files = append(files, rel)
+			}
 		}
 		return nil
 	})

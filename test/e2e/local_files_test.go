@@ -15,9 +15,6 @@ func TestLocalFiles(t *testing.T) {
 	cli := program(t)
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
-		"Manual": func(s space, cli string) {
-			pageShell{t: s.t, dir: s.t.TempDir(), bin: filepath.Dir(cli)}.follow("use/local-files.md", "local-files")
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -55,11 +55,14 @@ func repositoryInputs(t *testing.T) (files []string) {
 func isRunKind(kind string) bool { return kind == crds.KindTaskRun || kind == crds.KindPipelineRun }
 
 // kindsIn returns the kinds of the objects in a YAML file. It returns nil if any document is not a Kubernetes object,
-// or needs a particular namespace.
+// or needs a particular namespace, or if the file needs the commands of a page of the manual.
 func kindsIn(t *testing.T, file string) (kinds []string) {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
+	if strings.HasPrefix(file, "examples/") && strings.Contains(string(text), "# page: docs/") {
+		return nil
+	}
 	for _, document := range documentSeparator.Split(string(text), -1) {
 		var object *metav1.PartialObjectMetadata
 		switch err := yaml.Unmarshal([]byte(document), &object); {

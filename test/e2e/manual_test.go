@@ -1,0 +1,38 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"path"
+	"strings"
+	"testing"
+)
+
+// The test follows the pages that need only a cluster. Pages that need a server have their own tests.
+func TestManualPagesWork(t *testing.T) {
+	t.Parallel()
+	cli := program(t)
+	for _, page := range []string{
+		"use/controls.md", "use/retries.md", "use/concurrency.md", "use/prestart.md", "use/scheduling.md", "use/rerun.md",
+		"use/local-runs.md", "use/local-files.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
+		"guides/faster.md", "guides/spot-nodes.md",
+	} {
+		t.Run(pageName(page), func(t *testing.T) {
+			t.Parallel()
+			newPageShell(t, cli).follow(page)
+		})
+	}
+}
+
+// These pages change a feature flag, so they do not run beside other tests.
+func TestManualPagesWithFlagsWork(t *testing.T) {
+	cli := program(t)
+	for _, page := range []string{"use/artifacts.md", "use/breakpoints.md", "use/nested-pipelines.md"} {
+		t.Run(pageName(page), func(t *testing.T) {
+			t.Cleanup(func() { space{t: t}.resetSettings("feature-flags") })
+			newPageShell(t, cli).follow(page)
+		})
+	}
+}
+
+func pageName(page string) string { return strings.TrimSuffix(path.Base(page), ".md") }

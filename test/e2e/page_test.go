@@ -1,0 +1,166 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"millrace/internal/cli/logs"
+)
+
+// A pageShell runs the shell commands of a page of the manual in dir, with bin first on the PATH.
+type pageShell struct {
+	t        *testing.T
+	dir, bin string
+	env      []string
+	// namespace is the current namespace, which the page calls default.
+	namespace string
+}
+
+// newPageShell returns a shell in an empty directory and a new namespace, with the given millrace binary and variables.
+func newPageShell(t *testing.T, cli string, env ...string) pageShell {
+	t.Helper()
+	s, kubeconfig := newSpace(t), filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(kubeconfig, []byte(s.kubectl("config", "view", "--minify", "--flatten")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.kubectl("--kubeconfig", kubeconfig, "config", "set-context", "--current", "--namespace", s.ns)
+	s.must("wait", "--for=create", "serviceaccount/default", "--timeout="+patience.String())
+	return pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: append(env, "KUBECONFIG="+kubeconfig), namespace: s.ns}
+}
+
+// pageBlock matches a fenced code block. A file name can precede it, as in `greet.sh`:, or follow its language.
+var pageBlock = regexp.MustCompile("(?ms)(?:`([\\w./-]+)`:\n\n)?^```(\\w*) ?(\\S*)\n(.*?)^```\n")
+
+// follow plays a page's fenced code blocks. It runs sh blocks, replays console blocks in a terminal, and saves each other
+// block that has a file name. A block that quotes a file in examples has that file's name, unless the text gives another.
+func (s pageShell) follow(page string) {
+	s.t.Helper()
+	commands := 0
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(s.t, page), -1) {
+		switch file, language, source, text := block[1], block[2], block[3], block[4]; {
+		case language == "sh":
+			commands++
+			s.run(text)
+		case language == "console":
+			commands++
+			s.compare(text)
+		case file != "":
+			s.save(file, text)
+		case strings.HasPrefix(source, "examples/"):
+			s.save(filepath.Base(source), text)
+		}
+	}
+	if commands == 0 {
+		s.t.Errorf("%s has no sh or console block", page)
+	}
+}
+
+func (s pageShell) save(file, text string) {
+	s.t.Helper()
+	path := filepath.Join(s.dir, file)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func readDoc(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("../../docs", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func (s pageShell) command(script string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(s.t.Context(), 2*patience)
+	s.t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", script)
+	cmd.Dir, cmd.Env = s.dir, slices.Concat(os.Environ(), s.env, []string{"PATH=" + s.bin + ":" + os.Getenv("PATH")})
+	return cmd
+}
+
+// run returns stdout and stderr as a terminal shows them. Every command must succeed.
+func (s pageShell) run(script string) string {
+	s.t.Helper()
+	start := time.Now()
+	out, err := s.command(script).CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	s.expectNoWarning(script, string(out), "", time.Since(start))
+	return string(out)
+}
+
+var (
+	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // the second is a line of client-go's log
+	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
+)
+
+// expectNoWarning checks all output, including what a transcript leaves out. A slow machine justifies two reports: that the
+// controller has not answered, and any wait that is longer than routine.
+// A line that the page shows is expected.
+func (s pageShell) expectNoWarning(command, output, shown string, took time.Duration) {
+	s.t.Helper()
+	stray := warningLine.FindAllString(output, -1)
+	for _, line := range waitingLine.FindAllString(output, -1) {
+		if took < logs.RoutineWait && !strings.HasSuffix(line, "no controller has reported a status") {
+			stray = append(stray, line)
+		}
+	}
+	stray = slices.DeleteFunc(stray, func(line string) bool { return strings.Contains(stableOutput(shown), stableOutput(line)) })
+	if len(stray) > 0 {
+		s.t.Errorf("%s printed:\n%s", command, strings.Join(stray, "\n"))
+	}
+}
+
+// typedLine matches a prompt in a transcript, and what the user types there.
+var typedLine = regexp.MustCompile(`(?m)^(/\S*> |.*\[y/N\] )(.*\n)`)
+
+// compare runs each "$ command" line of a console transcript in a terminal, types the transcript's answers at its prompts,
+// and checks the screen. Generated names and times are ignored, and a line with only "…" stands for any lines.
+// A command must exit with 1 if it follows a run that fails, and otherwise with 0, unless "$ echo $?" shows its exit code.
+func (s pageShell) compare(session string) {
+	s.t.Helper()
+	const exitCode = "echo $?\n"
+	entries := strings.Split(strings.TrimPrefix(session, "$ "), "\n$ ")
+	for i, entry := range entries {
+		if strings.HasPrefix(entry, exitCode) {
+			continue
+		}
+		command, want, _ := strings.Cut(strings.TrimSpace(entry), "\n")
+		wantCode := "0"
+		switch {
+		case i+1 < len(entries) && strings.HasPrefix(entries[i+1], exitCode):
+			wantCode = strings.TrimSpace(strings.TrimPrefix(entries[i+1], exitCode))
+		case strings.Contains(want, "✗") && !strings.HasPrefix(command, "millrace describe"):
+			wantCode = "1"
+		}
+		start, term := time.Now(), startInTerminal(s.t, s.command(command))
+		for _, line := range typedLine.FindAllStringSubmatch(want, -1) {
+			term.answer(line[1], line[2])
+		}
+		code, got := term.exit()
+		if s.namespace != "" {
+			got = strings.ReplaceAll(got, s.namespace, "default")
+		}
+		s.expectNoWarning(command, got, want, time.Since(start))
+		pattern := "(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(stableOutput(want)+"\n"), "…\n", `(.*\n)?`) + "$"
+		if !regexp.MustCompile(pattern).MatchString(stableOutput(got)+"\n") || strconv.Itoa(code) != wantCode {
+			s.t.Errorf("%s exited with %d and printed:\n%s\nthe page shows:\n%s", command, code, got, want)
+		}
+	}
+}
