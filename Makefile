@@ -351,11 +351,18 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 	$(GO) build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(BUILD)/bin/millrace .
 	$(GO) build -trimpath -ldflags "-s -w" -o $(BUILD)/bin/entrypoint ./entrypoint
 
-generate: ## regenerate committed files
+generate: ## regenerate committed files, or generate the JSON Schemas for editors
 	$(VARIANT)
 
 crds: ### generate crds: generate the CRDs from the Go types
 	$(GO) -C hack/tools/crdgen run . -out $(CURDIR)/crds
+
+schemas: ### generate schemas: convert the CRDs to JSON Schemas for editors, in .build/schemas
+	@rm -rf $(BUILD)/schemas
+	@$(GO) -C hack/tools/manifests run . -schemas -out $(CURDIR)/$(BUILD)/schemas
+
+annotations: ### generate annotations: write docs/reference/annotations.md from the comments in crds/keys.go
+	$(GO) test ./test/lint -run AnnotationsPageMatches -update
 
 pictures: build ### generate pictures: take the docs' screenshots of the live page (needs Chromium)
 	$(GO) run ./hack/pictures
@@ -377,7 +384,10 @@ manifests: ## render each overlay and the Helm chart into .build/manifests (IMAG
 	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION_TAG) \
 		$(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
 
-release: $(BUILD)/bin/cyclonedx-gomod ## write CLI archives, the image, manifests, the chart, SBOMs and checksums to dist/ (IMAGE, PLATFORM)
+site: schemas ## build the manual as a website in .build/site, and check its links (needs micromamba; SOURCE=the repository's URL)
+	@SOURCE='$(SOURCE)' REF='$(REF)' hack/site/build.sh
+
+release: $(BUILD)/bin/cyclonedx-gomod ## write CLI archives, the image, manifests, the chart, schemas, SBOMs and checksums to dist/ (IMAGE, PLATFORM)
 	@hack/release.sh $(VERSION)
 
 clean: ## remove .build and dist
