@@ -6,7 +6,9 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
+. hack/demo/build.sh
 . hack/demo/laptop.sh
+. hack/demo/show.sh
 
 theirs=''  # set if the cluster is the user's
 context='' # its kubectl context
@@ -35,7 +37,6 @@ on_laptop_cluster() {
   if installed && [[ $(installed_image) != "$demo_repository":* ]]; then return; fi
   installed || require_no_tekton # before the slow build
   [ -z "$image" ] || return 0
-  title "The image: controller and entrypoint (compiled; a few minutes the first time)"
   load_into_laptop_cluster
 }
 
@@ -56,10 +57,10 @@ on_our_cluster() {
   context=''
   title "A Kubernetes cluster on this machine"
   devcluster/status.sh >/dev/null || on_exit end_cluster # also remove a cluster that was only partly running
+  go list -deps . ./entrypoint/... >/dev/null 2>&1 & # downloads Millrace's modules meanwhile
   BINARIES=${BINARIES:-auto} devcluster/up.sh
   eval "$(devcluster/env.sh)"
-  title "The image: controller and entrypoint (compiled; a few minutes the first time)"
-  make image PLATFORM="linux/$(go env GOARCH)"
+  build_image "$(go env GOARCH)"
   image=$(devcluster/load-image.sh .build/image)
   settings=(REGISTRY_MIRROR=http://10.99.0.1:5000) # the cluster's image server replaces every registry
 }
@@ -73,16 +74,18 @@ clean_up() {
     129 | 130 | 143) title "Interrupted" ;;
     *) title "${red}The demo failed (exit $status): see above.${plain}" ;;
   esac
-  if [ ${#undo[@]} = 0 ]; then exit "$status"; fi
-  if [ "${KEEP:-}" = 1 ]; then
+  [ -z "${compiler:-}" ] || kill "$compiler" 2>/dev/null || true # a background process ignores Ctrl-C
+  if [ ${#undo[@]} = 0 ]; then
+    :
+  elif [ "${KEEP:-}" = 1 ]; then
     title "Left running (KEEP=1)"
-    [ -n "$theirs" ] ||
-      echo "eval \"\$(${NAME:+NAME=$NAME }devcluster/env.sh)\"   # sets up kubectl; ${NAME:+NAME=$NAME }make cluster WHAT=down stops the cluster"
-    exit "$status"
+    [ -n "$theirs" ] || echo "To stop the cluster: ${NAME:+NAME=$NAME }make cluster WHAT=down"
+  else
+    title "Cleaning up"
+    for each in "${undo[@]}"; do "$each" || say "cleanup step failed: ${each//_/ }"; done
+    say "done"
   fi
-  title "Cleaning up"
-  for each in "${undo[@]}"; do "$each" || say "cleanup step failed: ${each//_/ }"; done
-  say "done"
+  [ "$status" != 0 ] || show_next_steps
   exit "$status"
 }
 
@@ -128,22 +131,13 @@ run_example() {
       state=$now now=${now#* }
       say "${now%: }"
     fi
-    case $state in True*) return 0 ;; False*) die "the example failed" ;; esac
+    case $state in
+      True*) return 0 ;;
+      False*) show_run && die "the example failed" ;;
+    esac
     sleep 0.2
   done
   die "the example did not complete in two minutes; its workspace needs a default StorageClass"
-}
-
-show() {
-  title "kubectl get pipelineruns,taskruns"
-  kubectl -n "$namespace" get pipelineruns,taskruns
-  title "Step logs"
-  kubectl -n "$namespace" logs --selector "tekton.dev/pipelineRun=${run#*/}" --all-containers --prefix
-  title "Pipeline results"
-  kubectl -n "$namespace" get "$run" -o jsonpath='{range .status.results[*]}{.name} = {.value}{"\n"}{end}'
-  title "Controller metrics: queue depth and cache size"
-  kubectl get --raw /api/v1/namespaces/tekton-pipelines/services/millrace-controller:metrics/proxy/metrics |
-    awk '/^workqueue_depth\{/ || /^informer_store_(objects|bytes)\{/ && $2 != 0'
 }
 
 trap clean_up EXIT
@@ -159,4 +153,5 @@ else
 fi
 install
 run_example
-show
+show_run
+show_metrics

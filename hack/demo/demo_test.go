@@ -38,7 +38,7 @@ func runDemo(t *testing.T, env string) string {
 	for _, program := range []string{"kubectl", "kind", "minikube", "make", "go", "uname"} {
 		files["bin/"+program] = []byte(fakeProgram)
 	}
-	for _, script := range []string{"hack/demo/demo.sh", "hack/demo/laptop.sh", "test/e2e/lib.sh"} {
+	for _, script := range []string{"hack/demo/demo.sh", "hack/demo/build.sh", "hack/demo/laptop.sh", "hack/demo/show.sh", "test/e2e/lib.sh"} {
 		files[script] = must(os.ReadFile("../../" + script))
 	}
 	for name, content := range files {

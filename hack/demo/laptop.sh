@@ -36,7 +36,7 @@ load_into_laptop_cluster() {
   local archive=$PWD/.build/image.tar architecture
   command -v "$tool" >/dev/null || die "$tool is not on the PATH, so the image cannot be loaded; install $tool, or set IMAGE to an image in a registry"
   architecture=$(first_node status.nodeInfo.architecture)
-  make image PLATFORM="linux/$architecture"
+  build_image "$architecture"
   image=$(go -C internal/image run . archive "$PWD/.build/image" "$archive" "$demo_repository")
   say "loading $image"
   if [ "$tool" = kind ]; then

@@ -44,8 +44,8 @@ resources: [../../manifests/overlays/${OVERLAY:-single}]
 images: [$(kustomize_image "$1")]
 patches: [$(kustomize_env "${@:2}")]
 Y
-  kubectl apply -k "$dir" | sed 's/^/       /'
-  say "waiting for the controller to be ready (for five minutes at most)"
+  kubectl apply -k "$dir" >"$dir/applied"
+  say "applied $(grep -c . "$dir/applied") objects; waiting up to five minutes for the controller"
   if ! kubectl -n tekton-pipelines rollout status deployment/millrace-controller --timeout=300s >/dev/null; then
     kubectl -n tekton-pipelines get pods -o wide
     kubectl -n tekton-pipelines get events --sort-by=.lastTimestamp | tail -n 20
