@@ -173,7 +173,7 @@ func listed(list string) ([]string, error) {
 	return files, lines.Err()
 }
 
-var pageComment = regexp.MustCompile(`(?m)^# page: docs/`)
+var pageComment = regexp.MustCompile(`(?m)^# page: \S+\.md$`)
 
 func found(dir string) (files []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {

@@ -9,7 +9,7 @@ import (
 
 var (
 	leadingComments = regexp.MustCompile(`^(#.*\n)*`)
-	pageComment     = regexp.MustCompile(`(?m)^# page: docs/(\S+)$`)
+	pageComment     = regexp.MustCompile(`(?m)^# page: (\S+\.md)$`)
 )
 
 // exampleFiles returns the text of each YAML file at the top of examples.
@@ -56,10 +56,10 @@ func TestEveryExampleIsRunAndListed(t *testing.T) {
 		page := pageComment.FindStringSubmatch(text)
 		switch {
 		case page == nil:
-		case !strings.Contains(pages["docs/"+page[1]], "```yaml "+name+"\n"):
-			t.Errorf("%s names docs/%s, which does not show it", name, page[1])
-		case !strings.Contains(clusterTests.String(), `"`+page[1]+`"`):
-			t.Errorf("%s names docs/%s, which no test in test/e2e follows", name, page[1])
+		case !strings.Contains(pages[page[1]], "```yaml "+name+"\n"):
+			t.Errorf("%s names %s, which does not show it", name, page[1])
+		case !strings.Contains(clusterTests.String(), strings.TrimPrefix(page[1], "docs/")+`"`):
+			t.Errorf("%s names %s, which no test in test/e2e follows", name, page[1])
 		}
 	}
 }

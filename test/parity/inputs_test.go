@@ -60,7 +60,7 @@ func kindsIn(t *testing.T, file string) (kinds []string) {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
-	if strings.HasPrefix(file, "examples/") && strings.Contains(string(text), "# page: docs/") {
+	if strings.HasPrefix(file, "examples/") && strings.Contains(string(text), "\n# page: ") {
 		return nil
 	}
 	for _, document := range documentSeparator.Split(string(text), -1) {
