@@ -3,40 +3,121 @@ package crds
 // This file declares every label and annotation under millrace.dev. Stored objects have these keys,
 // so none may change. A key that ends with a dot or a slash is a prefix. Writers and readers are
 // named by their package under reconcile, or by their command.
+//
+// In the groups that start with "Users write", each key's comment is its entry in docs/reference/annotations.md.
+// After editing one, run make generate WHAT=annotations.
 
 // KeyPrefix starts the keys of Millrace's labels and annotations.
 const KeyPrefix = "millrace.dev/"
 
 // Users write these annotations on a run or its definition, to put the run into a concurrency group. Read by concurrency.
 const (
-	AnnotationConcurrencyPrefix = "millrace.dev/concurrency"
-	AnnotationConcurrencyGroup  = "millrace.dev/concurrency-group"
-	AnnotationConcurrencyLimit  = "millrace.dev/concurrency-limit"
+	AnnotationConcurrencyPrefix = "millrace.dev/concurrency" // starts the three keys below
+
+	// AnnotationConcurrencyGroup puts the run into a concurrency group. The group limits how many of its runs in one
+	// namespace execute at once. The other runs wait in a queue.
+	//   - Value: a name of 1 to 1,024 bytes, which may use string params and context variables, such as
+	//     `deploy-$(params.env)`
+	//   - Default: the run is in no group
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Concurrency groups (docs/use/concurrency.md)
+	AnnotationConcurrencyGroup = "millrace.dev/concurrency-group"
+	// AnnotationConcurrencyLimit sets how many runs of the concurrency group may execute at once. If the runs of a group
+	// specify different limits, the lowest limit applies.
+	//   - Value: a whole number of 1 or more, such as `"2"`
+	//   - Default: `"1"`
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Concurrency groups (docs/use/concurrency.md)
+	AnnotationConcurrencyLimit = "millrace.dev/concurrency-limit"
+	// AnnotationConcurrencyPolicy sets what a new run does when its concurrency group is full.
+	//   - Value: `queue` to wait for the older runs, or `cancel-in-progress` to cancel the oldest runs
+	//   - Default: `queue`
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Concurrency groups (docs/use/concurrency.md)
 	AnnotationConcurrencyPolicy = "millrace.dev/concurrency-policy"
 )
 
 // Users write these annotations on a run or its definition. Read by controls, which copies the first three to the status.
 const (
-	AnnotationFailFast          = "millrace.dev/fail-fast"           // "true" cancels the running tasks when one task fails
-	AnnotationMaxParallel       = "millrace.dev/max-parallel"        // limits a PipelineRun's unfinished children
-	AnnotationMatrixMaxParallel = "millrace.dev/matrix-max-parallel" // limits the unfinished combinations of a matrix
-	AnnotationRetryOn           = "millrace.dev/retry-on"            // lists the failure reasons and step exit codes that a TaskRun retries
-	AnnotationRetryBackoff      = "millrace.dev/retry-backoff"       // the delay before a TaskRun's first retry; see RetryDelay
+	// AnnotationFailFast makes Millrace cancel the running tasks when one task fails and has no retries left. The
+	// `finally` tasks still run.
+	//   - Value: `"true"` or `"false"`
+	//   - Default: `"false"`, which lets the running tasks finish
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Fail fast and parallelism (docs/use/controls.md)
+	AnnotationFailFast = "millrace.dev/fail-fast"
+	// AnnotationMaxParallel limits how many tasks of a PipelineRun run at once. Each matrix combination counts as one
+	// task, and so does a nested pipeline.
+	//   - Value: a whole number of 1 or more, such as `"8"`
+	//   - Default: no limit
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Fail fast and parallelism (docs/use/controls.md)
+	AnnotationMaxParallel = "millrace.dev/max-parallel"
+	// AnnotationMatrixMaxParallel limits how many combinations of each matrix run at once.
+	//   - Value: limits separated by commas. For example, `"4, build=2"` limits the task `build` to 2, and every other
+	//     matrix to 4.
+	//   - Default: no limit
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Fail fast and parallelism (docs/use/controls.md)
+	AnnotationMatrixMaxParallel = "millrace.dev/matrix-max-parallel"
+	// AnnotationRetryOn lists the failures that Millrace retries. Any other failure is final. The task's `retries` field
+	// still sets the number of retries.
+	//   - Value: TaskRun failure reasons and exit codes from 1 to 255, separated by commas, such as `"PodEvicted, 75"`
+	//   - Default: Millrace retries every failure that can be retried
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Retries (docs/use/retries.md)
+	AnnotationRetryOn = "millrace.dev/retry-on"
+	// AnnotationRetryBackoff sets the delay before a task's first retry. The delay doubles for each further retry, up to
+	// one hour.
+	//   - Value: a duration in whole seconds from `0s` to `1h`, such as `10s` or `2m`
+	//   - Default: `0s`, which retries at once
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Retries (docs/use/retries.md)
+	AnnotationRetryBackoff = "millrace.dev/retry-backoff"
 )
 
 // Users write these annotations on a PipelineRun. It can inherit the first from its Pipeline.
+// Read by pipelinerun, the first also by preflight, and the second also by rerun and prune.
 const (
-	// AnnotationPrestart set to "true" creates each task's pod while its predecessors run. Read by pipelinerun and preflight.
+	// AnnotationPrestart makes Millrace create each task's pod while the tasks before it still run. The pod then waits,
+	// so the task starts sooner.
+	//   - Value: `"true"` or `"false"`
+	//   - Default: `"false"`
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Prestart (docs/use/prestart.md)
 	AnnotationPrestart = "millrace.dev/prestart"
-	// AnnotationRerunOf names a completed PipelineRun whose succeeded tasks a new one reuses. Read by rerun, pipelinerun and prune.
+	// AnnotationRerunOf makes a new PipelineRun reuse the tasks that succeeded in an earlier PipelineRun.
+	// `millrace rerun --failed` sets it for you.
+	//   - Value: the name of a completed PipelineRun in the same namespace
+	//   - Default: every task runs
+	//   - Set on: PipelineRun, only when you create it
+	//   - See: Rerun (docs/use/rerun.md)
 	AnnotationRerunOf = "millrace.dev/rerun-of"
 )
 
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.
 const (
-	AnnotationWorkspaceRepository = "millrace.dev/workspace-repository" // the OCI repository that replaces the run's volumeClaimTemplates
-	AnnotationWorkspaceExclude    = "millrace.dev/workspace-exclude"    // patterns of the paths whose changes do not go to that repository
-	AnnotationReserveLargestStep  = "millrace.dev/reserve-largest-step" // "true" makes a pod request only what its largest step does
+	// AnnotationWorkspaceRepository makes tasks pass their workspace files through an OCI registry instead of a PVC. It
+	// applies to the workspaces that the run binds to a `volumeClaimTemplate`.
+	//   - Value: a repository without a tag, such as `registry.example.com/ci/$(context.namespace)`, or `none` to use PVCs
+	//   - Default: `default-workspace-repository` in the ConfigMap `config-defaults`. If that is unset, the run uses PVCs.
+	//   - Set on: Pipeline, PipelineRun, or a Task or TaskRun that runs outside a pipeline
+	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
+	AnnotationWorkspaceRepository = "millrace.dev/workspace-repository"
+	// AnnotationWorkspaceExclude lists the paths, such as caches, that a task does not push to the workspace's registry.
+	// Later tasks do not see changes to those paths.
+	//   - Value: up to 4,096 bytes of `.gitignore` patterns, separated by commas or line breaks, such as `.cache, *.pyc`
+	//   - Default: a task pushes all its changes
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
+	AnnotationWorkspaceExclude = "millrace.dev/workspace-exclude"
+	// AnnotationReserveLargestStep makes a pod request the CPU and memory of its largest step, plus its sidecars. Without
+	// it, the pod requests the sum of all its steps, although they run one at a time.
+	//   - Value: `"true"` or `"false"`
+	//   - Default: `reserve-largest-step` in the ConfigMap `feature-flags`. If that is unset, the default is `"false"`.
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Pod scheduling (docs/use/scheduling.md)
+	AnnotationReserveLargestStep = "millrace.dev/reserve-largest-step"
 )
 
 // These keys pass a workspace's files through a registry. Written and read by pipelinerun, taskrun and the command run.
@@ -61,11 +142,17 @@ const (
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by taskrun
 )
 
-// LabelEngine divides the runs of a cluster that Millrace shares with Tekton. An operator sets it to EngineMillrace on a
-// namespace. The webhook and package adopt write it on Millrace's runs, whose children and pods inherit it.
+// Users write this label on a namespace. The webhook and package adopt write it on Millrace's runs, whose children and pods inherit it.
 const (
-	LabelEngine    = "millrace.dev/engine"
-	EngineMillrace = "millrace"
+	// LabelEngine chooses whether Millrace or Tekton executes a namespace's new runs. You need it only while you try
+	// Millrace beside Tekton, with the `trial` overlay. Millrace puts the same label on each run that it owns.
+	//   - Value: `millrace` or `tekton`
+	//   - Default: `tekton`
+	//   - Set on: Namespace
+	//   - See: Migration from Tekton (docs/operate/migration.md)
+	LabelEngine = "millrace.dev/engine"
+
+	EngineMillrace = "millrace" // the value of LabelEngine that selects Millrace
 )
 
 // The command run writes these labels.

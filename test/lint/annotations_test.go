@@ -1,0 +1,103 @@
+package lint
+
+import (
+	"flag"
+	"fmt"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var updateAnnotations = flag.Bool("update", false, "rewrite the list of keys in "+annotationsPage)
+
+const annotationsPage = "docs/reference/annotations.md"
+
+// A declaredKey is a label or annotation in crds/keys.go.
+type declaredKey struct {
+	constant, key, comment string
+	setByUsers             bool
+}
+
+// declaredKeys returns the keys in the order of their declaration.
+func declaredKeys(t *testing.T) (keys []declaredKey) {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), "../../crds/keys.go", nil, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for group, spec := range constantSpecs(file) {
+		name := spec.Names[0].Name
+		if key, _ := stringLiteral(spec.Values[0]); strings.Contains(key, "millrace.dev/") && !strings.HasSuffix(name, "Prefix") {
+			keys = append(keys, declaredKey{name, key, spec.Doc.Text(), strings.HasPrefix(group.Doc.Text(), "Users write")})
+		}
+	}
+	return keys
+}
+
+// keyComment matches the comment of a key that users set: its name, a description, three facts, and the title and path of its page.
+var keyComment = regexp.MustCompile(`(?s)^(Annotation|Label)\w+ (.+?)\n(  - Value: .+\n  - Default: .+\n  - Set on: .+\n)  - See: (.+) \(docs/(\S+)\)\n$`)
+
+func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
+	var entries strings.Builder
+	for _, k := range declaredKeys(t) {
+		if !k.setByUsers {
+			continue
+		}
+		m := keyComment.FindStringSubmatch(k.comment)
+		if m == nil {
+			t.Fatalf("crds/keys.go: the comment of %s needs a description and the items Value, Default, Set on and See", k.constant)
+		}
+		facts := regexp.MustCompile(`(?m)^  `).ReplaceAllString(m[3], "")
+		fmt.Fprintf(&entries, "\n### `%s`\n\nThis %s %s\n\n%s- See: [%s](../%s)\n", k.key, strings.ToLower(m[1]), m[2], facts, m[4], m[5])
+	}
+	const begin, end = "<!-- keys: written by `make generate WHAT=annotations` from crds/keys.go, do not edit -->\n", "<!-- end -->"
+	page := sources(t, ".md")[annotationsPage]
+	before, rest, opened := strings.Cut(page, begin)
+	_, after, closed := strings.Cut(rest, end)
+	switch want := before + begin + entries.String() + "\n" + end + after; {
+	case !opened || !closed:
+		t.Fatalf("%s has no markers for the list of keys", annotationsPage)
+	case page == want:
+	case *updateAnnotations:
+		if err := os.WriteFile("../../"+annotationsPage, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		t.Errorf("%s differs from crds/keys.go; run make generate WHAT=annotations", annotationsPage)
+	}
+}
+
+// Admission warns about any annotation that package validation does not name. So that package names every annotation that
+// users set, even one that was declared in the wrong group.
+func TestEveryValidatedAnnotationIsDocumented(t *testing.T) {
+	var validation strings.Builder
+	for name, text := range productCode(t) {
+		if path.Dir(name) == "crds/validation" {
+			validation.WriteString(regexp.MustCompile(`(?ms)^func writtenByController\(.*?^}`).ReplaceAllString(text, ""))
+		}
+	}
+	for _, k := range declaredKeys(t) {
+		validated := regexp.MustCompile(`\bcrds\.` + k.constant + `\b`).MatchString(validation.String())
+		if strings.HasPrefix(k.constant, "Annotation") && validated != k.setByUsers {
+			t.Errorf(`%s: validated = %v, but in a "Users write" group of crds/keys.go = %v`, k.constant, validated, k.setByUsers)
+		}
+	}
+}
+
+func TestAnnotationsPageNamesOnlyDeclaredKeys(t *testing.T) {
+	keys := declaredKeys(t)
+	named := regexp.MustCompile(`slot\.millrace\.dev/|millrace\.dev/[a-z-]+`).FindAllString(sources(t, ".md")[annotationsPage], -1)
+	for _, name := range named {
+		if !slices.ContainsFunc(keys, func(k declaredKey) bool { return k.key == name }) {
+			t.Errorf("%s names %s, which crds/keys.go does not declare", annotationsPage, name)
+		}
+	}
+	if len(named) == 0 {
+		t.Errorf("%s names no key", annotationsPage)
+	}
+}
