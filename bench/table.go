@@ -17,6 +17,9 @@ func header() []string {
 	return []string{"id", "ours", "client-go's", "ratio", "unit", "target", "verdict"}
 }
 
+// pageHeader returns the columns of the published table, which are the first ones of header. Only the terminal shows targets.
+func pageHeader() []string { return []string{"Benchmark", "Millrace", "client-go", "Ratio", "Unit"} }
+
 // cells formats the row's columns.
 func (r row) cells() []string {
 	return []string{
@@ -121,14 +124,14 @@ func withTable(page []byte, rows []row) ([]byte, error) {
 	return benchreport.ReplaceSection(page, beginTable, endTable, func(current string) string {
 		byID := map[string][]string{}
 		for line := range strings.Lines(current) {
-			if cells := strings.Split(strings.Trim(line, "| \n"), " | "); len(cells) == len(header()) {
+			if cells := strings.Split(strings.Trim(line, "| \n"), " | "); len(cells) == len(pageHeader()) {
 				byID[cells[0]] = cells
 			}
 		}
 		for _, r := range rows {
-			byID[r.id] = r.cells()
+			byID[r.id] = r.cells()[:len(pageHeader())]
 		}
-		t := benchreport.Table{Rows: [][]string{header()}, NumberColumns: numberColumns}
+		t := benchreport.Table{Rows: [][]string{pageHeader()}, NumberColumns: numberColumns}
 		for _, e := range experiments() {
 			for _, m := range e.metrics {
 				if cells, ok := byID[m.id]; ok {

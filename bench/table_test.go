@@ -111,7 +111,7 @@ func TestReadmeUpdateReplacesOnlyTheResultsTable(t *testing.T) {
 }
 
 func TestReadmeKeepsResultsOfSkippedBenchmarksAndDropsDeletedBenchmarks(t *testing.T) {
-	page := []byte(beginTable + "\n\n| stop | as it was | 2 | 3 | 4 | 5 | met |\n| gone | 1 | 2 | 3 | 4 | 5 | met |\n\n" + endTable)
+	page := []byte(beginTable + "\n\n| stop | as it was | 2 | 3 | 4 |\n| gone | 1 | 2 | 3 | 4 |\n\n" + endTable)
 	for _, ours := range []float64{8, 9} {
 		queue := row{metric: metric{id: "queue-1", unit: "ns/key", target: 1}, ours: ours, peer: 10}
 		var err error
@@ -119,7 +119,7 @@ func TestReadmeKeepsResultsOfSkippedBenchmarksAndDropsDeletedBenchmarks(t *testi
 			t.Fatal(err)
 		}
 	}
-	want := "\n| queue-1 | 9 | 10 | 0.9 | ns/key | ≤ 1 | met |\n| stop | as it was | 2 | 3 | 4 | 5 | met |\n\n" + endTable
+	want := "\n| queue-1 | 9 | 10 | 0.9 | ns/key |\n| stop | as it was | 2 | 3 | 4 |\n\n" + endTable
 	if !bytes.HasSuffix(page, []byte(want)) {
 		t.Errorf("%s", page)
 	}

@@ -86,7 +86,7 @@ func withTable(page []byte, all []result) ([]byte, error) {
 			took += r.Took
 		}
 		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n",
-			all[0].Cores, math.Ceil(took/60), cells(withOneRate(all), pageRows()).Markdown())
+			all[0].Cores, math.Ceil(took/60), pageTable(withOneRate(all)).Markdown())
 	})
 }
 

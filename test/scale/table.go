@@ -81,18 +81,27 @@ func rows() []row {
 		{"standby-stop", "Failover after SIGTERM", seconds, most(5, "5 s")},
 		{"reconverted", "v1beta1 cache rebuilt after a restart", seconds, none()},
 		{"api-restart", "Recovery from an API server restart", seconds, none()},
-		{"api-restart-converted", "… until the v1beta1 cache is built", seconds, none()},
-		{"api-rss-peak", "… API server peak memory", mebibytes, none()},
+		{"api-restart-converted", "Recovery, until the v1beta1 cache is built", seconds, none()},
+		{"api-rss-peak", "API server peak memory during recovery", mebibytes, none()},
 		{"outage-cpu", "API server CPU in a 60 s webhook outage", seconds, none()},
-		{"outage-rss", "… memory growth", mebibytes, none()},
+		{"outage-rss", "API server memory growth in that outage", mebibytes, none()},
 	}
 }
 
 // pageRows returns the measurements to publish in bench/README.md. It omits detailed request, Event and queue figures,
-// and the failover times, which have their own section there.
+// comparisons with another release, and the failover times, which have their own section there.
 func pageRows() []row {
-	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*)$`)
+	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*|.*-to-baseline)$`)
 	return slices.DeleteFunc(rows(), func(r row) bool { return omitted.MatchString(r.id) })
+}
+
+// pageTable builds the table for bench/README.md. Only the terminal shows the last two columns, the target and the verdict.
+func pageTable(measured []result) benchreport.Table {
+	t := cells(measured, pageRows())
+	for i, line := range t.Rows {
+		t.Rows[i] = line[:1+len(measured)]
+	}
+	return t
 }
 
 // count formats n as an integer with thousands separators.

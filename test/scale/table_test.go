@@ -58,8 +58,8 @@ func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, line := range []string{
-		"before\n", "\nMeasured on 2 cores, in 3 minutes.\n", "| TaskRuns per second | 29 | – | ≥ 30 | missed |\n",
-		"| --- | --: | --: | --- | --- |\n", "\nbehind\n",
+		"before\n", "\nMeasured on 2 cores, in 3 minutes.\n", "| TaskRuns per second | 29 | – |\n",
+		"| --- | --: | --: |\n", "\nbehind\n",
 	} {
 		if !strings.Contains(string(text), line) {
 			t.Errorf("the page has no line %q:\n%s", line, text)

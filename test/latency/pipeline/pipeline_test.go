@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -39,26 +40,46 @@ func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"| `noop`, s | 2.00 (1) | – | – | 2.50 (3) | – |",
-		"| `pull`, s | – | 40.0 (1) | 20.0 (1) | 19.0 (1) | 6.0 (1) |",
-		"| … pods | – | – | – | 300 | – |",
-		"| A | Bare pods | Tekton v1.2.3 | 0.2.0 | Millrace | With prestart |",
-		"| Target | A | B |",
-		"| `noop` ≤ 0.3 s above a bare pod | – | +0.50 s, missed |",
-		"| `chain` ≤ 0.3 s per task above bare pods | – | +0.20 s, met |",
-		"| `chain` with prestart ≤ 0.6 of 0.2.0 | – | 0.70, missed |",
-		"| `pull` with prestart ≤ 0.35 of 0.2.0 | 0.30, met | – |",
-		"| `etcd` ≤ 500 KB | 501 KB, missed | – |",
+		"| `noop`, s | 2.00 (1) | – | 2.50 (3) | – |",
+		"| `pull`, s | – | 40.0 (1) | 19.0 (1) | 6.0 (1) |",
+		"| `etcd`, KB for pods | – | – | 300 | – |",
+		"| A | Bare pods | Tekton v1.2.3 | Millrace | With prestart |",
 	} {
 		if !strings.Contains(string(got), want+"\n") {
 			t.Errorf("no line %q in:\n%s", want, got)
 		}
 	}
+	if strings.Contains(string(got), "Target") || strings.Contains(string(got), released) {
+		t.Errorf("the page has targets or an earlier release:\n%s", got)
+	}
+	all, err := readResults(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	printed := printedColumns(all)
+	for _, want := range []string{
+		"`pull`, s | – | 40.0 (1) | 20.0 (1) | 19.0 (1) | 6.0 (1)",
+		"Target | A | B",
+		"`noop` ≤ 0.3 s above a bare pod | – | +0.50 s, missed",
+		"`chain` ≤ 0.3 s per task above bare pods | – | +0.20 s, met",
+		"`chain` with prestart ≤ 0.6 of 0.2.0 | – | 0.70, missed",
+		"`pull` with prestart ≤ 0.35 of 0.2.0 | 0.30, met | –",
+		"`etcd` ≤ 500 KB | 501 KB, missed | –",
+	} {
+		if !strings.Contains(printed, want+"\n") {
+			t.Errorf("no line %q in:\n%s", want, printed)
+		}
+	}
+}
+
+// printedColumns returns the terminal's report with a bar between its columns.
+func printedColumns(all []result) string {
+	return regexp.MustCompile(`  +`).ReplaceAllString(text(all), " | ")
 }
 
 func TestPrestartIsComparedWithThisCheckoutIfTheReleaseIsLeftOut(t *testing.T) {
-	got := markdown([]result{{Cluster: "A", Workload: "chain", Samples: map[string][]sample{current: totals(8), prestart: totals(4)}}})
-	if want := "| `chain` with prestart ≤ 0.6 of Millrace | 0.50, met |"; !strings.Contains(got, want) || strings.Contains(got, released) {
+	got := printedColumns([]result{{Cluster: "A", Workload: "chain", Samples: map[string][]sample{current: totals(8), prestart: totals(4)}}})
+	if want := "`chain` with prestart ≤ 0.6 of Millrace | 0.50, met\n"; !strings.Contains(got, want) || strings.Contains(got, released) {
 		t.Errorf("want %q and no %s in:\n%s", want, released, got)
 	}
 }

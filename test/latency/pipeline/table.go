@@ -63,10 +63,10 @@ func (c clusterResults) medians(sides []string) benchreport.Table {
 		{"`chain`, s", "chain", total, "%.1f"},
 		{"`pull`, s", "pull", total, "%.1f"},
 		{"`etcd`, KB", "etcd", total, "%.0f"},
-		{"… pods", "etcd", "pods", "%.0f"},
-		{"… TaskRuns", "etcd", "taskruns", "%.0f"},
-		{"… PipelineRun", "etcd", "pipelineruns", "%.0f"},
-		{"… other", "etcd", "other", "%.0f"},
+		{"`etcd`, KB for pods", "etcd", "pods", "%.0f"},
+		{"`etcd`, KB for TaskRuns", "etcd", "taskruns", "%.0f"},
+		{"`etcd`, KB for the PipelineRun", "etcd", "pipelineruns", "%.0f"},
+		{"`etcd`, KB for other objects", "etcd", "other", "%.0f"},
 	} {
 		if c.samples(r.workload, current) == nil {
 			continue
@@ -123,23 +123,32 @@ func verdict(format string, value, limit float64) string {
 	return fmt.Sprintf(format+", missed", value)
 }
 
-func render(all []result, format func(benchreport.Table) string) string {
+// renderMedians formats one table of the given setups for each cluster.
+func renderMedians(all []result, sides []string, format func(benchreport.Table) string) string {
 	if len(all) == 0 {
 		return ""
 	}
 	var out strings.Builder
 	fmt.Fprintf(&out, "Medians on %d cores, with the number of samples in parentheses.\n\n", all[0].Cores)
+	for _, c := range byCluster(all) {
+		fmt.Fprintln(&out, format(c.medians(sides)))
+	}
+	return out.String()
+}
+
+// text returns the report for the terminal, which includes the earlier release and the targets.
+func text(all []result) string {
+	if len(all) == 0 {
+		return ""
+	}
 	sides, baseline := []string{bare, tekton, current, prestart}, current
 	if slices.ContainsFunc(all, func(r result) bool { return len(r.Samples[released]) > 0 }) {
 		sides, baseline = []string{bare, tekton, released, current, prestart}, released
 	}
-	clusters := byCluster(all)
-	for _, c := range clusters {
-		fmt.Fprintln(&out, format(c.medians(sides)))
-	}
-	fmt.Fprintln(&out, format(verdicts(clusters, baseline)))
-	return out.String()
+	return renderMedians(all, sides, benchreport.Table.String) + verdicts(byCluster(all), baseline).String() + "\n"
 }
 
-func text(all []result) string     { return render(all, benchreport.Table.String) }
-func markdown(all []result) string { return render(all, benchreport.Table.Markdown) }
+// markdown returns the tables for bench/README.md, which shows only the current figures.
+func markdown(all []result) string {
+	return renderMedians(all, []string{bare, tekton, current, prestart}, benchreport.Table.Markdown)
+}
