@@ -48,6 +48,9 @@ func TestCommandsInDocsExist(t *testing.T) {
 			}
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++
+				if example := "examples/" + m[1]; strings.Contains(text, "```yaml "+example+"\n") {
+					m[1] = example // the reader has saved it from this page
+				}
 				checkPathExists(t, name, m[1])
 			}
 			for _, m := range subcommand.FindAllStringSubmatch(line, -1) {
