@@ -211,6 +211,15 @@ func TestDeletedPodIsReported(t *testing.T) {
 }
 
 // wantPrintError checks that printing the logs of ci/build returns the given error and no output.
+func TestRemovedContainerIsReportedAndNotPrintedAsOutput(t *testing.T) {
+	s := newFakeCluster()
+	r := run("build", "a")
+	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
+	s.taskRuns["build"] = r
+	s.fakeLogs["build-pod/step-a"] = &fakeLog{lines: []string{"unable to retrieve container logs for containerd://0123"}}
+	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: the node cannot find the container, which may have been removed")
+}
+
 func wantPrintError(t *testing.T, s *fakeCluster, want string) {
 	t.Helper()
 	var out strings.Builder

@@ -121,6 +121,11 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 	return timestamp, text
 }
 
+// removedLogResponse starts the text that the kubelet returns, with status 200, if the runtime does not find the container.
+const removedLogResponse = "unable to retrieve container logs for "
+
+var errLogRemoved = apierrors.NewBadRequest("the node cannot find the container, which may have been removed")
+
 // streamLog prints a container's log starting at position, and advances position. progressed is
 // true if output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated
 // last line is saved instead of printed, because the next read returns the whole line.
@@ -142,6 +147,9 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 	for {
 		line, err := reader.ReadString('\n')
 		eof := errors.Is(err, io.EOF)
+		if strings.HasPrefix(line, removedLogResponse) { // a step's own lines start with a timestamp
+			return progressed, errLogRemoved
+		}
 		if err == nil || eof && line != "" && !follow {
 			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
 				progressed = true

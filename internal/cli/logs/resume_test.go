@@ -67,7 +67,7 @@ func (p *fakeStream) Read(into []byte) (int, error) {
 		}
 		line := p.lines[p.line]
 		p.line++
-		if stamp, _, _ := strings.Cut(line, " "); !timeOf(stamp).Before(p.since) {
+		if stamp, _, _ := strings.Cut(line, " "); p.since.IsZero() || !timeOf(stamp).Before(p.since) {
 			p.rest = line
 		}
 	}

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -101,7 +102,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
 			return run, c.lostLogError(key, &position, fmt.Errorf("pod %s is gone", pod.Name))
-		case apierrors.IsBadRequest(err) && finalRead && position.hasOutput(): // the kubelet has lost the log
+		case apierrors.IsBadRequest(err) && finalRead && (position.hasOutput() || errors.Is(err, errLogRemoved)): // the kubelet has lost the log
 			return run, c.lostLogError(key, &position, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
