@@ -1,6 +1,8 @@
 package validation
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -43,7 +45,7 @@ func (r *validationReport) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *
 	}
 }
 
-func (r *validationReport) validateDebug(debug *crds.TaskRunDebug, fldPath *field.Path) {
+func (r *validationReport) validateDebug(debug *crds.TaskRunDebug, embedded *crds.TaskSpec, fldPath *field.Path) {
 	if !r.Alpha {
 		r.addForbiddenf(fldPath, `breakpoints are not enabled: set enable-api-fields to "alpha" in the feature-flags ConfigMap, or remove debug`)
 	}
@@ -57,6 +59,18 @@ func (r *validationReport) validateDebug(debug *crds.TaskRunDebug, fldPath *fiel
 	forEachDuplicate(debug.Breakpoints.BeforeSteps, func(name string) string { return name }, func(i int, name string) {
 		r.addInvalidf(fldPath.Child("beforeSteps").Index(i), name, "duplicate step: remove one of them")
 	})
+	if embedded == nil {
+		return
+	}
+	steps := map[string]bool{}
+	for i, step := range embedded.Steps {
+		steps[cmp.Or(step.Name, fmt.Sprintf("unnamed-%d", i))] = true
+	}
+	for i, name := range debug.Breakpoints.BeforeSteps {
+		if !steps[name] {
+			r.warnf(fldPath.Child("beforeSteps").Index(i), "the task has no step %q: use the name of one of its steps", name)
+		}
+	}
 }
 
 func checkArtifactPlacement(name string, rules fieldRules) *refProblem {

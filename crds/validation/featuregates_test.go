@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
 )
 
 func wantRejected[T any](t *testing.T, validate func(*T, Options) (field.ErrorList, []string), o Options, spec, fields string) {
@@ -52,4 +54,17 @@ func TestInvalidBreakpointsAndArtifactReferencesAreRejected(t *testing.T) {
 	wantRejected(t, Task, o,
 		"steps: [{image: $(steps.a.outputs.x), script: $(steps.a.outputs.x) $(artifacts.path), args: [$(steps.a.inputs.x)]}]", "steps[0].image")
 	wantRejected(t, StepAction, o, "image: i, script: $(step.artifacts.path) $(steps.a.outputs.x)", "")
+}
+
+func TestBreakpointBeforeAnUnknownStepCausesAWarning(t *testing.T) {
+	run := &crds.TaskRun{Spec: crds.TaskRunSpec{
+		TaskSpec: &crds.TaskSpec{Steps: []crds.Step{{Name: "check", Image: "i"}, {Image: "i"}}},
+		Debug:    &crds.TaskRunDebug{Breakpoints: &crds.TaskBreakpoints{OnFailure: "enabled", BeforeSteps: []string{"check", "unnamed-1", "chekc"}}},
+	}}
+	run.Name = "debug"
+	errs, warnings := TaskRun(run, Options{Alpha: true})
+	const want = `spec.debug.breakpoints.beforeSteps[2]: the task has no step "chekc": use the name of one of its steps`
+	if len(errs) > 0 || len(warnings) != 1 || warnings[0] != want {
+		t.Errorf("errors %v, warnings %q", errs, warnings)
+	}
 }

@@ -52,7 +52,7 @@ func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *
 	r.validateParams(spec.Params, fldPath.Child("params"))
 	r.validateWorkspaceBindings(spec.Workspaces, fldPath.Child("workspaces"))
 	if spec.Debug != nil {
-		r.validateDebug(spec.Debug, fldPath.Child("debug"))
+		r.validateDebug(spec.Debug, spec.TaskSpec, fldPath.Child("debug"))
 	}
 	r.validateOverrides(spec.StepSpecs, spec.SidecarSpecs, spec.ComputeResources != nil, fldPath)
 	r.validateTaskRunStatus(spec, fldPath)
