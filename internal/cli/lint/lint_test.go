@@ -13,6 +13,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
+
+	"millrace/crds/validation"
 )
 
 func check(tb testing.TB, stdin string, paths ...string) Report {
@@ -131,8 +133,10 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 }
 
 func TestExamplesHaveNoErrors(t *testing.T) {
-	if report := check(t, "", "../../../examples"); report.Objects < 8 || report.Errors > 0 {
-		t.Errorf("%+v", report)
+	flags := validation.Options{Alpha: true, Artifacts: true} // the pages of three examples set these flags first
+	report, err := Check([]string{"../../../examples"}, nil, Config{Admission: flags})
+	if err != nil || report.Objects < 8 || report.Errors > 0 {
+		t.Errorf("%+v, %v", report, err)
 	}
 }
 
