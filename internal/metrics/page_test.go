@@ -65,7 +65,7 @@ func tableOf(families []*dto.MetricFamily) string {
 	return table.String() + standard.String()
 }
 
-var page = filepath.Join("..", "..", "docs", "operate", "telemetry.md")
+var page = filepath.Join("..", "..", "docs", "reference", "metrics.md")
 
 func TestDocsTableMatchesRegistry(t *testing.T) {
 	const begin, end = "<!-- metrics: go test ./internal/metrics -update -->\n", "<!-- end -->"
@@ -96,7 +96,7 @@ func TestEachMetricLabelIsDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(raw), "\n### Labels\n")
+	_, section, _ := strings.Cut(string(raw), "\n## Labels\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	explained, used := map[string]bool{}, map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w`, ]+)` \\| [^|]+ \\|$").FindAllStringSubmatch(section, -1) {
