@@ -137,8 +137,8 @@ if [ "${1:-}" = e2e ]; then
 fi
 
 extra=${EXTRA:-}${FULL:-}
-# The git resolver's tests need the first packages. The race detector and the live page's test need the others.
-devcluster/install.sh openssh-client libwrap0 git ca-certificates ${extra:+gcc libc6-dev chromium fonts-dejavu-core}
+# The git resolver's tests need the first packages. The race detector, the live page's test and the image guide need the others.
+devcluster/install.sh openssh-client libwrap0 git ca-certificates ${extra:+gcc libc6-dev chromium fonts-dejavu-core buildah}
 unpack_sshd
 if [ -n "$extra" ]; then
   step "unit tests" make unit

@@ -1,0 +1,70 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/static"
+	"github.com/google/go-containerregistry/pkg/v1/types"
+)
+
+// gitImageName is the image in which the image guide runs git.
+const gitImageName = "docker.io/alpine/git:v2.49.1"
+
+// loadGitImage makes gitImageName resolve to an image with this machine's git, which can clone over HTTP.
+func loadGitImage(t *testing.T) {
+	t.Helper()
+	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http"}
+	loadImage(t, debianImage(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
+}
+
+// debianImage returns an image with busybox, the given programs of this machine and their libraries, and the given files.
+// It stands in for a public image, which the test cluster cannot download. The same arguments give the same digest.
+func debianImage(t *testing.T, programs []string, files map[string]string) v1.Image {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, program := range programs {
+		if _, err := os.Stat(program); err != nil {
+			t.Fatalf("%v; install its Debian package with devcluster/install.sh", err)
+		}
+	}
+	root := t.TempDir()
+	for name, text := range files {
+		path := filepath.Join(root, name)
+		check(os.MkdirAll(filepath.Dir(path), 0o755))
+		check(os.WriteFile(path, []byte(text), 0o644))
+	}
+	const script = `cd "$0"
+mkdir -p bin etc root tmp var/tmp
+echo root:x:0:0::/root:/bin/sh >etc/passwd
+echo root:x:0: >etc/group
+cp --parents --dereference /bin/busybox "$@" .
+cp --parents --dereference $(ldd "$@" | awk '/^\t/' | grep -o '/[^ ]*' | sort -u) .
+for applet in $(bin/busybox --list); do [ -e "bin/$applet" ] || ln -s busybox "bin/$applet"; done
+chmod -R a+rX .
+chmod 1777 tmp var/tmp
+tar --create --sort=name --mtime=@0 *`
+	assemble := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", script, root}, programs...)...)
+	assemble.Stderr = os.Stderr
+	archive, err := assemble.Output()
+	check(err)
+	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{OS: "linux", Architecture: runtime.GOARCH, RootFS: v1.RootFS{Type: "layers"},
+		Config: v1.Config{Cmd: []string{"sh"}, Env: []string{"PATH=/usr/bin:/bin"}}})
+	check(err)
+	image, err = mutate.AppendLayers(image, static.NewLayer(archive, types.DockerUncompressedLayer))
+	check(err)
+	return image
+}
