@@ -5,6 +5,8 @@
 //	crds ────────────────────────────▶ OUT/crds.yaml
 //	hack/chart and the above ────────▶ OUT/chart, the Helm chart
 //
+// With -schemas, it instead converts the CRDs to JSON Schemas for editors.
+//
 // Its tests check the manifests against the API types, and the alerts and dashboard against
 // the exported metrics. `make rules` runs the alerts' promtool tests.
 //
@@ -23,11 +25,18 @@ func main() {
 	version := flag.String("version", "0.0.0-unknown", "version of the chart, and value of the label app.kubernetes.io/version")
 	runbooks := flag.String("runbooks", "", "URL of docs/operate/monitoring.md, for the links of alerts (default: its path in the repository)")
 	image := flag.String("image", "", "controller image reference to put in the manifests (default: millrace:VERSION)")
+	schemas := flag.Bool("schemas", false, "write only the JSON Schemas for editors")
 	flag.Parse()
 	if *image == "" {
 		*image = "millrace:" + *version
 	}
-	if err := run(*out, Release{Image: *image, Version: *version, Runbooks: *runbooks}); err != nil {
+	var err error
+	if *schemas {
+		err = writeSchemas(*out)
+	} else {
+		err = run(*out, Release{Image: *image, Version: *version, Runbooks: *runbooks})
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "manifests:", err)
 		os.Exit(1)
 	}

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+)
+
+// annotationsPage is relative to this package. Its entries are generated from crds/keys.go.
+const annotationsPage = "../../../docs/reference/annotations.md"
+
+// annotationEntry matches an entry of annotationsPage. The groups are the key, the text, and the part of the text that names the kinds.
+var annotationEntry = regexp.MustCompile("(?s)\n### `(millrace\\.dev/[a-z-]+)`\n\n(This annotation .*?\n- Set on: (.*?))\n- See: ")
+
+// userAnnotations returns the schemas of the annotations that users set, by kind and key.
+func userAnnotations() (map[string]jsonSchema, error) {
+	page, err := os.ReadFile(annotationsPage)
+	if err != nil {
+		return nil, err
+	}
+	entries := annotationEntry.FindAllStringSubmatch(string(page), -1)
+	if len(entries) == 0 {
+		return nil, fmt.Errorf("found no annotations in %s; update annotationEntry to match its format", annotationsPage)
+	}
+	byKind := map[string]jsonSchema{"Pipeline": {}, "PipelineRun": {}, "Task": {}, "TaskRun": {}}
+	for _, entry := range entries {
+		for word := range strings.FieldsSeq(strings.ReplaceAll(entry[3], ",", " ")) {
+			if annotations, ok := byKind[word]; ok {
+				annotations[entry[1]] = jsonSchema{"type": "string", "description": entry[2], "markdownDescription": entry[2]}
+			}
+		}
+	}
+	return byKind, nil
+}
