@@ -274,7 +274,7 @@ e2e-release: ### e2e release: install, upgrade and uninstall using only the file
 e2e-helm: ### e2e helm: install, upgrade, roll back and uninstall the Helm chart with runs in flight (needs helm or micromamba)
 	@test/operate/operate.sh helm
 
-e2e-publish: ### e2e publish: run the release workflow's scripts against a registry on loopback; needs no cluster
+e2e-publish: ### e2e publish: run the release workflow's scripts against a registry on loopback; needs micromamba, but no cluster
 	@test/publish/publish.sh
 
 e2e-beside: ### e2e beside: test the trial and controller-only overlays, with a stand-in for Tekton's ServiceAccount

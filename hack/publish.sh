@@ -4,6 +4,7 @@
 #   publish.sh build     writes dist/ for those addresses
 #   publish.sh push      pushes the image and the chart from dist/, and appends their names and digests to GITHUB_OUTPUT
 #   publish.sh release   creates the GitHub release with the files of dist/
+#   publish.sh site      builds the manual into .build/site, with links to the source files at the tag
 # push and release need GH_TOKEN. For tests, REGISTRY replaces the host's registry, and INSECURE=1 allows plain HTTP.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -86,5 +87,6 @@ END
 case ${1:-} in
   check) printf '%s\n' "$image:$number" "oci://$chart" ;;
   build | push | release) "$1" ;;
-  *) die "usage: publish.sh check|build|push|release" ;;
+  site) make site SOURCE="$source" REF="$tag" ;;
+  *) die "usage: publish.sh check|build|push|release|site" ;;
 esac

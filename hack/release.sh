@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make release: writes the CLI archives, the image, manifests, Helm chart, instructions, SBOMs and checksums to dist/.
+# make release: writes the CLI archives, the image, manifests, Helm chart, JSON Schemas, instructions, SBOMs and checksums to dist/.
 #   IMAGE=NAME          the image in release.yaml and the chart (default: millrace:VERSION)
 #   PLATFORM=OS/ARCH,…  build only these platforms; the image gets the Linux ones
 set -euo pipefail
@@ -31,10 +31,12 @@ work=.build/release
 rm -rf "$work"
 mkdir -p "$work"/{cli,dist}
 
-make image manifests VERSION="$version" PLATFORM="$linux"
+make image manifests schemas VERSION="$version" PLATFORM="$linux"
 archive .build/image oci-layout index.json blobs >"$work/dist/image.tar"
 cp .build/manifests/single.yaml "$work/dist/release.yaml"
 archive .build/manifests --transform s,^chart,millrace, chart | gzip --no-name >"$work/dist/millrace-${version%%+*}.tgz"
+cp .build/schemas/millrace.schema.json "$work/dist"
+archive .build schemas | gzip --no-name >"$work/dist/schemas.tar.gz"
 cp examples/pipeline.yaml "$work/dist/example.yaml"
 cp hack/dist/{README.md,kustomization.yaml} CHANGELOG.md "$work/dist"
 

@@ -1,4 +1,5 @@
-# Publishes a tagged release to this repository's container registry and release page. The logic is in hack/publish.sh.
+# Publishes a tagged release to this repository's container registry and release page, and its manual to GitHub Pages.
+# The logic is in hack/publish.sh.
 name: Release
 
 on:
@@ -55,3 +56,41 @@ jobs:
       - run: hack/publish.sh release
         env:
           GH_TOKEN: ${{ github.token }}
+
+  # The site has its own jobs, so that a failure leaves the release published and only these jobs need to be repeated.
+  build-site:
+    needs: publish
+    if: ${{ !contains(github.ref_name, '-') }} # a prerelease does not replace the site
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the version depends on the history
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false
+      - run: hack/publish.sh site
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: .build/site
+
+  # In the repository's settings, the source of Pages must be GitHub Actions, and the environment github-pages must allow the tags v*.
+  deploy-site:
+    needs: build-site
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      pages: write # replaces the site
+      id-token: write # proves to Pages which workflow deploys
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - id: deploy
+        uses: actions/deploy-pages@v4

@@ -157,10 +157,12 @@ func TestWorkflowScriptsPublishATaggedRelease(t *testing.T) {
 	c.sh("hack/publish.sh release")
 	archive := "dist/millrace_1.2.3_linux_" + runtime.GOARCH
 	c.want("tr ' ' '\\n' <$TMP/gh.args | grep ^dist/ | LC_ALL=C sort | paste -sd' '", "dist/CHANGELOG.md dist/README.md dist/SHA256SUMS dist/example.yaml "+
-		"dist/image.tar dist/kustomization.yaml dist/millrace-1.2.3.tgz "+archive+".cdx.json "+archive+".tar.gz dist/release.yaml")
+		"dist/image.tar dist/kustomization.yaml dist/millrace-1.2.3.tgz dist/millrace.schema.json "+archive+".cdx.json "+archive+".tar.gz "+
+		"dist/release.yaml dist/schemas.tar.gz")
 	c.want("sed 's, dist/.*,,' $TMP/gh.args", "release create v1.2.3 --repo git.example/Acme/CI-Engine --verify-tag --title Millrace 1.2.3 --notes-file -")
 	c.want("grep -c 'helm install millrace oci://"+chart+" --version 1.2.3 ' $TMP/gh.notes", "1")
 	c.wantFailure("hack/publish.sh push", "already published")
+	c.checkSite()
 	c.wantFailure("echo >>dist/release.yaml; hack/publish.sh release", "was changed")
 }
 
@@ -176,6 +178,14 @@ func (c checkout) checkTagsAndAddresses() {
 	c.wantFailure("GITHUB_REPOSITORY= "+check, "GITHUB_REPOSITORY is not set")
 	c.want("REGISTRY= "+check, "containers.git.example/acme/ci-engine:1.2.3\noci://containers.git.example/acme/ci-engine/charts/millrace")
 	c.want("REGISTRY= GITHUB_SERVER_URL=https://github.com "+check, "ghcr.io/acme/ci-engine:1.2.3\noci://ghcr.io/acme/ci-engine/charts/millrace")
+}
+
+// checkSite checks that the site links to the tag's source files, and has the same JSON Schemas as the release.
+func (c checkout) checkSite() {
+	c.sh(`hack/publish.sh site
+		grep -q 'href="https://git.example/Acme/CI-Engine/blob/v1.2.3/' .build/site/docs/contribute/architecture.html
+		cmp dist/millrace.schema.json .build/site/schemas/millrace.schema.json
+		tar -xzf dist/schemas.tar.gz -C $TMP && diff -r $TMP/schemas .build/site/schemas`)
 }
 
 // checkSBOM checks that the SBOM names the standard library as Trivy and OSV expect, and that its references still resolve.
