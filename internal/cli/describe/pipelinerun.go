@@ -59,7 +59,7 @@ func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task 
 
 	switch {
 	case t.State == Running && !p.started:
-		t.State, t.Detail = Queued, queueDetail(t, pr, pr.IsPending())
+		t.State, t.Detail = Queued, queueDetail(t, pr, pr.IsPending(), pr.Spec.ManagedBy)
 	case t.State == Failed && !hasFailure(t):
 		t.failure = newFailure(t)
 	case t.State == Cancelled:

@@ -265,7 +265,7 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
 	case pod != nil:
 		return Queued, joinNonEmpty(": ", "waiting for a node", podScheduled(pod).Message)
 	default:
-		return Queued, queueDetail(t, tr, tr.IsPending())
+		return Queued, queueDetail(t, tr, tr.IsPending(), tr.Spec.ManagedBy)
 	}
 }
 
@@ -283,12 +283,14 @@ func startDetail(t *Task, tr *crds.TaskRun) string {
 }
 
 // queueDetail explains why a run has not started.
-func queueDetail(t *Task, run metav1.Object, pending bool) string {
+func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) string {
 	switch {
 	case pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
 		return "waiting for millrace run to upload its files; if that command has ended, delete this run and use millrace run again"
 	case pending:
 		return "pending: clear spec.status to start it"
+	case t.Reason == "" && managedBy != nil && *managedBy != "" && *managedBy != crds.ManagedBy:
+		return "waiting for the controller that spec.managedBy names: " + *managedBy
 	case t.Reason == "":
 		return "waiting for a controller to start it; if this lasts, run millrace preflight"
 	default:

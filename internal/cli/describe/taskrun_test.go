@@ -45,3 +45,14 @@ func TestEachWarningAboutFilesIsShownOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestRunWithoutAStatusNamesTheControllerThatItWaitsFor(t *testing.T) {
+	for manager, want := range map[string]string{
+		"example.com/other": "waiting for the controller that spec.managedBy names: example.com/other",
+		crds.ManagedBy:      "waiting for a controller to start it; if this lasts, run millrace preflight",
+	} {
+		if got := queueDetail(&Task{}, &crds.TaskRun{}, false, &manager); got != want {
+			t.Errorf("%s: got %q, want %q", manager, got, want)
+		}
+	}
+}
