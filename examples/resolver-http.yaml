@@ -1,0 +1,16 @@
+# Runs a Task from a URL.
+# page: docs/use/resolvers.md
+apiVersion: tekton.dev/v1
+kind: Pipeline
+metadata:
+  name: from-url
+spec:
+  params:
+  - name: url
+  tasks:
+  - name: greet
+    taskRef:
+      resolver: http
+      params:
+      - name: url
+        value: $(params.url)
