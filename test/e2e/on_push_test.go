@@ -1,0 +1,64 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+// The cluster has neither Triggers nor Pipelines-as-Code. The test runs the page's other commands, and then creates
+// the TriggerTemplate's PipelineRun itself. A quota keeps every run unfinished until the last push has arrived.
+func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
+	t.Parallel()
+	shell := newPageShell(t, program(t))
+	shell.run(`git init --quiet --initial-branch=main; git remote add origin https://git.example.com/team/app.git
+git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empty --message=test`)
+	shell.follow("guides/on-push.md")
+	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
+	s.expectOutput(s.must("logs", "-l", "tekton.dev/pipelineTask=test", "-c", "step-test"),
+		"Testing "+strings.TrimSpace(shell.run("git rev-parse HEAD"))+" of https://git.example.com/team/app")
+
+	s.must("create", "quota", "no-pods", "--hard=pods=0")
+	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())
+	push := func(name, branch string) {
+		s.create(strings.NewReplacer(`"generateName":"push-"`, `"name":"`+name+`"`, "$(tt.params.revision)", name,
+			"$(tt.params.url)", "https://git.example.com/app.git", "$(tt.params.ref)", "refs/heads/"+branch).Replace(template))
+		s.must("wait", "--for=create", "taskrun/"+name+"-test", "--timeout="+patience.String())
+	}
+	push("first", "main")
+	push("other", "topic")
+	push("second", "main")
+	s.completes("pipelinerun/first", "", "Cancelled")
+	s.must("delete", "quota", "no-pods")
+	for _, name := range []string{"other", "second"} {
+		s.completes("pipelinerun/"+name, "", "Succeeded")
+		s.expectOutput(s.must("logs", name+"-test-pod", "-c", "step-test"), "Testing "+name+" of https://git.example.com/app.git")
+	}
+}
+
+// triggerTemplateRun returns the first resource of the TriggerTemplate in a file, as JSON.
+func triggerTemplateRun(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for document := range strings.SplitSeq(string(text), "\n---\n") {
+		var object struct {
+			Spec struct{ ResourceTemplates []json.RawMessage }
+		}
+		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+			t.Fatal(err)
+		}
+		if len(object.Spec.ResourceTemplates) > 0 {
+			return string(object.Spec.ResourceTemplates[0])
+		}
+	}
+	t.Fatalf("%s has no TriggerTemplate", file)
+	return ""
+}
