@@ -173,7 +173,7 @@ func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.Namespac
 }
 
 func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, action plan.PatchStatus) error {
-	sent := action.Status
+	sent := beside.WithContainerTimes(o.Run, action.Status)
 	if beside.RejectsStartTime(o.Run) {
 		sent.StartTime = nil
 	}

@@ -7,11 +7,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 // Tekton's webhook has removed the annotation for Chains, and rejects a pending run that has a startTime.
@@ -50,5 +52,26 @@ func TestRetryBesideTektonIsStoredWithoutUnknownFeatureFlags(t *testing.T) {
 	}
 	if stored := c.server.run.Status.RetriesStatus[0].Provenance; stored.RefSource.URI != "u" || stored.FeatureFlags != nil {
 		t.Errorf("stored the provenance %+v", stored)
+	}
+}
+
+// Tekton's CRD rejects a container state without times, such as that of a step that is stopped before it starts.
+func TestContainerThatNeverStartedBesideTektonIsStoredWithTheEpoch(t *testing.T) {
+	c := newCluster(t, `{metadata: {name: run, labels: {millrace.dev/engine: millrace}}, spec: {taskRef: {name: task}}}`)
+	lost := crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown"}}
+	o, run := &observation{}, *c.server.run
+	o.Run = &run
+	next := crds.TaskRunStatus{Steps: []crds.StepState{{ContainerState: lost}}, Sidecars: []crds.SidecarState{{ContainerState: lost}}}
+	if err := c.rec.patchStatus(t.Context(), c.key(), o, plan.PatchStatus{Status: next}); err != nil {
+		t.Fatal(err)
+	}
+	stored := c.server.run.Status
+	for _, state := range []*corev1.ContainerStateTerminated{stored.Steps[0].Terminated, stored.Sidecars[0].Terminated} {
+		if state.StartedAt.Unix() != 0 || state.FinishedAt.Unix() != 0 {
+			t.Errorf("stored %+v, want the epoch for both times", state)
+		}
+	}
+	if status.StepsStarted(stored.Steps) || !lost.Terminated.StartedAt.IsZero() {
+		t.Errorf("the step counts as started, or the pod's state was changed to %+v", lost.Terminated)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -39,6 +40,39 @@ func SigningAnnotations(run metav1.Object) map[string]string {
 // RejectsStartTime reports whether Tekton's webhook would reject a status with a startTime. A run that fails while it is
 // pending must then complete without one.
 func RejectsStartTime(run Run) bool { return isShared(run) && run.IsPending() && !run.HasStarted() }
+
+// WithContainerTimes returns a status whose container states have the Unix epoch in place of each missing time, as containerd
+// reports for a container that did not start. Tekton's webhook turns a missing time into null, which Tekton's CRD rejects.
+func WithContainerTimes(run metav1.Object, status crds.TaskRunStatus) crds.TaskRunStatus {
+	if !isShared(run) {
+		return status
+	}
+	status.Steps, status.Sidecars = slices.Clone(status.Steps), slices.Clone(status.Sidecars)
+	for i := range status.Steps {
+		fillTimes(&status.Steps[i].ContainerState)
+	}
+	for i := range status.Sidecars {
+		fillTimes(&status.Sidecars[i].ContainerState)
+	}
+	return status
+}
+
+func fillTimes(state *crds.ContainerState) {
+	orEpoch := func(t metav1.Time) metav1.Time {
+		if t.IsZero() {
+			return metav1.Unix(0, 0)
+		}
+		return t
+	}
+	if state.Running != nil {
+		state.Running = &corev1.ContainerStateRunning{StartedAt: orEpoch(state.Running.StartedAt)}
+	}
+	if state.Terminated != nil {
+		terminated := *state.Terminated // the pointer is shared with the pod
+		terminated.StartedAt, terminated.FinishedAt = orEpoch(terminated.StartedAt), orEpoch(terminated.FinishedAt)
+		state.Terminated = &terminated
+	}
+}
 
 // IsUnknownField reports whether Tekton's webhook rejected a write for a field that it does not know. The API server
 // prunes such a field before admission, except in status.retriesStatus.

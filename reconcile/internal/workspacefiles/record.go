@@ -74,7 +74,7 @@ func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool
 
 // startedItsSteps reports whether a command may have run. None does until every step's container has started.
 func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool {
-	started := func(s crds.StepState) bool { return s.Terminated != nil && !s.Terminated.StartedAt.IsZero() }
+	started := func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.StartedAt.Unix() > 0 }
 	switch crds.TaskRunReason(condition.Reason) {
 	case crds.TaskRunReasonPodDeleted:
 		return true

@@ -72,7 +72,7 @@ func notBeforeRunStart(states []crds.StepState, pod *corev1.Pod, start *metav1.T
 			times = append(times, &state.Terminated.StartedAt, &state.Terminated.FinishedAt)
 		}
 		for _, t := range times {
-			if !t.IsZero() && t.Before(start) {
+			if t.Unix() > 0 && t.Before(start) {
 				*t = *start
 			}
 		}
