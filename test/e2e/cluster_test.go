@@ -24,10 +24,15 @@ type space struct {
 // test that did not run cannot look like one that passed.
 func newSpace(t *testing.T) space {
 	t.Helper()
+	return newNamedSpace(t, "e2e-"+strings.ToLower(strings.NewReplacer("_", "-", "/", "-").Replace(t.Name())))
+}
+
+func newNamedSpace(t *testing.T, name string) space {
+	t.Helper()
 	if os.Getenv("KUBECONFIG") == "" {
 		t.Fatal("KUBECONFIG is not set: these tests need a cluster with Millrace (make test brings one up)")
 	}
-	s := space{t, "e2e-" + strings.ToLower(strings.NewReplacer("_", "-", "/", "-").Replace(t.Name()))}
+	s := space{t, name}
 	if len(s.ns) > 63 {
 		s.ns = strings.TrimRight(s.ns[:63], "-")
 	}

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,7 +30,9 @@ type pageShell struct {
 // newPageShell returns a shell in an empty directory and a new namespace, with the given millrace binary and variables.
 func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 	t.Helper()
-	s, kubeconfig := newSpace(t), filepath.Join(t.TempDir(), "kubeconfig")
+	// The name is as long as "default", so that lines wrap and columns align as on the page.
+	s := newNamedSpace(t, "p"+strings.ToLower(rand.Text()[:6]))
+	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(kubeconfig, []byte(s.kubectl("config", "view", "--minify", "--flatten")), 0o600); err != nil {
 		t.Fatal(err)
 	}

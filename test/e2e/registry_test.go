@@ -83,7 +83,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
 		// The manual's example runs with that setting, because the registry's private address would otherwise cause a warning.
 		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
-		t.Run("Page", func(t *testing.T) { newPageShell(t, cli, env...).follow("use/registry-workspaces.md") })
+		newPageShell(t, cli, env...).follow("use/registry-workspaces.md")
 	})
 	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {

@@ -10,15 +10,10 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
 
-	"golang.org/x/sync/errgroup"
-	"golang.org/x/sys/unix"
 	"k8s.io/client-go/util/cert"
 
 	"millrace/internal/testing/remotes"
@@ -33,27 +28,11 @@ const (
 // reach, and returns host:port.
 func serveOnNode(tb testing.TB, handler http.Handler, certificates ...tls.Certificate) string {
 	tb.Helper()
-	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
+	listener, err := inNodeNetwork(func() (net.Listener, error) { return new(net.ListenConfig).Listen(tb.Context(), "tcp", nodeIP+":0") })
 	if err != nil {
 		tb.Fatal(err)
 	}
-	netns, err := os.Open("/proc/" + strings.Fields(string(pid))[0] + "/ns/net")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	defer netns.Close()
-	server := &httptest.Server{Config: &http.Server{Handler: handler}}
-	var thread errgroup.Group
-	thread.Go(func() (err error) {
-		runtime.LockOSThread() // never unlocked, so the thread exits with the goroutine
-		if err = unix.Setns(int(netns.Fd()), unix.CLONE_NEWNET); err == nil {
-			server.Listener, err = net.Listen("tcp", nodeIP+":0")
-		}
-		return err
-	})
-	if err := thread.Wait(); err != nil {
-		tb.Fatal(err)
-	}
+	server := &httptest.Server{Listener: listener, Config: &http.Server{Handler: handler}}
 	if len(certificates) > 0 {
 		server.Listener = tls.NewListener(server.Listener, &tls.Config{Certificates: certificates})
 	}
