@@ -18,7 +18,7 @@ import (
 )
 
 // WorkspaceSources lists the sources that -w accepts, for help and error messages.
-const WorkspaceSources = "./DIR to upload a directory, emptyDir, pvc:NAME, new-pvc:SIZE, configMap:NAME or secret:NAME"
+const WorkspaceSources = "./DIR to upload a directory, new-pvc:SIZE, pvc:NAME, emptyDir (not shared between tasks), configMap:NAME or secret:NAME"
 
 // declarations holds the params and workspaces that a run's Pipeline or Task declares.
 type declarations struct {

@@ -59,7 +59,8 @@ func (c Cluster) DryRun(ctx context.Context) (Plan, error) {
 		return Plan{}, err
 	}
 	if policy.global == nil && len(policy.problems) == 0 {
-		return Plan{}, fmt.Errorf("there is no cleanup policy: create the ConfigMap %s/%s", c.SystemNamespace, globalConfigMap)
+		return Plan{}, fmt.Errorf("there is no cleanup policy in namespace %s: create the ConfigMap %s in the namespace where Millrace is installed; "+
+			"--namespace names that namespace, and millrace prune NAMESPACE selects the runs", c.SystemNamespace, globalConfigMap)
 	}
 	p := newPlanner(policy, time.Now())
 	for _, resource := range []string{crds.ResourcePipelineRuns, crds.ResourceTaskRuns} {
