@@ -86,7 +86,7 @@ func (s space) embeddedBehavesLikeReferenced(cli string) {
 millrace: Pipeline "release" requires the param "version"; pass -p version=VALUE
 Pipeline "release" requires the param "words"; pass -p words=VALUE
 Pipeline "release" requires the workspace "cache"; pass -w cache=SOURCE, where SOURCE is ./DIR to upload a directory, `+
-		`emptyDir, pvc:NAME, new-pvc:SIZE, configMap:NAME or secret:NAME`)
+		`new-pvc:SIZE, pvc:NAME, emptyDir (not shared between tasks), configMap:NAME or secret:NAME`)
 
 	cmd := s.runCommand(cli, "", "-f", definitions, "-p", "version=1,0", "-p", `words=["x,y","z"]`, "-p", "repo.url=a=1", "-w", "cache=new-pvc:1Mi")
 	s.expectOutput(s.expectExit(cmd, 0), "Created PipelineRun NS/release-xxxxx\n"+logs+`
