@@ -28,7 +28,7 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	gauge("controller_runtime_max_concurrent_reconciles", "Maximum number of concurrent reconciles per controller.").Set(float64(workers))
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
 	triggers := r.newCounterVec("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
-	stale := r.newCounter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
+	stale := r.newCounter("stale_sync_waits_total", "Times that a reconcile timed out waiting for the cache to show its earlier writes.", labels)
 	initSeriesAtZero(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },

@@ -39,7 +39,7 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
 	failures := desc("informer_index_failures_total", "Objects that caused an index function to panic.")
 	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
-	decodes := desc("informer_decode_total", "Objects that were decoded in full for a reader.")
+	decodes := desc("informer_decode_total", "Cached objects that were fully decoded when read.")
 	partialDecodes := desc("informer_partial_decode_total", "Reads that decoded only the changed fields.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
