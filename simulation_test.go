@@ -330,6 +330,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1161067988 workload="prestart" chaos=1 registry=true`,
 		// A stalled network delays a Lease renewal. Invariant I9b must count the deadline from when the leader sent it.
 		`seed=982187276 workload="storm" chaos=1`,
+		// Another client edits a new run whose Task is missing. Invariant I11b must not count the lookup after each edit as a retry.
+		`seed=1781754523 workload="storm" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.

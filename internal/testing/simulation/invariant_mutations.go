@@ -182,6 +182,29 @@ func noUnexpectedExit(f *Facts, report report) Check {
 	}
 }
 
+// newRunEdits tracks other clients' edits of runs that are less than three seconds old. Such a run waits for a missing
+// definition, and each edit causes a reconcile that looks for the definition. That lookup is not a retry.
+type newRunEdits struct {
+	created    map[types.UID]time.Time
+	unanswered map[string]bool // by namespace: no lookup has followed the latest edit
+}
+
+// explain records an exchange, and reports whether it is the one lookup that an edit explains.
+func (n newRunEdits) explain(e apiserver.Exchange) bool {
+	switch namespace := e.Key.Namespace; {
+	case (e.Resource == "taskruns" || e.Resource == "pipelineruns") && e.After != nil:
+		if e.Before == nil {
+			n.created[e.After.GetUID()] = e.At
+		} else if !isController(e.Actor) && e.At.Sub(n.created[e.After.GetUID()]) < 3*time.Second {
+			n.unanswered[namespace] = true
+		}
+	case (e.Resource == "tasks" || e.Resource == "pipelines") && e.Verb == "get" && e.Code == http.StatusNotFound && n.unanswered[namespace]:
+		delete(n.unanswered, namespace)
+		return true
+	}
+	return false
+}
+
 // retriesAreRateLimited checks invariant I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
 func retriesAreRateLimited(_ *Facts, report report) Check {
 	const window, most = 30 * time.Second, 30
@@ -189,8 +212,11 @@ func retriesAreRateLimited(_ *Facts, report report) Check {
 		actor, verb, resource, subresource string
 		key                                types.NamespacedName
 	}
-	refused := map[what][]time.Time{}
+	refused, edits := map[what][]time.Time{}, newRunEdits{created: map[types.UID]time.Time{}, unanswered: map[string]bool{}}
 	return Check{OnExchange: func(e apiserver.Exchange) {
+		if edits.explain(e) {
+			return
+		}
 		others := e.Verb == "list" || e.Verb == "watch" || e.Resource == "leases" || e.Resource == "events"
 		// Many runs look up the same missing ServiceAccount, which would look like one run retrying too fast. Ignore those lookups.
 		shared := e.Resource == "serviceaccounts" && e.Code == http.StatusNotFound

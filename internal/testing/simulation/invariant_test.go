@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -77,6 +78,20 @@ func (l *fixture) run() *apiserver.Object {
 	run.Spec.Retries = 1
 	run.Spec.Workspaces = []crds.WorkspaceBinding{{Name: "source", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}}
 	return l.must(l.server.Actor("user").Create("taskruns", run))
+}
+
+// looksForMissingTask edits a run of the given age 40 times. After each edit, the leader looks for a missing Task.
+func (l *fixture) looksForMissingTask(age time.Duration, lookupsPerEdit int) {
+	l.Helper()
+	l.run()
+	l.later = age
+	for i := range 40 {
+		l.must(l.server.Actor("user").Patch("taskruns", "", aRun, fmt.Sprintf(`{"metadata":{"annotations":{"edit":"%d"}}}`, i)))
+		for range lookupsPerEdit {
+			lookup := apiserver.Request{Actor: leader, Verb: "get", Resource: "tasks", Key: aRun}
+			l.check.OnExchange(apiserver.Exchange{Request: lookup, At: time.Now().Add(age), Code: 404})
+		}
+	}
 }
 
 // pod creates a pod for a run, acting as the leading controller replica.
@@ -395,6 +410,12 @@ var taskRunTraces = map[string][]tracePair{
 	"I11b": {{
 		func(l *fixture) { l.refusedWrites(20) },
 		func(l *fixture) { l.refusedWrites(40) },
+	}, {
+		func(l *fixture) { l.looksForMissingTask(0, 1) },
+		func(l *fixture) { l.looksForMissingTask(0, 2) },
+	}, {
+		func(l *fixture) { l.looksForMissingTask(2*time.Second, 1) },
+		func(l *fixture) { l.looksForMissingTask(4*time.Second, 1) },
 	}},
 	"I16": {{
 		func(l *fixture) { l.run(); l.succeeds() },
