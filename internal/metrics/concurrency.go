@@ -11,10 +11,10 @@ import (
 func (r *Registry) Concurrency(resource string, queued func() int) (waited func(time.Duration)) {
 	labels := prometheus.Labels{"resource": resource}
 	r.factory.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "concurrency_queued_runs", Help: "Runs that wait for a slot in a concurrency group.", ConstLabels: labels,
+		Name: "concurrency_queued_runs", Help: "Runs that are queued because their concurrency group is full.", ConstLabels: labels,
 	}, func() float64 { return float64(queued()) })
 	seconds := r.factory.NewHistogram(prometheus.HistogramOpts{
-		Name: "concurrency_wait_seconds", Help: "Time from joining a concurrency group to getting a slot.", ConstLabels: labels,
+		Name: "concurrency_wait_seconds", Help: "Seconds that a run was queued in its concurrency group.", ConstLabels: labels,
 		Buckets: []float64{1, 10, 60, 300, 900, 3600, 14400, 86400},
 	})
 	return func(d time.Duration) { seconds.Observe(d.Seconds()) }

@@ -56,7 +56,7 @@ func (in Runs) collectRunningPipelineRuns(ch chan<- prometheus.Metric) {
 
 	keys := in.unfinishedByReason()
 	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).
-		send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
+		send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for a resolver to fetch their Pipeline.")
 	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).
-		send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
+		send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a resolver to fetch a Task.")
 }

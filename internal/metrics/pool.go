@@ -28,7 +28,7 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	gauge("controller_runtime_max_concurrent_reconciles", "Maximum number of concurrent reconciles per controller.").Set(float64(workers))
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
 	triggers := r.newCounterVec("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
-	stale := r.newCounter("stale_sync_waits_total", "Times that a reconcile timed out waiting for the cache to show its earlier writes.", labels)
+	stale := r.newCounter("stale_sync_waits_total", "Times a reconcile timed out waiting for the controller's own writes to reach the cache.", labels)
 	initSeriesAtZero(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },
@@ -52,9 +52,9 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 func (r *Registry) Alarms(controller string, pool *reconcile.Pool) {
 	labels := prometheus.Labels{"controller": controller}
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, labels) }
-	hot := desc("reconcile_hot_loop_keys", "Keys that are throttled because they are in a hot loop.")
-	poison := desc("reconcile_poisoned_keys", "Keys that are backing off after repeated panics.")
-	damped := desc("reconcile_damped_total", "Times a key in a hot loop was throttled.")
+	hot := desc("reconcile_hot_loop_keys", "Objects whose reconciles are being delayed to slow down a hot loop.")
+	poison := desc("reconcile_poisoned_keys", "Objects whose next reconcile is delayed because earlier reconciles panicked repeatedly.")
+	damped := desc("reconcile_damped_total", "Times the controller delayed a reconcile to slow down a hot loop.")
 	r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 		kinds := map[reconcile.AlarmKind]float64{}
 		for _, a := range pool.Alarms() {

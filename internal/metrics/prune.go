@@ -15,6 +15,6 @@ func (r *Registry) Pruner() prune.Trace {
 	return prune.Trace{
 		Deleted: func(resource string) { deleted.WithLabelValues(resource).Inc() },
 		Invalid: func(n int) { invalid.Set(float64(n)) },
-		Failed:  r.newCounter("prune_errors_total", "Cleanup passes with a failed API request.", nil).Inc,
+		Failed:  r.newCounter("prune_errors_total", "Rounds of run cleanup in which an API request failed.", nil).Inc,
 	}
 }

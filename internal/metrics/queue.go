@@ -30,7 +30,7 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 		"How many seconds of work has been done that is in progress and hasn't been observed by work_duration.")
 	longest := desc("workqueue_longest_running_processor_seconds", "How many seconds has the longest running processor for workqueue been running.")
 	stateDesc := func(state string) *prometheus.Desc {
-		return prometheus.NewDesc("workqueue_keys", "Keys in the workqueue by state, including delayed keys, which workqueue_depth omits.",
+		return prometheus.NewDesc("workqueue_keys", "Keys in the work queue, by state. Unlike workqueue_depth, this metric includes delayed keys.",
 			nil, prometheus.Labels{"name": name, "state": state})
 	}
 	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"),

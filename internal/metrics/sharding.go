@@ -13,10 +13,10 @@ func (r *Registry) Sharding() shard.Trace {
 	}
 	members := gauge("sharding_members", "Replicas that hold a shard Lease, as observed by this replica.")
 	version := gauge("sharding_division_version", "Times the namespaces were rebalanced between shards.")
-	ratio := gauge("sharding_share_ratio", "Fraction of the namespace hash space that this replica owns. The sum is 1 except during rebalancing.")
+	ratio := gauge("sharding_share_ratio", "This replica's fraction of all namespace hashes. The sum over all replicas is 1, except during rebalancing.")
 	assignments := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "sharding_shares_total",
-		Help: "Shard assignments that this replica has started, each with empty caches.",
+		Help: "Times this replica was assigned a range of namespaces and started with empty caches.",
 	})
 	return shard.Trace{
 		Looked: func(n, v int) { members.Set(float64(n)); version.Set(float64(v)) },

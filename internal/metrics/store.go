@@ -34,13 +34,13 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	}
 	plainObjects, compressedObjects, plainSize, compressedSize := objects(tierUncompressed),
 		objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
-	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
-	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
-	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
-	failures := desc("informer_index_failures_total", "Objects that caused an index function to panic.")
-	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
-	decodes := desc("informer_decode_total", "Cached objects that were fully decoded when read.")
-	partialDecodes := desc("informer_partial_decode_total", "Reads that decoded only the changed fields.")
+	dictionaries := desc("informer_store_dictionary_bytes", "Size in bytes of the dictionaries that are used to compress cached objects.")
+	packs := desc("informer_store_packs_total", "Cached objects that were compressed because they were idle.")
+	unpacks := desc("informer_store_unpacks_total", "Cached objects that were decompressed to be read or updated.")
+	failures := desc("informer_index_failures_total", "Panics while adding an object to an index of the cache.")
+	saved := desc("informer_transform_saved_bytes_total", "Bytes of unneeded fields that were removed from objects before caching.")
+	decodes := desc("informer_decode_total", "Cache reads that had to decode the whole object.")
+	partialDecodes := desc("informer_partial_decode_total", "Cache reads that had to decode only an object's changed fields.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
 	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {

@@ -27,7 +27,7 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 	noop := r.noopReconcileCounter("taskrun")
 	fellBack := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "taskrun_entrypoint_fallbacks_total",
-		Help: "Pods that could not mount the entrypoint's image as a volume and were recreated with an init container.",
+		Help: "Pods that could not mount Millrace's entrypoint as an image volume, and were recreated with an init container.",
 	})
 	r.registry.MustRegister(dynamicCollector(in.collectRunningTaskRuns))
 	return taskrun.Trace{

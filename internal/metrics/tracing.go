@@ -10,11 +10,11 @@ import (
 func (r *Registry) Tracing() tracing.Trace {
 	delivered := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "tracing_spans_delivered_total",
-		Help: "Spans acknowledged by the collector.",
+		Help: "Trace spans that the OpenTelemetry collector acknowledged.",
 	})
 	dropped := r.factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "tracing_spans_dropped_total",
-		Help: "Spans dropped, by reason: full (export queue), undelivered (after retries), rejected (by the collector) or forgotten (too many pending causes).",
+		Help: "Spans dropped, by reason: full (queue), undelivered (after retries), rejected (by the collector) or forgotten (too many span links).",
 	}, []string{"reason"})
 	initSeriesAtZero(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
 	return tracing.Trace{

@@ -41,7 +41,7 @@ func (r *Registry) Webhook() webhook.Trace {
 func (r *Registry) Certificate(expires func() time.Time) {
 	r.factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "webhook_certificate_expiry_timestamp_seconds",
-		Help: "When the serving certificate of the webhook expires, in seconds since 1970. It is renewed when a third of its lifetime remains.",
+		Help: "Unix time at which the webhook's certificate expires. Millrace renews the certificate when a third of its lifetime remains.",
 	}, func() float64 {
 		expiry := expires()
 		if expiry.IsZero() {
