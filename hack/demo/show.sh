@@ -32,8 +32,8 @@ show_next_steps() {
   title "What to try next"
   if [ "${KEEP:-}" = 1 ] || ! cleaned_up_millrace; then
     [ -n "$theirs" ] || suggest "eval \"\$(${NAME:+NAME=$NAME }devcluster/env.sh)\"" 'point kubectl at the cluster'
-    suggest 'make build' 'build the millrace command'
-    suggest '.build/bin/millrace run -f examples/ci.yaml' 'run a Pipeline and follow its logs'
+    suggest 'go install .' 'install the millrace command'
+    suggest 'millrace run -f examples/ci.yaml' 'run a Pipeline and follow its logs'
   else
     suggest 'KEEP=1 make demo' 'keep Millrace running, to run your own pipelines'
   fi
