@@ -173,8 +173,6 @@ func listed(list string) ([]string, error) {
 	return files, lines.Err()
 }
 
-var pageComment = regexp.MustCompile(`(?m)^# page: \S+\.md$`)
-
 func found(dir string) (files []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -190,17 +188,19 @@ func found(dir string) (files []string, err error) {
 			if err != nil {
 				return err
 			}
-			text, err := os.ReadFile(path)
-			if err != nil {
-				return err
-			}
-			if !pageComment.Match(text) {
-				files = append(files, rel)
-			}
+			files = append(files, rel)
 		}
 		return nil
 	})
-	return files, err
+	return slices.DeleteFunc(files, func(file string) bool { return namesAPage(filepath.Join(dir, file)) }), err
+}
+
+var pageComment = regexp.MustCompile(`(?m)^# page: \S+\.md$`)
+
+// namesAPage is false for an unreadable file, so that applying the file reports the error.
+func namesAPage(path string) bool {
+	text, err := os.ReadFile(path)
+	return err == nil && pageComment.Match(text)
 }
 
 // isProgram reports whether a folder contains Go source.
