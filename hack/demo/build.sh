@@ -7,7 +7,7 @@ build_image() {
   mkdir -p .build
   total=$(CGO_ENABLED=0 GOOS=linux GOARCH=$1 go list -deps . ./entrypoint/... | grep -c .) || true
 
-  # This fills the build cache for make image. Collecting garbage only at a memory limit saves the compiler much CPU time.
+  # This fills the build cache for make image. Collecting garbage only at a memory limit saves the compiler some CPU time.
   GOGC=off GOMEMLIMIT=1536MiB CGO_ENABLED=0 GOOS=linux GOARCH=$1 go build -v -trimpath -buildvcs=false . ./entrypoint/... >"$log" 2>&1 &
   compiler=$!
   while kill -0 "$compiler" 2>/dev/null; do
