@@ -1,3 +1,3 @@
 // Package lint tests the repository rules that golangci-lint cannot check: which packages may
-// import which, the size of the reconcilers' types, and that the docs match the code.
+// import which, and that the docs match the code.
 package lint
