@@ -188,7 +188,7 @@ func WithWorkspaceOutputs(run *crds.TaskRun, status crds.TaskRunStatus, pod *cor
 		outputs[name] = []string{digest}
 	}
 	status.Annotations = pure.Merged(status.Annotations, map[string]string{
-		crds.StatusWorkspaceOutputs: outputs.String(), crds.StatusWorkspaceSeconds: strconv.FormatFloat(report.Seconds, 'f', 1, 64),
+		crds.StatusWorkspaceOutputs: outputs.String(), crds.StatusWorkspaceSeconds: strconv.FormatFloat(report.Seconds, 'f', -1, 64),
 	})
 	return status, nil
 }

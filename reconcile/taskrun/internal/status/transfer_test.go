@@ -50,6 +50,14 @@ func TestConditionReportsAFailedPush(t *testing.T) {
 	}
 }
 
+// describe adds up these times, and omits a total of zero.
+func TestShortTransferTimeIsNotRoundedToZero(t *testing.T) {
+	status, _ := Completed(&crds.TaskRun{}, crds.TaskRunStatus{}, podAfterPush(0, 0, `{"outputs":{},"seconds":0.042}`), nil, nil)
+	if got := status.Annotations[crds.StatusWorkspaceSeconds]; got != "0.042" {
+		t.Errorf("the transfer took %q seconds, want 0.042", got)
+	}
+}
+
 func TestCauseOfAFailedPush(t *testing.T) {
 	const reason = crds.TaskRunReasonWorkspacePushFailed
 	drained := podAfterPush(0, exitCodeKilled, "")
