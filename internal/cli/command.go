@@ -83,7 +83,7 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	root.SilenceErrors, root.SilenceUsage = true, true
 	started := false
 	root.PersistentPreRun = func(*cobra.Command, []string) { started = true }
-	err := root.ExecuteContext(ctx)
+	command, err := root.ExecuteContextC(ctx)
 	var usage *usageError
 	var interrupted interruptedError
 	switch {
@@ -99,7 +99,7 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 		root.PrintErrln("millrace:", err)
 		return exitFailed
 	default:
-		root.PrintErrf("millrace: %v (millrace --help lists commands and flags)\n", err)
+		root.PrintErrf("millrace: %v (see %s --help)\n", err, command.CommandPath())
 		return exitUsage
 	}
 }

@@ -79,9 +79,18 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	}
 	if t.Retries > 0 && t.State != Retrying {
 		previous, _ := tr.Status.RetriesStatus[t.Retries-1].Conditions.Get(crds.ConditionSucceeded)
-		t.Detail = joinNonEmpty("; ", fmt.Sprintf("attempt %d of %d, after %s", t.Retries+1, max(tr.Spec.Retries, t.Retries)+1, previous.Reason), t.Detail)
+		t.Detail = joinNonEmpty("; ", fmt.Sprintf("attempt %d of %d, after %s", t.Retries+1, max(tr.Spec.Retries, t.Retries)+1, causeOf(previous)), t.Detail)
 	}
 	return t
+}
+
+// causeOf says why an attempt failed. The reason Failed alone would read as a failed step, although
+// Tekton also uses it for a pod that the cluster stopped.
+func causeOf(c crds.Condition) string {
+	if c.Reason == string(crds.TaskRunReasonFailed) {
+		return joinNonEmpty(": ", c.Reason, c.Message)
+	}
+	return c.Reason
 }
 
 // addAttempt appends the phases that an attempt has reached, and replaces t.Steps with its steps.

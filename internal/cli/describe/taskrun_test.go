@@ -35,6 +35,19 @@ func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
 	}
 }
 
+func TestRetryShowsTheMessageOfAnAttemptWithoutASpecificReason(t *testing.T) {
+	for reason, want := range map[string]string{"Failed": "attempt 2 of 2, after Failed: no node", "StepFailed": "attempt 2 of 2, after StepFailed"} {
+		run := &crds.TaskRun{}
+		run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
+		run.Status.RetriesStatus = []crds.TaskRunStatus{{
+			Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: reason, Message: "no node"}},
+		}}
+		if got := new(builder).taskRun(run, time.Time{}, time.Time{}).Detail; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestEachWarningAboutFilesIsShownOnce(t *testing.T) {
 	join := &Task{Name: "join", filesWarning: "merged"}
 	nested := &Task{Name: "in", Tasks: []*Task{{Name: "b", filesWarning: "merged"}}}
