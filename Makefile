@@ -35,11 +35,11 @@ FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
 
 # make unit runs these packages under the race detector.
-CONCURRENT := reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/stagetest)
+CONCURRENT := reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|test/stagetest
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \
-	$(addprefix ./internal/,archive dryrun egress layers manager pure registry/... resolver/... runs/cloudevents tracing trust)
+	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
 # make unit skips these tests. .ci/run runs the last three, and make test WHAT=all runs all of them.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
 # make check and make test also skip these tests. make unit and .ci/run run them.
@@ -137,7 +137,7 @@ lint-docs: ### lint docs: check the import rules, and the links, commands and qu
 	$(GO) test ./test/lint
 
 interfaces: ### lint interfaces: compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
-	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./internal/runs/prune ./test/lint
+	$(GO) test -run '^TestReleased' ./internal/cli ./internal/controller/config ./internal/controller/metrics ./internal/controller/prune ./test/lint
 
 # Release 0.2.0 had fields of these two internal types, which no other module could name. The types are now public.
 MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
@@ -210,7 +210,7 @@ FEW := RandomFaults|ShardsWriteOnly|TestSimulationIsDeterministic|SystematicFaul
 
 sim-few: ### sim few: a few simulations of each kind with fixed seeds, and the check for unused RBAC permissions
 	@$(call SIMULATION,$(FEW))
-	$(GO) test -run ReplicasNeverReconcile ./internal/leader
+	$(GO) test -run ReplicasNeverReconcile ./internal/controller/leader
 
 sim-shards: ### sim shards: simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
 	$(GO) test -count=1 -timeout 0 -run 'ShardsWriteOnly|ShardedSimulationIs' .
@@ -220,7 +220,7 @@ sim-replay: ### sim replay: check that ten seeds (SEEDS, FROM) replay identicall
 		$(call SIMULATION,TestSimulationIsDeterministic)
 
 sim-planted: ### sim mutations: check that the simulation detects each mutation of the controller
-	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutationIsCaught ./internal/testing/simulation/mutation
+	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutationIsCaught ./test/simulation/mutation
 
 rbac: ### sim rbac: check that the controller uses every RBAC permission that the manifests grant
 	$(GO) test -count=1 -timeout 1h -run OnlyUsedPermissions .
@@ -287,7 +287,7 @@ e2e-kill: ### e2e kill: kill -9 the leader every EVERY (20s) for MINUTES (10) wi
 	@test/operate/operate.sh kill
 
 dialogue: ### e2e conformance: check that the model API server and a real one respond alike (UPDATE=1: record the responses again)
-	@internal/testing/simulation/conformance/play.sh $(if $(UPDATE),-update)
+	@test/simulation/conformance/play.sh $(if $(UPDATE),-update)
 
 acceptance: ## apply YAML files to the cluster in KUBECONFIG and check the outcome
 	$(VARIANT)

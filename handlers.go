@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/runs"
+	"millrace/internal/controller/runs"
 	"millrace/predicate"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/prestart"

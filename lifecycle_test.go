@@ -28,11 +28,11 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/config"
-	"millrace/internal/manager"
-	"millrace/internal/testing/race"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
 	"millrace/shard"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/race"
 )
 
 // pipeListener is an in-memory net.Listener, which works with the virtual time of testing/synctest.

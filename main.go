@@ -17,7 +17,7 @@
 //
 // handlers.go has the event filters, workers.go the queues and reconcilers, and
 // beside.go what Millrace needs to share a cluster with Tekton.
-// internal/manager runs what is wired here. It adds metrics, tracing, leader
+// internal/controller/manager runs what is wired here. It adds metrics, tracing, leader
 // election and sharding through hooks.
 package main
 
@@ -33,9 +33,9 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/cli"
-	"millrace/internal/manager"
-	"millrace/internal/runs"
-	"millrace/internal/runs/adopt"
+	"millrace/internal/controller/adopt"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/runs"
 	"millrace/predicate"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/pipelinerun"

@@ -24,8 +24,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/layers"
-	"millrace/internal/testing/simulation/kubelet"
+	"millrace/internal/files/layers"
+	"millrace/test/simulation/kubelet"
 )
 
 // realFiles gives the simulated pods of a filePipeline real directories. The pods in the namespace "volume" share one, and

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/testing/simulation/kubelet"
+	"millrace/test/simulation/kubelet"
 )
 
 // This file draws the pipelines of TestRegistryRunEndsAsOnASharedVolume.

@@ -21,11 +21,11 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/testing/race"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/apiserver"
-	"millrace/internal/testing/simulation/kubelet"
-	"millrace/internal/testing/simulation/schedule"
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/simulation/kubelet"
+	"millrace/test/simulation/schedule"
+	"millrace/test/util/race"
 )
 
 // The controller runs each random pipeline twice, with the same timeouts, lost pods and ignored failures: on a shared

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
 )
 
 // unused returns the RBAC permissions that no simulation uses, each with the reason. Remove an entry once it is used.
@@ -30,7 +30,7 @@ func unused() map[string]string {
 		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 
-		"get configmaps resolvers-feature-flags": "simulations use no built-in resolver: test/e2e and internal/resolver do",
+		"get configmaps resolvers-feature-flags": "simulations use no built-in resolver: test/e2e and internal/remote/resolver do",
 		"get configmaps resolver-cache-config":   "likewise",
 		"get configmaps git-resolver-config":     "likewise",
 		"get configmaps bundleresolver-config":   "likewise",

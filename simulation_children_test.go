@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/simulation"
+	"millrace/test/simulation"
 )
 
 // client-go draws from the global random source, so plans that run in parallel need separate processes.
@@ -251,7 +251,7 @@ func parallelReproducer(ctx context.Context, t *testing.T, invariant string) sim
 func TestMutationWorkerProcess(t *testing.T) {
 	file := os.Getenv("PLANTED_TASK")
 	if file == "" {
-		t.Skip("runs only as a worker process of internal/testing/simulation/mutation")
+		t.Skip("runs only as a worker process of test/simulation/mutation")
 	}
 	var task struct {
 		Plans []simulation.Plan

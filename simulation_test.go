@@ -27,11 +27,11 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/config"
-	"millrace/internal/manager"
-	"millrace/internal/testing/race"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/schedule"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
+	"millrace/test/simulation"
+	"millrace/test/simulation/schedule"
+	"millrace/test/util/race"
 )
 
 // These environment variables select the simulations. By default, a small fixed sample runs.

@@ -13,10 +13,10 @@ import (
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 
-	"millrace/internal/config"
-	"millrace/internal/manager"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/tracetest"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
+	"millrace/test/simulation"
+	"millrace/test/util/tracetest"
 )
 
 // traced simulates a workload with tracing enabled, and returns the trace collector and the result.

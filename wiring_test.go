@@ -21,9 +21,9 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/config"
-	"millrace/internal/manager"
-	"millrace/internal/runs"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/runs"
 	"millrace/reconcile/pipelinerun"
 	"millrace/wire"
 )

@@ -30,7 +30,7 @@ import (
 
 	"millrace/bench/peer"
 	"millrace/bench/server"
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 	"millrace/wire"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 // A runner runs experiments and prints their progress.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 const numberColumns = 3 // Millrace's value, client-go's value and their ratio

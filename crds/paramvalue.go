@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // ParamType is the type of a parameter or result. If empty, it is inferred from the value.

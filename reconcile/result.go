@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/workqueue"
 )
 

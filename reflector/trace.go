@@ -5,7 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/hook"
+	"millrace/internal/base/hook"
 	"millrace/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds/conversion"
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // conversionAPIVersion is the apiVersion of a ConversionReview. The review types are declared here

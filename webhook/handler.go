@@ -15,7 +15,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds/validation"
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // These URL paths must match the webhook configurations and CRDs.

@@ -18,7 +18,7 @@ import (
 	"millrace/crds/conversion"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // A kindHandler defaults and validates one kind.

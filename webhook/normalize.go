@@ -6,7 +6,7 @@ import (
 
 	"millrace/crds/conversion"
 	"millrace/crds/fields"
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // A normalizedObject is the JSON of an object after fields.Check, with its findings.

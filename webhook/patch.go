@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // A patchOperation is one operation of a JSON patch (RFC 6902).

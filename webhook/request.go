@@ -11,7 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // An httpError is the response to a request that is not a valid review.

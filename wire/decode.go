@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 	"millrace/wire/internal/protoscan"
 )
 

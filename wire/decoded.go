@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"reflect"
 
-	"millrace/internal/deepcopy"
-	"millrace/internal/fastjson"
+	"millrace/internal/base/deepcopy"
+	"millrace/internal/base/fastjson"
 	"millrace/wire/internal/redecode"
 )
 

@@ -3,7 +3,7 @@ package workqueue
 import (
 	"time"
 
-	"millrace/internal/hook"
+	"millrace/internal/base/hook"
 )
 
 // Trace holds optional hooks that observe a queue. They run under the queue's lock, which

@@ -20,8 +20,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/testing/modelcluster"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/modelcluster"
 )
 
 // A model is a simulated cluster with a running Millrace controller, used to record PipelineRuns without a real cluster.

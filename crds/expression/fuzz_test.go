@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 // FuzzLiteral checks that an escaped value cannot break out of its CEL string literal and evaluates to the original value.

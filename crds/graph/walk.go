@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/jsontree"
+	"millrace/internal/base/jsontree"
 )
 
 // A Place is a part of a pipeline task that can contain variables.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 func TestOnlyTheInnermostOfNestedVariableReferencesIsFound(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 // pipelineOf returns a pipeline with 64 KiB of parameters and the given number of tasks, in layers of ten. Each task has

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 // paramsOfSize returns a Task whose parameters total the given size. Each of its ten steps references every parameter.

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 // FuzzTaskRun checks that defaulting keeps a TaskRun valid and does not count as a spec change in an update.

@@ -27,7 +27,7 @@ import (
 
 	"golang.org/x/term"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // pauseDir is the value of the entrypoint's flag -pause_dir.

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 
-	"millrace/internal/registry/logins"
+	"millrace/internal/network/logins"
 )
 
 // credentials finds a repository's login in the ServiceAccount's Secrets.

@@ -24,7 +24,7 @@ import (
 	"syscall"
 	"time"
 
-	"millrace/internal/layers"
+	"millrace/internal/files/layers"
 )
 
 // A transfer holds the flags. Workspace i is mounted at dir/i, and both commands share dir/state.

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"millrace/internal/layers"
-	"millrace/internal/registry/plainhttp"
+	"millrace/internal/files/layers"
+	"millrace/internal/network/plainhttp"
 )
 
 // addRepositoryFlags accepts the flags that say how to reach the registry. Call connect after they are parsed.

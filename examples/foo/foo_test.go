@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 var key = types.NamespacedName{Namespace: "default", Name: "hello"}

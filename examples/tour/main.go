@@ -23,7 +23,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/testing/stagetest"
+	"millrace/test/stagetest"
 )
 
 //go:embed life.txt

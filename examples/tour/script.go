@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/testing/stagetest"
+	"millrace/test/stagetest"
 )
 
 // stages returns the stages that the tour explains, in the order in which an event passes them.

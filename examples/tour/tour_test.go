@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/testing/stagetest"
+	"millrace/test/stagetest"
 )
 
 // life.txt holds the tour's commands and their expected output. Run the test with -rewrite to update it.

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/inspect"
-	"millrace/internal/testing/stagetest"
+	"millrace/internal/controller/inspect"
+	"millrace/test/stagetest"
 )
 
 //go:embed page/tour.html

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 func customRun(name, kind, duration string) *crds.CustomRun {

@@ -18,7 +18,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/inspect"
+	"millrace/internal/controller/inspect"
 	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/workqueue"

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/modelcluster"
+	"millrace/test/util/modelcluster"
 )
 
 // A world is a simulated cluster with a generated workload.

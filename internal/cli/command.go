@@ -19,8 +19,8 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/config"
-	"millrace/internal/manager"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
 )
 
 // App holds the version and the controller's dependencies, which package main provides.

@@ -20,7 +20,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"millrace/internal/cli/complete"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config/option"
 )
 
 // A completionFunc returns the shell completions for a partly typed argument.

@@ -17,10 +17,10 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"millrace/internal/config"
-	"millrace/internal/config/option"
-	"millrace/internal/manager"
-	"millrace/internal/settings"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/settings"
 )
 
 func configCommand(getenv func(string) string) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/term"
 
 	"millrace/internal/cli/describe"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config/option"
 )
 
 func describeCommand(getenv func(string) string) *cobra.Command {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/internal/cli/terminal"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config/option"
 )
 
 // clusterFlags holds --kubeconfig and --context, which select a cluster as in kubectl.

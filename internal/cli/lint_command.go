@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"millrace/internal/cli/lint"
-	"millrace/internal/config"
-	"millrace/internal/config/option"
-	"millrace/internal/manager"
-	"millrace/internal/settings"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/settings"
 )
 
 func lintCommand() *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 // setUpLog makes klog write text or JSON to stderr. It also keeps SIGPIPE from killing the process

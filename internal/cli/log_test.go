@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 // The test re-executes its own binary, because SIGPIPE would kill the whole process.

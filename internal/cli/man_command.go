@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"millrace/internal/cli/man"
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 func manCommand() *cobra.Command {

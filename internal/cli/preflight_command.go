@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"millrace/internal/cli/preflight"
-	"millrace/internal/config"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/config/option"
 )
 
 func preflightCommand() *cobra.Command {

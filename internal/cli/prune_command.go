@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"millrace/internal/config/option"
-	"millrace/internal/runs/prune"
+	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/prune"
 )
 
 func pruneCommand() *cobra.Command {

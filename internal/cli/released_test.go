@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"millrace/internal/testing/released"
+	"millrace/test/util/released"
 )
 
 func TestReleasedFlagsStillExist(t *testing.T) {

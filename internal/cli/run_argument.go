@@ -20,7 +20,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/complete"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config/option"
 )
 
 // runArgumentHelp ends the help text of each command that takes a run.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"millrace/internal/config"
-	"millrace/internal/config/option"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/config/option"
 )
 
 // A versionReport is the output of millrace version -o json.

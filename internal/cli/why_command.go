@@ -7,8 +7,8 @@ import (
 
 	"millrace/internal/cli/complete"
 	"millrace/internal/cli/why"
-	"millrace/internal/config/option"
-	"millrace/internal/leader"
+	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/leader"
 )
 
 func whyCommand() *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/inspect"
+	"millrace/internal/controller/inspect"
 	"millrace/workqueue"
 )
 

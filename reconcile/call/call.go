@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.

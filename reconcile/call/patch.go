@@ -11,7 +11,7 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	"k8s.io/apimachinery/pkg/api/equality"
 
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 // Same reports whether two statuses have the same JSON encoding.

@@ -20,8 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
+	"millrace/test/util/fakeapi"
 )
 
 // gate is a fake reconcile.Gate. It records whether reads must bypass a possibly stale cache, and it never blocks.

@@ -9,8 +9,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/testing/verdicts"
 	"millrace/reconcile/resolution"
+	"millrace/test/util/verdicts"
 )
 
 // This test runs the admission test cases through the planner. A run that admission rejects, or warns will fail,

@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/pipelinerun/internal/planner"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/test/util/fakeapi"
 )
 
 func TestRunStartedByTektonOrAnOlderReleaseKeepsItsPVC(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
+	"millrace/test/util/fakeapi"
 )
 
 const threeAndFinally = `pipelineSpec: {

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
+	"millrace/test/util/fakeapi"
 )
 
 // insertChild stores a child of task a, as if a crashed controller's create request had just reached the server.

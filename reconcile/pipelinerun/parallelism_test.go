@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
+	"millrace/test/util/fakeapi"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/resolution"
+	"millrace/test/util/fakeapi"
 )
 
 // A remoteCluster is a fake cluster with a Git resolver that serves one branch, and a fake signature verifier.

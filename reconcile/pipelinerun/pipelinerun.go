@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"

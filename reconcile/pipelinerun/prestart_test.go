@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/variables"
+	"millrace/test/util/fakeapi"
 )
 
 // fakePrestarter records the last call to Sync.

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/test/util/fakeapi"
 )
 
 const rerunPipeline = `

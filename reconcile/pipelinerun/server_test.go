@@ -22,9 +22,9 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/call"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/test/util/fakeapi"
 	"millrace/wire"
 )
 

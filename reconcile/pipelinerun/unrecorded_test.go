@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
+	"millrace/test/util/fakeapi"
 	"millrace/wire"
 )
 

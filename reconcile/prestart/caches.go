@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/wire"
 )
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 // maxDeleteRetry is short, because a real pod may need the waiting pod's room.

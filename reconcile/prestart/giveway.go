@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )

@@ -12,7 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/crds/reference"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 // An Action is what a rerun does with a task.

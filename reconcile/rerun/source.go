@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/variables"
 )
 

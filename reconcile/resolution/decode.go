@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/conversion"
 	"millrace/crds/fields"
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // A decodedDocument is a resolver's output as a v1 object.

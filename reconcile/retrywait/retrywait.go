@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 // Hold returns the status of a run that waits after the completed attempt failed. conditions are

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
 	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/test/util/fakeapi"
 )
 
 // gate is a fake reconcile.Gate that records whether reads must bypass possibly stale caches.

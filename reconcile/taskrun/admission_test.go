@@ -8,9 +8,9 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/testing/verdicts"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/test/util/verdicts"
 )
 
 // This test runs the admission test cases through the reconciler's validation. A run that admission rejects,

@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
+	"millrace/test/util/fakeapi"
 )
 
 func (s *server) checkPodPreconditions(name string, uid types.UID, version string) error {

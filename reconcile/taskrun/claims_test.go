@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/test/util/fakeapi"
 )
 
 func TestRetryReusesAPVCThatTheUpstreamTektonControllerCreated(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/registry"
+	"millrace/internal/network/registry"
 	"millrace/reconcile/taskrun/internal/pod"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/test/util/fakeapi"
 )
 
 // scheduled binds the pod to a node and leaves it Pending, with no reason in its status.

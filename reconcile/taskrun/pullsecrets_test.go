@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/registry"
+	"millrace/internal/network/registry"
 )
 
 func dockerSecret(config string) corev1.Secret {

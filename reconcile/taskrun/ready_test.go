@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/status"
+	"millrace/test/util/fakeapi"
 )
 
 const withProbedSidecar = oneStep + "    sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]\n"

@@ -18,8 +18,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/egress"
-	"millrace/internal/registry"
+	"millrace/internal/network/egress"
+	"millrace/internal/network/registry"
 )
 
 // maxCachedImages limits the image cache. An entry takes a few hundred bytes.

@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
+	"millrace/test/util/fakeapi"
 )
 
 // A ServiceAccount can list a Secret twice or with an empty name. Duplicates are used once, and empty names are skipped.

@@ -21,9 +21,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
+	"millrace/test/util/fakeapi"
 )
 
 // server is a fake API server for one TaskRun and its pods. It implements Client, and also backs the caches,

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/status"
+	"millrace/test/util/fakeapi"
 )
 
 // After a run and its pod complete, resyncs and pod events do not decode the run. An update of the run decodes it once.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/jsontree"
+	"millrace/internal/base/jsontree"
 )
 
 // ErrTooManyLiterals means that a child run uses too many results to list in LiteralsAnnotation.

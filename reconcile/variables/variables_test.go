@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 func someVariables() Set {

@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/remotes"
 )
 
 // loadBuildahImage makes the example's Buildah image resolve to one with this machine's Buildah. That Buildah pulls

@@ -20,7 +20,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/remotes"
 )
 
 // The registry has two addresses, and only the first is in credHelpers. The runs have no pull secret.

@@ -34,7 +34,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/remotes"
 )
 
 // The test follows the pages that need a git server and a registry. The servers use plain HTTP, because this cluster's

@@ -17,8 +17,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"millrace/internal/testing/remotes"
-	"millrace/internal/trust"
+	"millrace/internal/remote/trust"
+	"millrace/test/util/remotes"
 )
 
 // A fileServer serves documents that a test can replace.

@@ -152,7 +152,7 @@ else
 fi
 # This test runs before Millrace is installed, because its webhooks would change the API server's responses.
 [ -z "${FULL:-}" ] ||
-  step "API conformance" go test -count=1 -timeout 1h -tags e2e -run '^TestRealAPIServerMatchesRecordedResponses$' -v ./internal/testing/simulation/conformance
+  step "API conformance" go test -count=1 -timeout 1h -tags e2e -run '^TestRealAPIServerMatchesRecordedResponses$' -v ./test/simulation/conformance
 step "image and install" install
 step "examples and bad input" examples
 [ -z "${PARITY_DIR:-}$extra" ] || step "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra"

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"millrace/internal/testing/cgroup"
+	"millrace/test/util/cgroup"
 )
 
 // killController sends SIGKILL to the controller, whose node is the local machine. It finds the process through

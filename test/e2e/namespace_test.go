@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // localOwner is the spec.managedBy value of the runs that the single-namespace installation handles.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // BenchmarkQueue measures the time from one TaskRun's completion until the next queued TaskRun in its concurrency group starts.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/remotes"
 )
 
 func TestBundlesAcceptedByEarlierReleasesStillRun(t *testing.T) {

@@ -20,9 +20,9 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/audit"
-	"millrace/internal/testing/cgroup"
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/audit"
+	"millrace/test/util/cgroup"
+	"millrace/test/util/remotes"
 )
 
 // Run the benchmarks in this file with -benchtime=1x, against a controller that has just started.

@@ -16,7 +16,7 @@ import (
 
 	"k8s.io/client-go/util/cert"
 
-	"millrace/internal/testing/remotes"
+	"millrace/test/util/remotes"
 )
 
 const (

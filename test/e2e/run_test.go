@@ -11,7 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 const controller = "system:serviceaccount:tekton-pipelines:millrace-controller"

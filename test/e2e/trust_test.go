@@ -9,7 +9,7 @@ import (
 )
 
 func TestSignedResourcesRunAndTamperedOnesFail(t *testing.T) {
-	const fixtures, library = "../../internal/trust/testdata/", "millrace-signed" // the namespace is fixed, because it is part of the signed data
+	const fixtures, library = "../../internal/remote/trust/testdata/", "millrace-signed" // the namespace is fixed, because it is part of the signed data
 	s := newSpace(t)
 	s.kubectl("create", "namespace", library)
 	t.Cleanup(func() { s.kubectl("delete", "namespace", library, "--wait=false") })

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // certificates returns the scenarios in which the API server's certificate expires or its CA changes.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // checkRecovery checks that the controller can complete a new run, and that its recorded requests violate no invariant.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // wholeCluster returns the scenarios that break the cluster itself, and so must run one at a time.

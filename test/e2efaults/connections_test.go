@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // connections returns the scenarios with TCP-level faults.

@@ -11,9 +11,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
 )
 
 // writesOfARun is the number of API writes that the controller makes for a TaskRun of a labelled Task: the run's labels, its initial

@@ -13,7 +13,7 @@
 //	make e2e-faults LIST=1                 their names and fault numbers
 //	make e2e-faults PLAN='seed=1 workload="one step" crash=3:unanswered'
 //
-// PLAN takes a simulation plan (see [millrace/internal/testing/simulation.ParsePlan]) and expects
+// PLAN takes a simulation plan (see [millrace/test/simulation.ParsePlan]) and expects
 // the same outcome; testdata/words.sh interprets its steps. Workloads with several namespaces,
 // several replicas or pod faults run only in the simulation.
 //

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // A testEnv holds one scenario's resources: a namespace, a controller that handles only the scenario's runs, and a

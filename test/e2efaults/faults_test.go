@@ -18,7 +18,7 @@ import (
 // A scenario injects a fault that the controller must recover from. Most scenarios end by calling checkRecovery.
 type scenario struct {
 	name string
-	// numbers identifies the scenario's faults in the numbered list in internal/testing/simulation/README.md.
+	// numbers identifies the scenario's faults in the numbered list in test/simulation/README.md.
 	numbers []int
 	try     func(*testEnv)
 	// alone marks a scenario that disrupts the whole cluster, so no other may run at the same time.

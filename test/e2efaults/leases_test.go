@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation/apiserver"
 )
 
 // leases returns the scenarios that disrupt leader election.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation/apiserver"
 )
 
 // lists returns the scenarios in which a list fails, or a list item or watch event is malformed.

@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation/apiserver"
 )
 
 // pipelines returns the scenarios for a PipelineRun of two sequential tasks. Each kills the controller, or loses

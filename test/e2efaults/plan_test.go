@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"millrace/internal/testing/simulation"
+	"millrace/test/simulation"
 )
 
 // plans returns scenarios that replay the simulator's fault schedules on a real cluster. A schedule selects a controller write

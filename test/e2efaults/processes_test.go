@@ -9,8 +9,8 @@ import (
 	"os/exec"
 	"time"
 
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation/apiserver"
 )
 
 // processes returns the scenarios with a broken stderr, stalled metrics clients or a blocked worker.

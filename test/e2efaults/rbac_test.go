@@ -12,7 +12,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // permissions returns the scenarios that revoke and restore the controller's RBAC permissions or token.

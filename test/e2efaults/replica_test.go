@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // A replica is a controller with its own fault proxy. Its process is restarted when it exits, as a kubelet would

@@ -9,9 +9,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
 )
 
 // staleness returns the scenarios in which a restarted controller lists a resource at an old resourceVersion, and

@@ -22,7 +22,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // A policyWebhook imitates a third-party validating webhook for the scenario's namespace. It listens on the node's

@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
 )
 
 // watched lists the resources whose watch events trigger TaskRun reconciles.

@@ -8,7 +8,7 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
+	"millrace/test/faultproxy"
 )
 
 // webhooks returns the scenarios in which a third-party admission webhook rejects the controller's writes or is unavailable.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/testing/simulation"
+	"millrace/test/simulation"
 )
 
 // A workload creates runs while a fault is active, and then checks their outcomes.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/faultproxy"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/faultproxy"
+	"millrace/test/simulation/apiserver"
 )
 
 // writes returns the scenarios in which a write request or its response is lost, or the write conflicts.

@@ -26,8 +26,8 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"millrace/internal/testing/audit"
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/audit"
+	"millrace/test/util/benchreport"
 )
 
 func namespaces() schema.GroupVersionResource {

@@ -23,8 +23,8 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/testing/simulation/apiserver"
 	"millrace/reflector"
+	"millrace/test/simulation/apiserver"
 	"millrace/transform"
 	"millrace/wire"
 )

@@ -26,7 +26,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // The test builds the example controller in docs/learn/library.md, and runs it against a simulated API server

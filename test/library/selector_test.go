@@ -20,10 +20,10 @@ import (
 	"millrace/fifo"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/testing/simulation/apiserver"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reflector"
+	"millrace/test/simulation/apiserver"
 	"millrace/workqueue"
 )
 

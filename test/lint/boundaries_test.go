@@ -12,7 +12,7 @@ import (
 var planning = regexp.MustCompile(`^millrace/reconcile/((taskrun|pipelinerun)/internal/.*|rerun)$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
-var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/(egress|registry)|` +
+var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|registry)|` +
 	`reconcile(/(call|concurrency|coschedule|internal/shell))?))$`)
 
 func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
@@ -28,6 +28,15 @@ func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	}
 	if checked < 5 {
 		t.Errorf("only %d planning packages were found", checked)
+	}
+}
+
+func TestShippedProgramsImportNoTestSupport(t *testing.T) {
+	notShipped := regexp.MustCompile(`^millrace/(examples|hack|test)/`)
+	for _, p := range packages(t) {
+		if i := slices.IndexFunc(p.Imports, notShipped.MatchString); i >= 0 && !notShipped.MatchString(p.ImportPath) {
+			t.Errorf("%s imports %s", p.ImportPath, p.Imports[i])
+		}
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 // productCode returns the Go source of the controller, the CLI and the entrypoint, without comments.
 func productCode(t *testing.T) map[string]string {
 	t.Helper()
-	notProduct, comment := regexp.MustCompile(`_test\.go$|^(bench|devcluster|examples|hack|internal/testing|test)/`), regexp.MustCompile(`(?m)(^|\s)//.*`)
+	notProduct, comment := regexp.MustCompile(`_test\.go$|^(bench|devcluster|examples|hack|test)/`), regexp.MustCompile(`(?m)(^|\s)//.*`)
 	code := map[string]string{}
 	for name, text := range sources(t, ".go") {
 		if !notProduct.MatchString(name) {

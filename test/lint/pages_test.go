@@ -204,7 +204,7 @@ func TestGoNamesInDocsExist(t *testing.T) {
 // exposedMetrics returns the metric names in the metrics golden file, and their prefixes, such as workqueue.
 func exposedMetrics(t *testing.T) (names, prefixes map[string]bool) {
 	t.Helper()
-	golden, err := os.ReadFile("../../internal/metrics/testdata/series.txt")
+	golden, err := os.ReadFile("../../internal/controller/metrics/testdata/series.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,8 +17,9 @@ func TestReadyzMessagesInDocsExist(t *testing.T) {
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	var code strings.Builder
 	for _, file := range []string{
-		"internal/manager/serve.go", "internal/manager/settings.go", "internal/manager/startup.go", "internal/manager/webhook.go",
-		"internal/manager/sharding.go", "shard/leader.go", "shard/shard.go", "shard/status.go", "webhook/certificate/keeper.go",
+		"internal/controller/manager/serve.go", "internal/controller/manager/settings.go", "internal/controller/manager/startup.go",
+		"internal/controller/manager/webhook.go", "internal/controller/manager/sharding.go",
+		"shard/leader.go", "shard/shard.go", "shard/status.go", "webhook/certificate/keeper.go",
 	} {
 		source, err := os.ReadFile("../../" + file)
 		if err != nil {

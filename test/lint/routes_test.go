@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/testing/released"
+	"millrace/test/util/released"
 )
 
 // These regular expressions find HTTP routes in the Go source, because a ServeMux cannot list its routes.
@@ -15,7 +15,7 @@ var (
 	muxPattern   = regexp.MustCompile(`(?m)^\s*\w+\.Handle(?:Func)?\("([^"]*/[^"]*)",`)
 	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+staticFileHandler\(`)
 	webhookPath  = regexp.MustCompile(`(?m)^\s*([Pp]ath\w+)\s+= "(/[^"]*)"`)
-	routeFolders = []string{".", "internal/manager", "internal/inspect", "webhook"}
+	routeFolders = []string{".", "internal/controller/manager", "internal/controller/inspect", "webhook"}
 )
 
 func TestReleasedHTTPRoutesStillExist(t *testing.T) {

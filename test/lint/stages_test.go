@@ -25,7 +25,7 @@ func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 			documented[match[1]] = true
 		}
 		for name, text := range code {
-			inStage := strings.HasPrefix(name, stage+"/") || stage == "shard" && strings.HasPrefix(name, "internal/leader/")
+			inStage := strings.HasPrefix(name, stage+"/") || stage == "shard" && strings.HasPrefix(name, "internal/controller/leader/")
 			if !inStage || !strings.HasSuffix(name, "_test.go") || stage == "reconcile" && strings.Count(name, "/") > 1 {
 				continue
 			}

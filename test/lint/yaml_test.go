@@ -15,7 +15,7 @@ import (
 // withoutParsing lists the YAML library identifiers that any package may use, because they do not parse input.
 var withoutParsing = []string{"Marshal", "JSONToYAML", "Node", "MappingNode", "SequenceNode", "ScalarNode"}
 
-// All YAML must be parsed by internal/yamlread, which limits alias expansion. A direct library call could exhaust the controller's memory.
+// All YAML must be parsed by internal/base/yamlread, which limits alias expansion. A direct library call could exhaust the controller's memory.
 func TestOnlyPackageYamlreadParsesYAML(t *testing.T) {
 	const format = `{{if and .Module .Module.Main (ne .Name "yamlread")}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
 	cmd := exec.Command("go", "list", "-deps", "-f", format, ".", "./entrypoint/...")
@@ -32,7 +32,7 @@ func TestOnlyPackageYamlreadParsesYAML(t *testing.T) {
 		}
 		for _, use := range yamlUses(file) {
 			if !slices.Contains(withoutParsing, use) {
-				t.Errorf("%s uses %s of a YAML library: call millrace/internal/yamlread instead", name, use)
+				t.Errorf("%s uses %s of a YAML library: call millrace/internal/base/yamlread instead", name, use)
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // An auditRecorder collects the controller replicas' requests from the API server's audit log.

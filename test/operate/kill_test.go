@@ -14,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/testing/cgroup"
+	"millrace/test/util/cgroup"
 )
 
 // extraRounds is the number of failovers to measure for each secondary way of stopping the leader, such as SIGTERM or pod deletion.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // leaders classifies the writes in the audit log by whether the writer held the Lease.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // ownerHistory maps each namespace to the sequence of replicas that wrote in it, according to the audit log.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/metadata/metadatainformer"
 	"k8s.io/client-go/tools/cache"
 
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 func withSelectors(label, field string) informers.SharedInformerOption {

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // faqCluster is a model API server with a client-go clientset. The TestFAQ tests use it to check the client-go claims of docs/learn/faq.md.

@@ -31,7 +31,7 @@ import (
 	"k8s.io/klog/v2/textlogger"
 
 	"millrace/crds"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 var faqTasks = schema.GroupVersionResource{Group: crds.Group, Version: "v1", Resource: "tasks"}

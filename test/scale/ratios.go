@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 // minSamples is the number of samples that a ratio needs to be published.

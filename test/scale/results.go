@@ -10,7 +10,7 @@ import (
 	"os"
 	"slices"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 // A result holds the measurements of one scenario.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 // A row defines one line of the benchmark's results table: a measurement such as peak memory, its format and its target.

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"millrace/internal/testing/audit"
+	"millrace/test/util/audit"
 )
 
 // A writeTracker records which replica wrote in each namespace, according to the audit log.

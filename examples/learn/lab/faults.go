@@ -7,7 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // Hold delays requests, such as "list pods", or watch events, such as "event pods", until

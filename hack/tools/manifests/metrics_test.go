@@ -25,10 +25,10 @@ func scraped() set {
 	return set{"job": true, "namespace": true, "pod": true, "container": true, "instance": true}
 }
 
-// exposed returns the controller's metrics and their labels, from the golden file of internal/metrics and the standard collectors.
+// exposed returns the controller's metrics and their labels, from the golden file of internal/controller/metrics and the standard collectors.
 func exposed(t *testing.T) map[string]set {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "internal", "metrics", "testdata", "series.txt"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "internal", "controller", "metrics", "testdata", "series.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}

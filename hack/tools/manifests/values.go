@@ -9,7 +9,7 @@ import (
 )
 
 // interfaceLists holds the flags and settings of the controller. make lint keeps these lists complete.
-const interfaceLists = "../../../internal/testing/released/lists"
+const interfaceLists = "../../../test/util/released/lists"
 
 // writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names of the controller's flags and settings.
 func writeValuesSchema(chart string) error {

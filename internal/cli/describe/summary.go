@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.

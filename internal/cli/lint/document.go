@@ -13,7 +13,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds"
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // A document is one YAML document or JSON value of a file.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // maxInvalidLines limits the findings for a document in another encoding. One fix covers them all.

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"millrace/crds"
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"sync"
 
 	"millrace/crds/validation"
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // Config holds the cluster settings to assume. The zero value is Tekton's defaults.

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // syntaxTree returns the document's syntax tree, or an empty node if it cannot be parsed.

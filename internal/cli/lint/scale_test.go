@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/cputime"
+	"millrace/test/util/cputime"
 )
 
 func TestLookupStaysFastWhenManyTasksShareAName(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"millrace/internal/yamlread"
+	"millrace/internal/base/yamlread"
 )
 
 // These limits keep the cost of one suggestion constant.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // backupName is the directory, inside a download's own, that holds what the download must not destroy. It has a .gitignore

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/call"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/variables"
 )
 

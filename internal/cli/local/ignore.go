@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // scan lists the files to upload: those of dir, without .git, the copies that downloads kept, and what git ignores. It asks

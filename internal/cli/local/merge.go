@@ -18,7 +18,7 @@ import (
 	"time"
 	"unicode"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // This file holds the only code that changes the user's files. For each received file, it compares three versions: the one

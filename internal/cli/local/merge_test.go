@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // shell runs a script in dir. Its function w writes a file, as in "w NAME CONTENT".

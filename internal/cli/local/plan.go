@@ -32,7 +32,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 	"millrace/reconcile/rerun"
 )
 

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 func must(t *testing.T, err error) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // An editor changes a tree at random. Each content that it writes is unique.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // A fakeCluster answers a session's requests. Its pod keeps the workspaces in a directory.

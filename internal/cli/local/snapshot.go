@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 const (

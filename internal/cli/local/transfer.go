@@ -16,7 +16,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
-	"millrace/internal/archive"
+	"millrace/internal/files/archive"
 )
 
 // uploadAll fills the new PVCs. Some storage creates volumes that only root can write to. A helper that runs as root then

@@ -16,7 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/resolver/git"
+	"millrace/internal/remote/resolver/git"
 	"millrace/reconcile/resolution"
 )
 

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 	"millrace/reconcile/rerun"
 )
 

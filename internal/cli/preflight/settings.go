@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"millrace/crds"
-	"millrace/internal/config"
-	"millrace/internal/manager"
-	"millrace/internal/settings"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/settings"
 )
 
 const resolverFlags = "resolvers-feature-flags"

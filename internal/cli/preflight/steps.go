@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/config"
+	"millrace/internal/controller/config"
 )
 
 // A step is the number of a migration step.

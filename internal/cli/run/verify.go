@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/lint"
-	"millrace/internal/pure"
 	"millrace/reconcile/call"
 )
 

@@ -31,7 +31,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/internal/cli/terminal"
-	"millrace/internal/guard"
+	"millrace/internal/controller/guard"
 )
 
 // A Question identifies the work queue key whose reconcile history is requested.

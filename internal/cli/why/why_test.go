@@ -24,8 +24,8 @@ import (
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/guard"
-	"millrace/internal/inspect"
+	"millrace/internal/controller/guard"
+	"millrace/internal/controller/inspect"
 	"millrace/shard"
 	"millrace/workqueue"
 )

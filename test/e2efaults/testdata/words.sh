@@ -1,4 +1,4 @@
-# Runs the arguments of a simulated step (internal/testing/simulation/kubelet/step.go) in a real container.
+# Runs the arguments of a simulated step (test/simulation/kubelet/step.go) in a real container.
 # $0 is the step's name. Use backticks here, because Kubernetes expands "$" followed by "(".
 until=0 attempt=0 sleep=0s exit=0 hang=
 for word in "$@"; do

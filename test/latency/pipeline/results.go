@@ -7,7 +7,7 @@ import (
 	"slices"
 	"syscall"
 
-	"millrace/internal/testing/benchreport"
+	"millrace/test/util/benchreport"
 )
 
 // A result holds all measurements of one benchmark workload on one cluster configuration.

@@ -9,7 +9,7 @@ import (
 	"bytes"
 	"reflect"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 	"millrace/wire/internal/jsonscan"
 	"millrace/wire/internal/protoscan"
 )

@@ -10,7 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/fastjson"
+	"millrace/internal/base/fastjson"
 )
 
 // maxFields limits the field numbers in a schema. A struct that needs more is decoded as a whole.

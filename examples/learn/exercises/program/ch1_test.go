@@ -13,7 +13,7 @@ import (
 
 	program "millrace/examples/learn/exercises/program"
 	"millrace/examples/learn/lab"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // pods returns a Source that stops hot loops. The recorder cannot, because the client does not send a cancelled request.

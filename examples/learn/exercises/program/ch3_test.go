@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	program "millrace/examples/learn/exercises/program"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // A testInformer is an informer whose handler records its calls and can be blocked.

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	program "millrace/examples/learn/exercises/program"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 func (s *scenario) conditions(kind corev1.PodConditionType) []corev1.PodCondition {

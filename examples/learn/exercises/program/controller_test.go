@@ -15,7 +15,7 @@ import (
 
 	program "millrace/examples/learn/exercises/program"
 	"millrace/examples/learn/lab"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // A testDirectory is the external system. It outlives a controller.

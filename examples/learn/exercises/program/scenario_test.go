@@ -23,7 +23,7 @@ import (
 
 	program "millrace/examples/learn/exercises/program"
 	"millrace/examples/learn/lab"
-	"millrace/internal/testing/simulation/apiserver"
+	"millrace/test/simulation/apiserver"
 )
 
 // reconnectTime is long enough for a reflector with exponential backoff to recover.

@@ -16,7 +16,7 @@ import (
 	"millrace/crds/graph"
 	"millrace/crds/reference"
 	"millrace/crds/validation"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"

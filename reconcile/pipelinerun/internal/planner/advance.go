@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/children"
 	"millrace/reconcile/pipelinerun/internal/dag"

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/internal/beside"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/children"

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/pipelinerun/internal/check"

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/rerun"
 	"millrace/reconcile/resolution"

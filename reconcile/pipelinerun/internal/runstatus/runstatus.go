@@ -16,7 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/internal/describe"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/retrywait"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/status"
 )

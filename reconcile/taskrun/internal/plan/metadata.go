@@ -2,7 +2,7 @@ package plan
 
 import (
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"

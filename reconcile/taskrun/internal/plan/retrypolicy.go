@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/retrywait"

@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/cputime"
 	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/test/util/cputime"
 )
 
 // mergeContainers has its own list merging for speed. It must give the same result as apimachinery's strategic merge.

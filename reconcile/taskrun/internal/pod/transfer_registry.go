@@ -2,7 +2,7 @@ package pod
 
 import (
 	"millrace/crds"
-	"millrace/internal/registry/plainhttp"
+	"millrace/internal/network/plainhttp"
 )
 
 // registryArgs returns the flags that tell a transfer container how to reach the registry. The pod holds a copy of the CA

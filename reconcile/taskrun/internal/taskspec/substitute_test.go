@@ -10,9 +10,9 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/testing/cputime"
 	"millrace/reconcile/taskrun/internal/workspace"
 	"millrace/reconcile/variables"
+	"millrace/test/util/cputime"
 )
 
 func TestParamDefaultsCanReferToOtherParamsButSuppliedValuesCannot(t *testing.T) {

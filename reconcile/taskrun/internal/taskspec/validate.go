@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
-	"millrace/internal/pure"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/variables"
 )

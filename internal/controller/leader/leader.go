@@ -1,0 +1,158 @@
+// Package leader runs work only while this replica holds a Lease. It adds two
+// guarantees to client-go's elector: work stops at the renew deadline, and the
+// Lease is released only after work has returned.
+package leader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/klog/v2"
+
+	"millrace/internal/controller/config"
+	"millrace/reconcile"
+	"millrace/shard"
+)
+
+// LeaseName names the leader Lease and labels the leader_election_master_status metric.
+const LeaseName = "millrace-controller"
+
+var errLeaseLost = errors.New("the Lease was lost to another replica or could not be renewed")
+
+// Run acquires the Lease, calls work once and returns its error. It releases the Lease only after
+// work returns. If the Lease is lost, a successor may already be running: Run calls onLost, cancels
+// work and returns an error, and the process should exit.
+func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
+	// The elector ignores ctx's cancellation, so that it renews the Lease until work has returned.
+	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
+	defer resign()
+	leading := make(chan struct{})
+	guarded := &guardedLock{Interface: lock, renewDeadline: cfg.RenewDeadline, expired: make(chan struct{})}
+	defer guarded.stopExpiryTimer()
+	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Name:            lock.Describe(),
+		Lock:            guarded,
+		LeaseDuration:   cfg.LeaseDuration,
+		RenewDeadline:   cfg.RenewDeadline,
+		RetryPeriod:     cfg.RetryPeriod,
+		ReleaseOnCancel: true,
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(context.Context) { close(leading) },
+			OnStoppedLeading: func() {}, // client-go requires this callback; electorDone is used instead
+			OnNewLeader: func(holder string) {
+				if holder != lock.Identity() {
+					klog.FromContext(ctx).Info("another replica holds the Lease", "lease", lock.Describe(), "holder", holder)
+				}
+			},
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("leader election: %w", err)
+	}
+	electorDone := make(chan struct{})
+	go func() {
+		defer close(electorDone)
+		elector.Run(electionCtx)
+	}()
+	defer func() {
+		guarded.allowRelease()
+		resign()
+		<-electorDone
+	}()
+
+	select {
+	case <-leading:
+	case <-ctx.Done():
+		return nil
+	}
+	workCtx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	unwatch := watchForLeaseLoss(electorDone, guarded.expired, func(err error) { onLost(err); stop(err) })
+	defer unwatch()
+	if err = work(workCtx); errors.Is(context.Cause(workCtx), errLeaseLost) {
+		return errLeaseLost
+	}
+	return err
+}
+
+// While wraps fn so that cancelling ctx also cancels every reconcile in flight.
+func While(ctx context.Context, fn reconcile.Func) reconcile.Func {
+	return func(reconcileCtx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+		reconcileCtx, cancel := context.WithCancelCause(reconcileCtx)
+		defer cancel(nil)
+		defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
+		return fn(reconcileCtx, key)
+	}
+}
+
+// watchForLeaseLoss calls stop if the elector exits or the Lease expires. It returns a func that
+// ends the watch.
+func watchForLeaseLoss(electorDone, expired <-chan struct{}, stop func(error)) func() {
+	quit, done := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(done)
+		select {
+		case <-electorDone:
+			stop(errLeaseLost)
+		case <-expired:
+			stop(errLeaseLost)
+		case <-quit:
+		}
+	}()
+	return func() { close(quit); <-done }
+}
+
+// NewLock returns this replica's lock on the leader Lease.
+func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.Interface, error) {
+	name, err := holderIdentity(cfg.PodName)
+	if err != nil {
+		return nil, err
+	}
+	return &resourcelock.LeaseLock{
+		LeaseMeta:  metav1.ObjectMeta{Namespace: cfg.Namespace, Name: LeaseName},
+		Client:     leases,
+		LockConfig: resourcelock.ResourceLockConfig{Identity: name},
+	}, nil
+}
+
+// holderIdentity returns the pod name, or a unique name outside a pod. A restarted container can
+// thus reuse its Lease at once. That is safe because the kubelet stops the old container first.
+func holderIdentity(podName string) (string, error) {
+	if podName != "" {
+		return podName, nil
+	}
+	host, err := os.Hostname()
+	if err != nil {
+		return "", fmt.Errorf("get the hostname for leader election: %w", err)
+	}
+	return host + "_" + string(uuid.NewUUID()), nil
+}
+
+// AfterShards wraps work so that it starts only when no sharded replica owns any namespaces.
+func AfterShards(leader *shard.Leader, work func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if err := leader.AwaitUnclaimed(ctx); err != nil {
+			return fmt.Errorf("waiting for sharded replicas to stop: %w", err)
+		}
+		return work(ctx)
+	}
+}
+
+// UnlessStopped wraps work so that context.Canceled is not an error during a shutdown.
+func UnlessStopped(shutdown context.Context, work func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		err := work(ctx)
+		if shutdown.Err() != nil && errors.Is(err, context.Canceled) {
+			return nil
+		}
+		return err
+	}
+}

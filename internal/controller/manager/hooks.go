@@ -1,0 +1,140 @@
+package manager
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/fifo"
+	"millrace/handler"
+	"millrace/indexer"
+	"millrace/internal/controller/inspect"
+	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/runs"
+	"millrace/internal/controller/tracing"
+	"millrace/reconcile"
+	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/taskrun"
+	"millrace/reflector"
+	"millrace/shard"
+	"millrace/workqueue"
+)
+
+// InformerHooks connect the stages of one informer to metrics, tracing, the
+// debug page and sharding.
+type InformerHooks struct {
+	scope      *Scope
+	resource   string
+	stageHooks metrics.Chain
+}
+
+// InformerHooks returns the hooks for a resource. If the resource has a
+// controller, call [Scope.ControllerHooks] first.
+func (s *Scope) InformerHooks(resource string) InformerHooks {
+	return InformerHooks{s, resource, newInformerHooks(s.Metrics, s.process.inspector, s.Tracer, resource)}
+}
+
+// FIFO adds the hooks to a FIFO's configuration.
+func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
+	cfg.Trace = h.stageHooks.FIFO
+	return cfg
+}
+
+// Sink returns the reflector's output: the FIFO, wrapped to drop objects of other shards. The
+// reflector receives such objects if the API server does not support filtering by shard.
+func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
+	return shard.Over(deltas, h.scope.namespaceRange, h.stageHooks.Foreign)
+}
+
+// Reflector adds the hooks and the scope's namespaces to a reflector's configuration.
+func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
+	s := h.scope
+	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.namespaceRange.Selector(), true
+	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.apiSuccessSignal, s.process.host.Random(h.resource), h.stageHooks.Source
+	for _, c := range s.controllers {
+		if c.resource == h.resource {
+			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.prunerFacets(h.resource))
+		}
+	}
+	return cfg
+}
+
+// Register hands the stages to the manager, which runs them and checks their health.
+func (h InformerHooks) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
+	h.stageHooks.Watch(source, deltas, store)
+	informer := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
+	h.scope.informers = append(h.scope.informers, informer)
+	return informer
+}
+
+// Queue is a work queue of object keys.
+type Queue = workqueue.Queue[types.NamespacedName]
+
+// ControllerHooks connect one work queue and its worker pool to metrics, tracing,
+// the debug page and leader election.
+type ControllerHooks struct {
+	scope                *Scope
+	name, resource       string
+	debugHooks           *inspect.Controller
+	tracing              *tracing.Controller // nil if tracing is off
+	registerQueueMetrics func(*Queue)
+
+	// Set by Register.
+	queue      *Queue
+	pool       *reconcile.Pool
+	activeRuns runs.Active
+}
+
+// ControllerHooks returns the hooks for the controller that reconciles a resource.
+// The wiring must call their Queue and Register methods.
+func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
+	h := &ControllerHooks{scope: s, name: name, resource: resource,
+		debugHooks: s.process.inspector.Controller(name, resource), tracing: s.Tracer.Controller(name)}
+	s.controllers = append(s.controllers, h)
+	return h
+}
+
+// Name returns the controller's name, as used in metrics and logs.
+func (h *ControllerHooks) Name() string { return h.name }
+
+// Queue adds the name and the hooks to a queue's configuration.
+func (h *ControllerHooks) Queue(cfg workqueue.Config[types.NamespacedName]) workqueue.Config[types.NamespacedName] {
+	cfg.Trace, h.registerQueueMetrics = metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
+	cfg.Name, cfg.Trace = h.name, h.tracing.Queue(h.debugHooks.Queue(cfg.Trace))
+	return cfg
+}
+
+// Dropped returns a stand-in queue that enqueues nothing. It records that an event was filtered
+// out, so that `millrace why` can show the reason.
+func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debugHooks.Dropped(reason) }
+
+// Func wraps fn to trace each reconcile, and to cancel it if the Lease is lost.
+func (h *ControllerHooks) Func(fn reconcile.Func) reconcile.Func {
+	return h.tracing.Func(h.scope.cancelOnLeaseLoss(fn))
+}
+
+// Pool adds the hooks to a worker pool's configuration.
+func (h *ControllerHooks) Pool(cfg reconcile.PoolConfig) reconcile.PoolConfig {
+	cfg.Trace = h.tracing.Pool(h.debugHooks.Pool(h.scope.Metrics.Pool(h.name, cfg.Workers)))
+	return cfg
+}
+
+// TaskRuns returns the hooks of the TaskRun reconciler.
+func (h *ControllerHooks) TaskRuns(active runs.Active) taskrun.Trace {
+	return h.tracing.TaskRuns(h.scope.Metrics.TaskRuns(h.scope.RunMetrics(active)))
+}
+
+// PipelineRuns returns the hooks of the PipelineRun reconciler.
+func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
+	return h.tracing.PipelineRuns(h.scope.Metrics.PipelineRuns(h.scope.RunMetrics(active)))
+}
+
+// Register hands the queue and pool to the manager, which runs the pool while this
+// replica leads.
+func (h *ControllerHooks) Register(queue *Queue, pool *reconcile.Pool, active runs.Active) {
+	h.queue, h.pool, h.activeRuns = queue, pool, active
+	h.registerQueueMetrics(queue)
+	h.tracing.Attach(active.Store())
+	h.debugHooks.Attach(queue, pool)
+	h.scope.Metrics.Alarms(h.name, pool)
+}

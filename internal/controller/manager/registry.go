@@ -1,0 +1,42 @@
+package manager
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	"k8s.io/klog/v2"
+
+	"millrace/internal/network/plainhttp"
+	"millrace/internal/network/registry"
+)
+
+// publicRootsFile holds the CAs of Millrace's image, which the transfer containers have too.
+const publicRootsFile = "/etc/ssl/certs/ca-certificates.crt"
+
+// registryCertificates returns the private CAs that the controller trusts. The Deployment mounts the ConfigMap
+// config-registry-cert at SSL_CERT_FILE. As crypto/x509 does, it treats a missing file as empty.
+func registryCertificates(ctx context.Context) string {
+	bundle, _ := os.ReadFile(os.Getenv("SSL_CERT_FILE"))
+	if len(bundle) == 0 {
+		return ""
+	}
+	publicRoots, _ := os.ReadFile(publicRootsFile)
+	certificates, omitted := registry.PrivateCertificates(bundle, publicRoots)
+	if omitted > 0 {
+		klog.FromContext(ctx).Info("Warning: the ConfigMap config-registry-cert has more private CAs than pods can hold; "+
+			"put the workspace registry's CA first", "limitBytes", registry.MaxCertificateBytes, "omitted", omitted)
+	}
+	return certificates
+}
+
+// plainHTTPWarning returns a warning if a workspace repository may use plain HTTP although the operator has not listed it.
+func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
+	parsed, err := name.NewRepository(repository)
+	if err != nil || parsed.Scheme() != "http" || !policy.IsAuto() || policy.Lists(parsed.RegistryStr()) {
+		return ""
+	}
+	return fmt.Sprintf("workspace files and the login go to %s over plain HTTP if TLS fails; in the ConfigMap config-defaults, "+
+		"set %s to none to require TLS, or to this host to accept that", parsed.RegistryStr(), plainhttp.Setting)
+}

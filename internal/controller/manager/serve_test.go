@@ -1,0 +1,216 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/fifo"
+	"millrace/indexer"
+	"millrace/internal/controller/settings"
+	"millrace/reconcile"
+	"millrace/reflector"
+	"millrace/shard"
+	"millrace/workqueue"
+)
+
+func TestReadyzNamesUnsyncedInformers(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	pods, tasks := indexer.New("pods"), indexer.New("tasks")
+	ready := readinessCheck(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
+	markSynced(t, tasks)
+	if err := ready(); err == nil || !strings.Contains(err.Error(), "pods") || strings.Contains(err.Error(), "tasks") {
+		t.Errorf("with pods missing: %v", err)
+	}
+	markSynced(t, pods)
+	if err := ready(); err != nil {
+		t.Errorf("with all there: %v", err)
+	}
+	stop()
+	if err := ready(); err == nil {
+		t.Error("ready though stopping")
+	}
+}
+
+// markSynced gives the indexer an empty initial list, so that it reports synced.
+func markSynced(t *testing.T, x *indexer.Indexer) {
+	t.Helper()
+	f := fifo.New(x, fifo.Config{})
+	f.Begin()
+	f.Commit("1")
+	f.Close()
+	must(t, x.Run(t.Context(), f))
+}
+
+func newUnsyncedScope() *Scope {
+	return &Scope{informers: []*Informer{{Indexer: indexer.New("taskruns")}, {Indexer: indexer.New("pods")}}}
+}
+
+func (s *Scope) markSynced(t *testing.T) {
+	t.Helper()
+	for _, c := range s.Informers() {
+		markSynced(t, c.Indexer)
+	}
+}
+
+// A rebalance affects all replicas at once. If it made them unready, the webhook Service would have no endpoints.
+func TestRebalanceKeepsReplicaReady(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
+	p.electionStart.Store(&time.Time{})
+	ready := p.probes(ctx).checkReady
+	if err := ready(); err != nil {
+		t.Errorf("a standby replica is not ready: %v", err)
+	}
+	first := newUnsyncedScope()
+	p.currentScope.Store(first)
+	if err := ready(); err == nil {
+		t.Error("ready before the caches of the first namespace range synced")
+	}
+	first.markSynced(t)
+	if err := ready(); err != nil {
+		t.Errorf("not ready after the caches synced: %v", err)
+	}
+	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newUnsyncedScope()} {
+		p.currentScope.Store(next)
+		if err := ready(); err != nil {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	stop()
+	if ready() == nil {
+		t.Error("ready though stopping")
+	}
+}
+
+// A new pod must stay unready until it owns a shard. Otherwise a rolling update would move on before the pod has taken over any work.
+func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
+		p.cfg.LeaseDuration = 15 * time.Second
+		ready := p.probes(t.Context()).checkReady
+		if err := ready(); !errors.Is(err, errNoShardAssignment) {
+			t.Errorf("before the election starts: %v", err)
+		}
+		now := time.Now()
+		p.electionStart.Store(&now)
+		time.Sleep(p.cfg.LeaseDuration - time.Second)
+		if err := ready(); !errors.Is(err, errNoShardAssignment) {
+			t.Errorf("while waiting for a shard: %v", err)
+		}
+		mine := newUnsyncedScope()
+		mine.markSynced(t)
+		p.currentScope.Store(mine)
+		if err := ready(); err != nil {
+			t.Errorf("with a shard: %v", err)
+		}
+		p.shardBecameReady.Store(false)
+		p.currentScope.Store(nil)
+		time.Sleep(time.Second)
+		if err := ready(); err != nil {
+			t.Errorf("as a standby after one lease duration: %v", err)
+		}
+	})
+}
+
+func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
+	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	must(t, err)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "up 1\n") })
+	ended := make(chan error, 1)
+	go func() {
+		probe := &healthProbes{checkReady: func() error { return errors.New("waiting for pods") }, checkLive: func() error { return nil }}
+		ended <- serveMetricsAndProbes(ctx, listener, metrics, func() *healthProbes { return probe })
+	}()
+	for path, want := range map[string]string{
+		"/healthz": "200 ok\n", "/readyz": "503 waiting for pods\n", "/metrics": "200 up 1\n", "/": "404 404 page not found\n",
+	} {
+		if got := get(t, "http://"+listener.Addr().String()+path); got != want {
+			t.Errorf("%s: %q, want %q", path, got, want)
+		}
+	}
+	stop()
+	if err := <-ended; err != nil {
+		t.Errorf("serve returned %v", err)
+	}
+}
+
+// The liveness probe must fail if the indexer stops processing queued events, because a restart fixes that. An idle indexer is healthy.
+func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pods := Informer{Indexer: indexer.New("pods")}
+		pods.FIFO = fifo.New(pods.Indexer, fifo.Config{})
+		pods.Reflector = reflector.New(&rest.RESTClient{}, "pods", pods.FIFO, reflector.Config{})
+		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
+		pool := reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{})
+		live := livenessCheck([]Informer{pods}, pool)
+		time.Sleep(time.Hour)
+		if err := live(); err != nil {
+			t.Errorf("while nothing happens: %v", err)
+		}
+		pods.FIFO.Bookmark("7") // The indexer is not running, so this event stays queued.
+		time.Sleep(indexerStallTimeout)
+		if err := live(); err != nil {
+			t.Errorf("after %v: %v", indexerStallTimeout, err)
+		}
+		time.Sleep(time.Second)
+		if err := live(); err == nil || !strings.Contains(err.Error(), "the pods indexer is stalled: an event has waited 5m1s") {
+			t.Errorf("after a second more: %v", err)
+		}
+	})
+}
+
+func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
+		key := types.NamespacedName{Namespace: "ci", Name: "build"}
+		queue.Add(key, workqueue.Cause{})
+		live := livenessCheck(nil, reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{}))
+		if _, _, err := queue.Get(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(4 * time.Minute)
+		if err := live(); err != nil {
+			t.Errorf("after four minutes: %v", err)
+		}
+		time.Sleep(time.Minute)
+		if err := live(); err == nil || !strings.Contains(err.Error(), "a worker of taskrun") {
+			t.Errorf("after five minutes: %v", err)
+		}
+		queue.Done(key)
+		if err := live(); err != nil {
+			t.Errorf("when it has come back: %v", err)
+		}
+	})
+}
+
+func get(t *testing.T, url string) string {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+	must(t, err)
+	client := &http.Client{Timeout: time.Minute}
+	response, err := client.Do(request)
+	must(t, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	must(t, err)
+	return response.Status[:4] + string(body)
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}

@@ -1,0 +1,17 @@
+package metrics
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"millrace/test/util/released"
+)
+
+func TestReleasedMetricsStillExist(t *testing.T) {
+	var entries []string
+	for _, f := range own(t) {
+		entries = append(entries, fmt.Sprintf("%s{%s} %s", f.GetName(), strings.Join(labelsOf(f), ","), strings.ToLower(f.GetType().String())))
+	}
+	released.Check(t, "metrics", entries)
+}

@@ -1,0 +1,56 @@
+package settings_test
+
+import (
+	"strings"
+	"testing"
+
+	"millrace/internal/controller/settings"
+	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/taskrun"
+)
+
+// FuzzSettings checks that no ConfigMap value puts a setting out of range, and that each reported problem names its key.
+func FuzzSettings(f *testing.F) {
+	for key, value := range map[string]string{
+		"default-timeout-minutes": "999999999999999999", "max-result-size": "4096", "results-from": "sidecar-logs", "keep-pod-on-cancel": "t",
+		"default-pod-template": "nodeSelector: {a: b}\nhostNetwork: true", "default-container-resource-requirements": "default: {limits: {cpu: 1}}",
+		"default-task-run-workspace-binding": "emptyDir: {}", "default-forbidden-env": "A,B C\n", "default-imagepullbackoff-timeout": "-5m",
+		"default-max-matrix-combinations-count": "0", "enable-informer-cache-transforms": "no", "default-service-account": " ",
+	} {
+		f.Add(key, value)
+	}
+	f.Fuzz(func(t *testing.T, key, value string) {
+		runs, pipelines, complaints := load(map[string]string{key: value}, map[string]string{key: value})
+		for _, c := range complaints {
+			if c.Key != key || c.Value != strings.TrimSpace(value) {
+				t.Errorf("%s: %q: %+v", key, value, c)
+			}
+			if c.Fault == settings.Invalid && c.Wants == "" {
+				t.Errorf("%s: %q was rejected without a description of valid values", key, value)
+			}
+		}
+		if problem := outOfRange(runs, pipelines); problem != "" {
+			t.Errorf("%s: %q: %s", key, value, problem)
+		}
+	})
+}
+
+// outOfRange describes the first setting that is outside its valid range, or returns "".
+func outOfRange(runs taskrun.Config, pipelines pipelinerun.Config) string {
+	switch {
+	case runs.DefaultTimeout == 0 || runs.DefaultTimeout < -1: // -1 means no timeout.
+		return "the time-out is " + runs.DefaultTimeout.String()
+	case runs.MaxResultSize <= 0 || runs.MaxResultSize >= 1572864:
+		return "MaxResultSize is out of range"
+	case pipelines.MaxMatrix < 1:
+		return "MaxMatrix is below 1"
+	case runs.ImagePullBackOffTimeout < 0 || runs.CreateContainerErrorTimeout < 0:
+		return "a container timeout is negative"
+	}
+	for _, name := range runs.ForbiddenEnv {
+		if name == "" || strings.ContainsAny(name, ", \n") {
+			return "forbids " + name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,223 @@
+package layers
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
+
+	"millrace/internal/network/plainhttp"
+)
+
+const (
+	maxRedirects = 10
+	// pingPath is the first request of a session. If plain HTTP is allowed, the library sends it with both schemes.
+	pingPath = "/v2/"
+)
+
+// A Connection holds the settings for reaching a registry, its token server and its object storage.
+type Connection struct {
+	// Certificates holds the CAs, as PEM, that are trusted in addition to the system's.
+	Certificates string
+	PlainHTTP    plainhttp.Policy
+}
+
+// Open returns a client for a repository. logf receives warnings, and each error that is retried.
+func (c Connection) Open(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) (*Repository, error) {
+	next := newTransport((&net.Dialer{Timeout: 30 * time.Second}).DialContext)
+	if c.Certificates != "" {
+		roots, err := x509.SystemCertPool()
+		if err != nil {
+			return nil, err
+		}
+		if !roots.AppendCertsFromPEM([]byte(c.Certificates)) {
+			return nil, errors.New("the CA certificates are not valid PEM")
+		}
+		next.TLSClientConfig = &tls.Config{RootCAs: roots}
+	}
+	return c.openThrough(next, repository, logf, opts...)
+}
+
+func (c Connection) openThrough(next http.RoundTripper, repository name.Repository, logf func(string, ...any), opts ...remote.Option) (*Repository, error) {
+	if c.PlainHTTP.Lists(repository.RegistryStr()) {
+		var err error
+		if repository, err = name.NewRepository(repository.Name(), name.Insecure); err != nil {
+			return nil, err
+		}
+	}
+	g := &guard{next: next, registry: repository.Registry, plainHTTP: c.PlainHTTP, logf: logf}
+	return NewRepository(repository, logf, append(opts, remote.WithTransport(g))...), nil
+}
+
+// A guard decides where each request may go, including those for tokens and redirects.
+type guard struct {
+	next      http.RoundTripper
+	registry  name.Registry
+	plainHTTP plainhttp.Policy
+	logf      func(format string, args ...any)
+	warned    sync.Map // the hosts that were reached over plain HTTP
+}
+
+// errOtherScheme fails the one of two pings whose outcome explains nothing.
+var errOtherScheme = errors.New("not the registry's scheme")
+
+func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
+	request = withoutAlias(request)
+	if err := g.check(request); err != nil {
+		if request.Body != nil {
+			_ = request.Body.Close()
+		}
+		return nil, err
+	}
+	host, isPing := request.URL.Host, request.URL.Path == pingPath
+	if request.URL.Scheme == "http" && !isPing {
+		if _, warned := g.warned.LoadOrStore(host, true); !warned {
+			g.logf("warning: %s is reached over plain HTTP, so others on the network can read the files and any login; "+
+				"serve it with TLS, and set %s to none", host, plainhttp.Setting)
+		}
+	}
+	response, err := g.next.RoundTrip(request)
+	if isPing && errors.As(err, new(tls.RecordHeaderError)) && g.registry.Scheme() == "http" && g.allowsHTTP(host) {
+		return nil, errOtherScheme
+	} else if err != nil {
+		return nil, connectionError{host, err}
+	}
+	if err := errors.Join(checkRetryAfter(response), g.aliasHosts(response)); err != nil {
+		_ = response.Body.Close()
+		return nil, err
+	}
+	return response, nil
+}
+
+func (g *guard) allowsHTTP(host string) bool { return g.plainHTTP.IsAuto() || g.plainHTTP.Lists(host) }
+
+func (g *guard) check(request *http.Request) error {
+	first, redirects := request, 0
+	for ; first.Response != nil; redirects++ {
+		first = first.Response.Request
+	}
+	switch host := request.URL.Host; {
+	case redirects > maxRedirects:
+		return refusedf("%s sent more than %d redirects; check the proxy in front of it", first.URL.Host, maxRedirects)
+	case g.isRestricted(request.URL.Hostname()):
+		return refusedf("%s refers to %s, which is a loopback, link-local or cloud metadata address; configure it with an address that pods can use",
+			g.registry, host)
+	case host != first.URL.Host && request.Header.Get("Content-Type") == "application/x-www-form-urlencoded":
+		return refusedf("the token server %s redirects the login to %s; make that the registry's token realm", first.URL.Host, host)
+	case request.URL.Scheme != "http" || g.allowsHTTP(host):
+		return nil
+	case request.URL.Path == pingPath && redirects == 0:
+		return errOtherScheme
+	default:
+		return g.refuseHTTP(host)
+	}
+}
+
+func (g *guard) refuseHTTP(host string) error {
+	return refusedf("%s refers to http://%s, but TLS is required; %s", g.registry, host, allowHTTPRemedy(host))
+}
+
+func (g *guard) hostname() string { return (&url.URL{Host: g.registry.RegistryStr()}).Hostname() }
+
+// isRestricted reports whether a registry must not send the client to a host.
+func (g *guard) isRestricted(hostname string) bool {
+	addr, err := netip.ParseAddr(hostname)
+	if err != nil || hostname == g.hostname() {
+		return false
+	}
+	addr = addr.Unmap().WithZone("")
+	if own, _ := netip.ParseAddr(g.hostname()); addr.IsLoopback() && (own.IsLoopback() || g.hostname() == "localhost") {
+		return false
+	}
+	// The cloud metadata addresses of AWS (IPv6), Google (IPv6) and Alibaba count as global unicast.
+	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
+}
+
+// checkRetryAfter returns a retryAfterError for a temporary failure that has the header, which the library drops.
+func checkRetryAfter(response *http.Response) error {
+	header := response.Header.Get("Retry-After")
+	if header == "" || response.StatusCode < http.StatusBadRequest || isRejection(response.StatusCode) {
+		return nil
+	}
+	var delay time.Duration
+	if seconds, err := strconv.ParseUint(header, 10, 31); err == nil || errors.Is(err, strconv.ErrRange) {
+		delay = time.Duration(seconds) * time.Second
+	} else if date, err := http.ParseTime(header); err == nil {
+		now, err := http.ParseTime(response.Header.Get("Date")) // the server's clock may differ from the node's
+		if err != nil {
+			now = time.Now()
+		}
+		delay = date.Sub(now).Round(time.Second)
+	}
+	return retryAfterError{transport.CheckError(response), delay}
+}
+
+// aliasSuffix ends a host name that encodes a scheme and host. The library has no option to accept a token server or
+// object storage at a private IP address. So it sees aliases in their place, and the guard checks the real addresses.
+const aliasSuffix = ".alias.invalid"
+
+var bearerRealm = regexp.MustCompile(`(?i)^bearer\b.*?\brealm="(https?://[^"]+)"`)
+
+func (g *guard) aliasHosts(response *http.Response) error {
+	if location, err := response.Location(); err == nil && hasIPAddress(location) && location.Hostname() != g.hostname() {
+		location.Host = aliasOf(location)
+		response.Header.Set("Location", location.String())
+	}
+	challenges := response.Header["Www-Authenticate"]
+	for i, challenge := range challenges {
+		match := bearerRealm.FindStringSubmatch(challenge)
+		if match == nil {
+			continue
+		}
+		realm, err := url.Parse(match[1])
+		if err != nil {
+			continue
+		}
+		leavesTLS := realm.Scheme == "http" && response.Request.URL.Scheme == "https"
+		if leavesTLS && !g.plainHTTP.Lists(realm.Host) {
+			return g.refuseHTTP(realm.Host)
+		}
+		if leavesTLS || hasIPAddress(realm) && realm.Host != g.registry.RegistryStr() {
+			realm.Scheme, realm.Host = "https", aliasOf(realm)
+			challenges[i] = strings.Replace(challenge, match[1], realm.String(), 1)
+		}
+	}
+	return nil
+}
+
+func hasIPAddress(u *url.URL) bool {
+	_, err := netip.ParseAddr(u.Hostname())
+	return err == nil
+}
+
+func aliasOf(u *url.URL) string {
+	return fmt.Sprintf("%x%s", u.Scheme+"://"+u.Host, aliasSuffix)
+}
+
+func withoutAlias(request *http.Request) *http.Request {
+	encoded, isAlias := strings.CutSuffix(request.URL.Host, aliasSuffix)
+	origin, err := hex.DecodeString(encoded)
+	if !isAlias || err != nil {
+		return request
+	}
+	request = request.Clone(request.Context())
+	request.URL.Scheme, request.URL.Host, _ = strings.Cut(string(origin), "://")
+	request.Host = request.URL.Host
+	request.Header.Del("Referer")
+	return request
+}

@@ -1,0 +1,140 @@
+package resolver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+	"millrace/internal/network/egress"
+	"millrace/reconcile/resolution"
+)
+
+const maxParamBytes = 4096
+
+// A request holds the params of one remote reference, such as a taskRef, and its resolver's
+// settings.
+type request struct {
+	config    Config
+	resolver  string
+	namespace string // the run's namespace
+	kind      string // the referenced kind in lower case, such as "task"
+	params    map[string]string
+	settings  settings
+}
+
+func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request, error) {
+	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace(), params: map[string]string{}}
+	flags, err := s.loadSettings(ctx, featureFlagsConfigMap)
+	if err = cmp.Or(err, checkEnabled(flags, r.resolver)); err != nil {
+		return nil, err
+	}
+	for _, p := range q.Ref.Params {
+		if cmp.Or(p.Value.Type, crds.ParamTypeString) != crds.ParamTypeString || len(p.Value.StringVal) > maxParamBytes {
+			return nil, fmt.Errorf("param %.63q must be a string of at most %d bytes", p.Name, maxParamBytes)
+		}
+		r.params[p.Name] = p.Value.StringVal
+	}
+	r.kind = strings.ToLower(cmp.Or(r.params["kind"], q.Kind))
+	r.settings, err = s.loadSettings(ctx, map[string]string{
+		"git": "git-resolver-config", "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
+	}[r.resolver])
+	if err != nil {
+		return nil, err
+	}
+	if r.resolver == "git" {
+		r.settings, err = r.settings.profile(cmp.Or(r.params["configKey"], "default"))
+	}
+	return r, err
+}
+
+// newDownloadSpec validates the request's params and reads the credentials that they name.
+func (r *request) newDownloadSpec(ctx context.Context) (downloadSpec, error) {
+	switch r.resolver {
+	case "git":
+		return r.gitDownloadSpec(ctx)
+	case "bundles":
+		return r.bundleDownloadSpec(ctx)
+	case "hub":
+		return r.hubDownloadSpec()
+	default:
+		return r.httpDownloadSpec(ctx)
+	}
+}
+
+// paramOrSetting returns the first non-empty value of the param, the ConfigMap setting and
+// fallback.
+func (r *request) paramOrSetting(param, setting, fallback string) string {
+	return cmp.Or(r.params[param], r.settings.get(setting), fallback)
+}
+
+func (r *request) requireParams(params ...string) error {
+	if missing := slices.DeleteFunc(params, func(name string) bool { return r.params[name] != "" }); len(missing) > 0 {
+		return fmt.Errorf("missing required params: %s", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+func (r *request) httpClient(authorization string) egress.Client {
+	return egress.Client{Transport: r.config.Transport, Authorization: authorization}
+}
+
+// secretValue returns one value of a Secret, without trailing newlines.
+func (r *request) secretValue(ctx context.Context, namespace, name, key string) (string, error) {
+	secret, err := r.getSecret(ctx, namespace, name)
+	if err != nil {
+		return "", err
+	}
+	value, ok := secret.Data[key]
+	if !ok {
+		return "", fmt.Errorf("the Secret %s/%s has no key %q: add it or name another key", namespace, name, key)
+	}
+	return strings.TrimRight(string(value), "\r\n"), nil
+}
+
+func (r *request) getSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
+	if err != nil {
+		return nil, fmt.Errorf("namespace %s: %w", namespace, err)
+	}
+	return secret, nil
+}
+
+// hostOf returns the host and port of a URL, or "" if it is invalid.
+func hostOf(address string) string {
+	u, err := egress.ParseURL(address)
+	if err != nil {
+		return ""
+	}
+	return strings.ToLower(u.Host)
+}
+
+// getObject validates name, which may come from a user's param, and gets that Kubernetes object.
+func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
+	if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // do not quote the value, which may be a token
+	}
+	object, err := get(ctx, name, metav1.GetOptions{})
+	if err != nil && !apierrors.IsNotFound(err) {
+		err = apiError(kind, name, err)
+	}
+	return object, err
+}
+
+// rejectPathTraversal returns an error if a value contains a ".." path segment.
+func rejectPathTraversal(values map[string]string) error {
+	for _, param := range slices.Sorted(maps.Keys(values)) {
+		if slices.Contains(strings.Split(strings.ReplaceAll(values[param], `\`, "/"), "/"), "..") {
+			return fmt.Errorf("invalid %s %q: must not contain '..' components", param, values[param])
+		}
+	}
+	return nil
+}

@@ -1,0 +1,102 @@
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+)
+
+// An outcome is the final state of a TaskRun.
+type outcome struct {
+	Reason   string
+	Gone     bool
+	Attempts int
+	Pods     int // pods created for the run
+	Claims   int // PVCs created for the run
+}
+
+// An exception describes one way in which an injected fault is allowed to change a run's outcome.
+type exception struct {
+	workload, reason string // the workload that the exception applies to, and the alternative final reason that its runs may have
+	pods             int    // 1 allows more pods and attempts than without faults; -1 allows fewer
+	because          string
+}
+
+// notStarted is the outcome of a pipeline task that correctly got no TaskRun, because another task failed first.
+const notStarted = "not begun"
+
+// covers reports whether this exception permits the difference between a run's fault-free outcome (want) and its actual outcome (got).
+func (x exception) covers(workload string, want, got outcome) bool {
+	pods, attempts := cmp.Compare(got.Pods, want.Pods), cmp.Compare(got.Attempts, want.Attempts)
+	return x.workload == workload && x.reason == got.Reason && got.Claims == want.Claims &&
+		(pods == 0 || pods == x.pods) && (attempts == 0 || attempts == pods)
+}
+
+// exceptions lists the cases in which an injected fault may change a run's outcome. A test limits the list to ten entries.
+func exceptions() []exception {
+	return []exception{
+		{"cancel", succeeded, 0, "the pod completed while the controller was down, before it could act on the cancellation"},
+		{"cancel", cancelled, -1, "the controller first saw the run when it was already cancelled, and created no pod"},
+		{"cancel during a retry", succeeded, 0, "the pod completed while the controller was down"},
+		{"cancel during a retry", cancelled, -1, "the run was cancelled before the restarted controller could retry it"},
+		{"a time for each attempt", timedOut, -1, "an attempt timed out while no controller was running to create its pod"},
+		{"no image volumes", succeeded, 1, "a restarted controller has forgotten that the node lacks image volumes, and tries them again"},
+		{"pod deleted after its first step", string(crds.TaskRunReasonPodDeleted), 1, "a controller that never saw the pod start recreates it (see I3)"},
+		{"pod goes while its run cannot be written", string(crds.TaskRunReasonPodDeleted), 1, "a controller that never saw the pod start recreates it"},
+		{"pipeline: finally after a failure", notStarted, -1, "a task failed before the restarted controller saw the PipelineRun, so no other task starts"},
+		{"pod deleted after its first step", failed, 0, "the controller saw the steps exit on SIGTERM before it saw the deletion"},
+	}
+}
+
+// Compare checks invariant I16: each run must have the same outcome and pod count in a simulation with one fault as in a fault-free simulation.
+func Compare(clean, faulty *Result) []Violation {
+	var found []Violation
+	want, got := clean.outcomes(), faulty.outcomes()
+	for _, key := range slices.SortedFunc(maps.Keys(want), byName) {
+		w, g := want[key], got[key]
+		if w == g || w.Gone && g.Gone {
+			continue
+		}
+		if slices.ContainsFunc(exceptions(), func(x exception) bool { return x.covers(clean.Plan.Workload, w, g) }) {
+			continue
+		}
+		found = append(found, Violation{"I16", faulty.Duration, fmt.Sprintf("%s has the outcome %+v, want %+v as without the fault", key, g, w)})
+	}
+	return found
+}
+
+func byName(a, b types.NamespacedName) int {
+	if a.String() < b.String() {
+		return -1
+	}
+	return 1
+}
+
+func (r *Result) outcomes() map[types.NamespacedName]outcome {
+	ends := map[types.NamespacedName]outcome{}
+	created := map[types.NamespacedName]time.Time{}
+	for uid, run := range r.Facts.Runs {
+		if created[run.Key].After(run.Created) {
+			continue // keep the newest run of each name
+		}
+		created[run.Key] = run.Created
+		last := apiserver.As[crds.TaskRun](run.Last)
+		ends[run.Key] = outcome{
+			Reason: last.Succeeded().Reason, Gone: run.Deleted, Attempts: len(last.Status.RetriesStatus) + 1,
+			Pods: r.Facts.PodsCreated[uid], Claims: r.Facts.ClaimsCreated[uid],
+		}
+	}
+	for _, p := range r.Facts.PipelineRuns {
+		for _, name := range p.excusedTasks() {
+			ends[types.NamespacedName{Namespace: p.Key.Namespace, Name: p.Key.Name + "-" + name}] = outcome{Reason: notStarted}
+		}
+	}
+	return ends
+}

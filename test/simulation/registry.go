@@ -1,0 +1,78 @@
+package simulation
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+)
+
+// filesWorkspace is the workspace that Plan.Registry adds to pipelines.
+const filesWorkspace = "files"
+
+// A user creates the objects of a workload. With Plan.Registry, its runs pass their workspaces through a registry, and
+// some reserve only their largest step.
+type user struct {
+	apiserver.Actor
+
+	plan Plan
+}
+
+func (u user) Create(resource string, object any) (*apiserver.Object, error) {
+	if !u.plan.Registry {
+		return u.Actor.Create(resource, object)
+	}
+	switch run := object.(type) {
+	case *crds.TaskRun:
+		run = clone(run)
+		u.annotate(&run.ObjectMeta)
+		object = run
+	case *crds.PipelineRun:
+		run = clone(run)
+		u.annotate(&run.ObjectMeta)
+		isCopy := slices.ContainsFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.Name == filesWorkspace })
+		if run.Spec.PipelineSpec != nil && !isCopy {
+			u.bindFiles(run.Spec.PipelineSpec)
+			run.Spec.Workspaces = append(run.Spec.Workspaces,
+				crds.WorkspaceBinding{Name: filesWorkspace, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}})
+		}
+		object = run
+	}
+	return u.Actor.Create(resource, object)
+}
+
+func clone[T any](object *T) *T {
+	copied := new(T)
+	if err := json.Unmarshal([]byte(text(object)), copied); err != nil {
+		panic(err) // the text was just encoded from the same type
+	}
+	return copied
+}
+
+func (u user) annotate(run *metav1.ObjectMeta) {
+	metav1.SetMetaDataAnnotation(run, crds.AnnotationWorkspaceRepository, "registry.example/workspaces")
+	metav1.SetMetaDataAnnotation(run, crds.AnnotationReserveLargestStep, strconv.FormatBool(u.plan.Seed.Happens(0.5, "reserve", run.Name)))
+}
+
+// bindFiles gives most embedded tasks the workspace. The draw depends only on the task's name, so a rerun gets the same spec.
+func (u user) bindFiles(spec *crds.PipelineSpec) {
+	spec.Workspaces = append(spec.Workspaces, crds.PipelineWorkspaceDeclaration{Name: filesWorkspace})
+	for _, tasks := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {
+		for i, t := range tasks {
+			switch {
+			case t.PipelineSpec != nil:
+				u.bindFiles(t.PipelineSpec)
+			case t.TaskSpec != nil && len(t.TaskSpec.Steps) > 0 && u.plan.Seed.Happens(0.7, "files", t.Name):
+				t.TaskSpec.Workspaces = append(t.TaskSpec.Workspaces, crds.WorkspaceDeclaration{Name: filesWorkspace})
+			default:
+				continue
+			}
+			tasks[i].Workspaces = append(tasks[i].Workspaces, crds.WorkspacePipelineTaskBinding{Name: filesWorkspace})
+		}
+	}
+}
