@@ -122,6 +122,7 @@ test/simulation/mutation: [test/simulation, test/simulation/schedule]
 test/simulation/schedule: []
 test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, transform, wire,
   workqueue]
+test/util/testcluster: [crds]
 test/util/tracetest: []
 test/util/verdicts: []
 

@@ -1,0 +1,110 @@
+package testcluster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+)
+
+// EtcdURL is the JSON gateway of a devcluster's etcd. It listens only in the node's network namespace.
+const EtcdURL = "http://127.0.0.1:2379/v3/"
+
+// EtcdCommand returns a command that posts a request to a devcluster's etcd n times, and prints the responses.
+// The path is relative to [EtcdURL], such as "kv/range".
+func (c *Cluster) EtcdCommand(ctx context.Context, path string, request any, n int) (*exec.Cmd, error) {
+	node, err := c.Process("node")
+	if err != nil {
+		return nil, err
+	}
+	body, err := json.Marshal(request)
+	if err != nil {
+		return nil, err
+	}
+	args := []string{fmt.Sprintf("--net=/proc/%d/ns/net", node), "curl", "--silent", "--fail", "--no-buffer", "--noproxy", "*", "--data", string(body)}
+	return exec.CommandContext(ctx, "nsenter", append(args, slices.Repeat([]string{EtcdURL + path}, n)...)...), nil
+}
+
+// Etcd posts one request to a devcluster's etcd, and decodes the response.
+func (c *Cluster) Etcd(ctx context.Context, path string, request, response any) error {
+	cmd, err := c.EtcdCommand(ctx, path, request, 1)
+	if err != nil {
+		return err
+	}
+	out, err := cmd.Output()
+	if err != nil {
+		return fmt.Errorf("etcd request %s: %w", path, err)
+	}
+	return json.Unmarshal(out, response)
+}
+
+// EtcdRevision returns etcd's current revision.
+func (c *Cluster) EtcdRevision(ctx context.Context) (int64, error) {
+	var response struct {
+		Header struct {
+			Revision int64 `json:"revision,string"`
+		} `json:"header"`
+	}
+	err := c.Etcd(ctx, "kv/range", map[string]any{"key": []byte("/")}, &response)
+	return response.Header.Revision, err
+}
+
+// EtcdWrites returns the bytes written to etcd after the revision before and up to the revision last, by resource, such as "pods".
+// Like etcd's own metric, it counts the keys and values of puts.
+func (c *Cluster) EtcdWrites(ctx context.Context, before, last int64) (map[string]int, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	everyKey := []byte{0}
+	watch := map[string]any{"create_request": map[string]any{"key": everyKey, "range_end": everyKey, "start_revision": before + 1}}
+	cmd, err := c.EtcdCommand(ctx, "watch", watch, 1)
+	if err != nil {
+		return nil, err
+	}
+	history, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	written, err := sumWrites(history, last)
+	cancel()
+	_ = cmd.Wait() // always an error, because a watch ends only when its command is killed
+	return written, err
+}
+
+// sumWrites adds up the puts in the responses of an etcd watch, up to the revision last.
+func sumWrites(history io.Reader, last int64) (map[string]int, error) {
+	written := map[string]int{}
+	for responses := json.NewDecoder(history); ; {
+		var response struct {
+			Result struct {
+				Events []struct {
+					Type string `json:"type"`
+					KV   struct {
+						Key      []byte `json:"key"`
+						Value    []byte `json:"value"`
+						Revision int64  `json:"mod_revision,string"`
+					} `json:"kv"`
+				} `json:"events"`
+			} `json:"result"`
+		}
+		if err := responses.Decode(&response); err != nil {
+			return nil, fmt.Errorf("read etcd's history up to revision %d: %w", last, err)
+		}
+		for _, e := range response.Result.Events {
+			if e.Type != "DELETE" {
+				path := strings.TrimPrefix(strings.TrimPrefix(string(e.KV.Key), "/registry/"), "tekton.dev/")
+				resource, _, _ := strings.Cut(path, "/")
+				written[resource] += len(e.KV.Key) + len(e.KV.Value)
+			}
+			if e.KV.Revision >= last {
+				return written, nil
+			}
+		}
+	}
+}

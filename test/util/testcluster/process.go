@@ -1,0 +1,59 @@
+package testcluster
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/prometheus/procfs"
+)
+
+// A Process is the PID of a process on this machine.
+type Process int
+
+// Process returns a running component of a devcluster: "etcd", "kube-apiserver", "node" or another name in its folder pid.
+// The cluster's kubeconfig must be the file in the devcluster's state directory.
+func (c *Cluster) Process(component string) (Process, error) {
+	text, err := os.ReadFile(filepath.Join(filepath.Dir(c.Kubeconfig), "pid", component))
+	if err != nil {
+		return 0, fmt.Errorf("%q is not the kubeconfig of a devcluster that runs %s: %w", c.Kubeconfig, component, err)
+	}
+	var p Process
+	var started uint64
+	if _, err := fmt.Sscan(string(text), &p, &started); err != nil {
+		return 0, fmt.Errorf("read the PID of %s: %w", component, err)
+	}
+	// Another start time means that the PID has been reused.
+	if stat, err := p.stat(); err != nil || stat.Starttime != started {
+		return 0, fmt.Errorf("%s is not running", component)
+	}
+	return p, nil
+}
+
+// Usage is what a process has used since it started.
+type Usage struct {
+	CPU          float64 // user and system time, in seconds
+	RSS, PeakRSS float64 // resident memory, in bytes
+}
+
+// Usage reads the process's CPU time and memory. It returns an error if the process is gone.
+func (p Process) Usage() (Usage, error) {
+	stat, err := p.stat()
+	if err != nil {
+		return Usage{}, err
+	}
+	proc, err := procfs.NewProc(int(p))
+	if err != nil {
+		return Usage{}, err
+	}
+	status, err := proc.NewStatus()
+	return Usage{CPU: stat.CPUTime(), RSS: float64(status.VmRSS), PeakRSS: float64(status.VmHWM)}, err
+}
+
+func (p Process) stat() (procfs.ProcStat, error) {
+	proc, err := procfs.NewProc(int(p))
+	if err != nil {
+		return procfs.ProcStat{}, err
+	}
+	return proc.Stat()
+}
