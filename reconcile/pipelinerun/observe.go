@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
-	"millrace/reconcile/internal/workspacefiles"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/planner"
@@ -399,8 +399,8 @@ func pipelineResults(ctx context.Context, client Client, run *crds.PipelineRun) 
 	for _, result := range run.Status.Results {
 		results = append(results, crds.TaskRunResult{Name: result.Name, Type: result.Value.Type, Value: result.Value})
 	}
-	results = dag.WithWorkspaceOutputs(results, run.Annotations, run.Status.Annotations)
-	record, ok := workspacefiles.RecordOf(run)
+	results = registryworkspaces.WithOutputs(results, run.Annotations, run.Status.Annotations)
+	record, ok := registryworkspaces.RecordOf(run)
 	if !ok && run.Annotations[crds.AnnotationWorkspaceInputs] != "" && run.Status.Annotations[crds.StatusWorkspaceOutputs] != "" {
 		var err error
 		if record.Lost, err = lostFilesOfChildren(ctx, client, run); err != nil {
@@ -409,7 +409,7 @@ func pipelineResults(ctx context.Context, client Client, run *crds.PipelineRun) 
 	} else if !ok {
 		return results, nil
 	}
-	return dag.WithWorkspaceProblems(results, record, run.IsFailed()), nil
+	return registryworkspaces.WithRecord(results, record, run.IsFailed()), nil
 }
 
 // lostFilesOfChildren finds the losses in a nested run that an older release completed without recording them.
@@ -419,10 +419,10 @@ func lostFilesOfChildren(ctx context.Context, client Client, run *crds.PipelineR
 		if err != nil && !apierrors.IsNotFound(err) {
 			return nil, fmt.Errorf("get %s: %w", ref.Kind, err)
 		}
-		record, _ := dag.WorkspaceProblemsIn(child.results)
+		record, _ := registryworkspaces.RecordIn(child.results)
 		lost = append(lost, record.Lost...)
 	}
-	return workspacefiles.Compact(lost), nil
+	return registryworkspaces.Compact(lost), nil
 }
 
 func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {

@@ -49,28 +49,30 @@ reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wir
 reconcile/frozen: [crds]
 reconcile/internal/beside: [crds, crds/validation]
 reconcile/internal/describe: [crds]
+reconcile/internal/registryworkspaces: [crds]
+reconcile/internal/registryworkspaces/transfer: [crds, internal/base/pure, internal/network/plainhttp, reconcile/controls,
+  reconcile/internal/registryworkspaces]
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/internal/workspacefiles: [crds]
 reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/concurrency,
-  reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/shell, reconcile/internal/workspacefiles,
+  reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/registryworkspaces, reconcile/internal/shell,
   reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun,
   reconcile/resolution, reconcile/variables, test/util/fakeapi, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, reconcile/controls, reconcile/pipelinerun/internal/expand,
-  reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/scope, reconcile/resolution,
-  reconcile/variables]
-reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/workspacefiles,
+reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
+  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/scope,
+  reconcile/resolution, reconcile/variables]
+reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/variables]
 reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variables]
 reconcile/pipelinerun/internal/failure: [crds]
 reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
 reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/pure, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo,
+  reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
+  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/runstatus, reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/pipelinerun/internal/expand, reconcile/rerun,
   reconcile/resolution, reconcile/variables]
@@ -79,7 +81,7 @@ reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/p
 reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
   reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/variables]
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/workspacefiles, reconcile/variables]
+reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
@@ -87,19 +89,19 @@ reconcile/taskrun: [crds, crds/defaulting, crds/validation, internal/network/egr
   reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
   reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fakeapi, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
-reconcile/taskrun/internal/layout: [crds, internal/base/pure]
+reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
 reconcile/taskrun/internal/plan: [crds, internal/base/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/internal/workspacefiles, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure,
-  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/network/plainhttp, reconcile/internal/workspacefiles,
-  reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime]
-reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/taskrun/internal/failure,
-  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec]
+  reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait,
+  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
+  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
+reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, reconcile/internal/registryworkspaces/transfer, reconcile/resolution,
+  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
+  reconcile/variables, test/util/cputime]
+reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
+  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime]
-reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/internal/workspacefiles, reconcile/taskrun/internal/failure,
+reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/internal/registryworkspaces, reconcile/taskrun/internal/failure,
   reconcile/taskrun/internal/layout, reconcile/variables]
 reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/base/jsontree, test/util/cputime]
 

@@ -23,8 +23,8 @@ func fileMutations() []Mutation {
 		},
 		{
 			Name: "finally-trusted", Description: "a run succeeds although finally ran on lost or conflicting files", CaughtBy: "I31",
-			Dir: "reconcile/pipelinerun", Plans: lostFiles,
-			Old: `case record.Incomplete != "":`, New: `case record.Incomplete != "" && !mutated("finally-trusted"):`,
+			Dir: "reconcile/internal/registryworkspaces", Plans: lostFiles,
+			Old: `case r.Incomplete != "":`, New: `case r.Incomplete != "" && !mutated("finally-trusted"):`,
 		},
 		{
 			Name: "pull-ignored", Description: "onError: continue ignores a failed pull", CaughtBy: "I31",
@@ -43,7 +43,7 @@ if runStatus, saved = pushed, failed == nil; !saved {`,
 		{
 			Name: "stop-saves-nothing", Description: "a timeout loses files that the pod could have pushed", CaughtBy: "I16",
 			Dir: "reconcile/taskrun", Plans: lostFiles,
-			Old: `if !status.MaySaveFiles(pl.Pod) ||`, New: `if mutated("stop-saves-nothing") || !status.MaySaveFiles(pl.Pod) ||`,
+			Old: `if !transfer.MaySaveFiles(pl.Pod) ||`, New: `if mutated("stop-saves-nothing") || !transfer.MaySaveFiles(pl.Pod) ||`,
 		},
 	}
 }

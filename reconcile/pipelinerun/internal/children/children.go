@@ -14,6 +14,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/crds/graph"
 	"millrace/reconcile/controls"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
@@ -45,8 +46,7 @@ type Request struct {
 	Combination   crds.Params // nil without a matrix
 	IgnoreFailure bool        // the task has onError: continue
 
-	WorkspaceInputs crds.WorkspaceDigests // nil if the run uses no registry
-	LostFiles       []crds.LostFiles      // the changes that WorkspaceInputs lacks
+	Files registryworkspaces.Files // what the child's registry workspaces start with
 }
 
 // A Builder builds the children of one run. Each plan creates a new Builder.
@@ -116,7 +116,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	tr.Spec.Workspaces = b.childWorkspaces(v, t, workspaces)
 	b.setCoschedulingMetadata(&tr.ObjectMeta, workspaces)
 	b.annotatePipelinePVCs(tr.Annotations, tr.Spec.Workspaces)
-	b.assignRegistryWorkspaces(tr.Annotations, req, workspaces)
+	registryworkspaces.Assign(tr.Annotations, b.registry, req.Files, workspaces, req.Task.Final)
 	variables.SetBindingDefaults(tr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
@@ -168,7 +168,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
-	if err := b.rejectRegistryWorkspaces(t.Workspaces); err != nil {
+	if err := registryworkspaces.CheckCustomTask(b.registry, t.Workspaces); err != nil {
 		return nil, err
 	}
 	// Custom task controllers do not apply the defaults of an outer Pipeline.
@@ -201,7 +201,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	}
 	b.setCoschedulingMetadata(&pr.ObjectMeta, t.Workspaces)
 	b.annotatePipelinePVCs(pr.Annotations, pr.Spec.Workspaces)
-	b.assignRegistryWorkspaces(pr.Annotations, req, t.Workspaces)
+	registryworkspaces.Assign(pr.Annotations, b.registry, req.Files, t.Workspaces, req.Task.Final)
 	variables.SetBindingDefaults(pr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	if runinfo.HasLegacyParams(b.scope.Run) {
 		pr.Annotations[crds.AnnotationLegacyParams] = "true"

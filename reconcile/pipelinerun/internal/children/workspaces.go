@@ -16,6 +16,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/crds/reference"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/variables"
@@ -162,7 +163,7 @@ func (b *Builder) childWorkspaces(v variables.Set, t *graph.Node, wanted []crds.
 // childBinding adapts one of the run's workspace bindings for a child, with its name and subPath.
 func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
 	if b.registry.Find(binding.Name) != nil {
-		binding = crds.WorkspaceBinding{SubPath: binding.SubPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}
+		binding = registryworkspaces.AsEmptyDir(binding)
 	} else if binding.VolumeClaimTemplate != nil {
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil

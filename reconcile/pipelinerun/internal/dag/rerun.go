@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/rerun"
@@ -74,7 +75,7 @@ func reusedDescendantOutputs(d *DAG, t *Task, workspace string) (digests []strin
 	for _, other := range d.Order {
 		if follows[other] = d.anyDependency(other, func(n *Task) bool { return n == t || follows[n] }); follows[other] {
 			for _, child := range d.Rerun.Reused[other.Name] {
-				outputs, _ := outputsIn(child.Results)
+				outputs, _ := registryworkspaces.OutputsIn(child.Results)
 				digests = append(digests, outputs[workspace]...)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/reconcile/internal/workspacefiles"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/variables"
@@ -21,9 +21,9 @@ const artifactsResultName = "(artifacts)"
 
 // TaskRunResults returns a TaskRun's results and artifacts in the form that Input.Results takes.
 func TaskRunResults(run *crds.TaskRun) []crds.TaskRunResult {
-	results := WithWorkspaceOutputs(run.Status.Results, run.Annotations, run.Status.Annotations)
-	if record, ok := workspacefiles.RecordOf(run); ok {
-		results = WithWorkspaceProblems(results, record, run.IsFailed())
+	results := registryworkspaces.WithOutputs(run.Status.Results, run.Annotations, run.Status.Annotations)
+	if record, ok := registryworkspaces.RecordOf(run); ok {
+		results = registryworkspaces.WithRecord(results, record, run.IsFailed())
 	}
 	if run.Status.Artifacts == nil {
 		return results

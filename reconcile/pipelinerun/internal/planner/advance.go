@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/children"
 	"millrace/reconcile/pipelinerun/internal/dag"
@@ -132,7 +133,7 @@ func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 // children. That many rejections probably share a cause, such as a quota.
 const maxRejectedCreates = 3
 
-func (p *planner) startTask(t *dag.Task, files dag.Files) (creates []Action, _ *failure.Failure) {
+func (p *planner) startTask(t *dag.Task, files registryworkspaces.Files) (creates []Action, _ *failure.Failure) {
 	f := p.dag.Start(t, func(name string, combination crds.Params) (bool, *failure.Failure) {
 		switch rejection, rejected := p.Rejected[name]; {
 		case apierrors.IsAlreadyExists(rejection.Err):
@@ -141,7 +142,7 @@ func (p *planner) startTask(t *dag.Task, files dag.Files) (creates []Action, _ *
 			return false, nil
 		}
 		action, err := createChild(p.childBuilder, t.Kind(), children.Request{
-			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), WorkspaceInputs: files.Digests, LostFiles: files.Lost,
+			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Files: files,
 		})
 		if create, ok := action.(CreateTaskRun); ok && err == nil {
 			if invalid := check.Child(create.Run, p.config.Check); invalid != nil {

@@ -130,16 +130,3 @@ func mayBecomeSource(run *crds.PipelineRun) bool { return !runinfo.IsNested(run)
 type ShareClaim struct{ Claim *metav1.PartialObjectMetadata }
 
 func (a ShareClaim) String() string { return "add an owner to PVC " + a.Claim.Name }
-
-// storeRegistryWorkspaces decides which workspaces of a run that starts pass through a registry. A rerun that reuses tasks
-// keeps the decision of its source run, because their files are there.
-func storeRegistryWorkspaces(run *crds.PipelineRun) *failure.Failure {
-	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
-	if err != nil {
-		return failure.Invalid("%v", err)
-	}
-	if registry.Repository != "" && !rerun.IsRerun(run) {
-		run.Status.Annotations[crds.AnnotationWorkspaceInputs] = registry.String()
-	}
-	return nil
-}

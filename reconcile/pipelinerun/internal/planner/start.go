@@ -14,12 +14,14 @@ import (
 	"millrace/internal/base/pure"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/frozen"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/pipelinerun/internal/runstatus"
 	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/rerun"
 	"millrace/reconcile/resolution"
 )
 
@@ -35,8 +37,8 @@ func (p *planner) startRun() Plan {
 	}
 	started := &planner{Observation: p.Observation, now: p.now, config: p.config}
 	started.Run = p.runWithInitialStatus(spec)
-	if f := storeRegistryWorkspaces(started.Run); f != nil {
-		return p.failUnstartedRun(f)
+	if err := registryworkspaces.Store(started.Run, rerun.IsRerun(started.Run)); err != nil {
+		return p.failUnstartedRun(failure.Invalid("%v", err))
 	}
 	started.Confirmed = true        // no need to reread the run: if the cached copy is stale, the first status write fails with a conflict
 	started.AllChildrenKnown = true // a run has no child before that write

@@ -16,6 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 )
 
 // Labels and annotations that tkn, dashboards and Tekton's tests depend on.
@@ -38,8 +39,8 @@ const (
 
 	WorkingDirInitializer = "working-dir-initializer" // further ones have a numeric suffix
 
-	PullContainer = "workspace-pull" // the init container that gets the workspaces' files from a registry
-	PushContainer = "workspace-push" // the container that pushes their changes after the last step
+	PullContainer = transfer.PullContainer
+	PushContainer = transfer.PushContainer
 )
 
 // Parts of the entrypoint's command line. Package status looks for them in a pod's spec.
@@ -47,7 +48,6 @@ const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
 	SuperviseCommand = "sidecar"
 	MaxSizeFlag      = "-max_size"
-	LockFlag         = "-lock" // lets PushContainer see that a step has stopped
 )
 
 // ArtifactsFile is the relative path of the file in which a step or task reports its artifacts. The

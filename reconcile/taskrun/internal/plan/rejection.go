@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/status"
 )
@@ -52,7 +53,7 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	case pl.WebhookUnavailable, isOutage(err):
 		return pl.retryRejectedCreate(kind, runStatus, pl.clock.retryDelay())
 	case isPodSecurityViolation(err):
-		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error() + pl.rootTransferHint(err)})
+		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error() + transfer.RootHint(pl.Run, err)})
 	case pl.CreateErrRetriable && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) && pl.clock.now.Before(failAt):
 		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
 		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.clock.retryDelay(), failAt.Sub(pl.clock.now)))
@@ -132,16 +133,6 @@ func isQuotaExceeded(err error) bool {
 func isPodSecurityViolation(err error) bool {
 	return apierrors.IsForbidden(err) &&
 		(strings.Contains(err.Error(), "violates PodSecurity") || strings.Contains(err.Error(), "security context constraint"))
-}
-
-// rootTransferHint explains an SCC's rejection of root, which the run's author did not ask for.
-func (pl planner) rootTransferHint(err error) string {
-	registry, _ := crds.RegistryWorkspacesOf(pl.Run.Annotations, pl.Run.Spec.Workspaces) // a pod was built from it
-	if len(registry.Workspaces) == 0 || !strings.Contains(err.Error(), "runAsUser: Invalid value: 0") {
-		return ""
-	}
-	return "; registry workspaces are transferred as root: use a ServiceAccount that may use pipelines-scc, " +
-		"or set securityContext.runAsNonRoot in the pod template"
 }
 
 // MayRejectImageVolume reports whether the image volume could be why a pod was rejected. Policy

@@ -182,3 +182,10 @@ func (pl planner) withUnblockPodAction(p Plan) Plan {
 	p.Requeue = pure.Soonest(p.Requeue, 10*time.Second)
 	return p
 }
+
+func withStepsOnceStarted(runStatus crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStatus {
+	if status.PodStarted(pod) {
+		runStatus, _ = status.Running(runStatus, pod)
+	}
+	return runStatus
+}

@@ -3,12 +3,13 @@ package pod
 import (
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
 const (
 	clusterCAVolume = layout.VolumePrefix + "cluster-ca"
-	clusterCADir    = transferDir + "/certs"
+	clusterCADir    = transfer.Dir + "/certs"
 )
 
 // adaptToOpenShift keeps the controller's own containers from deciding which SCC admits the pod. One SCC must

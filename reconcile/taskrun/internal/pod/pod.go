@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"
@@ -185,7 +186,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containerCount, len(initializers)+len(pull)+len(push)),
 			b.entrypointArgs(step, i, terminationMessageLimit(containerCount)))
 		if len(push) > 0 {
-			steps[i].Args = prependFlags(steps[i].Args, layout.LockFlag)
+			steps[i].Args = prependFlags(steps[i].Args, transfer.LockFlag)
 		}
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular, push)

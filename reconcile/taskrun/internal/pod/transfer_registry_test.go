@@ -15,7 +15,7 @@ func TestTransferGetsTheRegistrySettings(t *testing.T) {
 		"-repository r.example/ci/team -plain_http none -ca_certificates PEM": {WorkspacePlainHTTP: "none", RegistryCertificates: "PEM"},
 	} {
 		b := podBuilder{Run: run, Config: config}
-		if got := strings.Join(b.registryArgs("r.example/ci/$(context.namespace)"), " "); got != want {
+		if got := strings.Join(b.registryAccess().Args("r.example/ci/$(context.namespace)"), " "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -31,7 +32,7 @@ func IsComplete(pod *corev1.Pod) bool {
 	if pod.Status.Phase != corev1.PodRunning {
 		return false
 	}
-	return allStepsTerminated(pod) && resultsSidecarDone(pod) && pushDone(pod) || failedStepBlockingNext(pod) != ""
+	return allStepsTerminated(pod) && resultsSidecarDone(pod) && transfer.PushDone(pod) || failedStepBlockingNext(pod) != ""
 }
 
 // succeededWhilePending reports whether all containers exited, and all steps succeeded, before the
@@ -72,7 +73,7 @@ func IsPending(pod *corev1.Pod) bool {
 // NeedsStop reports whether the pod has containers that will not exit unless the pod is stopped.
 func NeedsStop(pod *corev1.Pod) bool {
 	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	return !ended && !hasStopDeadline(pod) && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !pushDone(pod))
+	return !ended && !hasStopDeadline(pod) && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !transfer.PushDone(pod))
 }
 
 // hasStopDeadline reports whether the controller has stopped the pod.
@@ -135,7 +136,7 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if message := deletionMessage(pod); message != "" {
 		return crds.TaskRunReasonPodDeleted, message
 	}
-	if message := pullFailure(pod); message != "" {
+	if message := transfer.PullError(pod); message != "" {
 		return crds.TaskRunReasonWorkspacePullFailed, message
 	}
 	if reason, message, ok := describeFirstFailedContainer(initContainerStatuses(pod),

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/workspacefiles"
+	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
 )
@@ -85,28 +85,11 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 			w.bindingErr = fmt.Errorf("binding %q is invalid: it needs exactly one kind of volume and has %d %v", b.Name, len(sources), sources)
 		}
 	}
-	if w.Registry, err = crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces); err != nil {
+	if w.Registry, w.bindings, err = registryworkspaces.Bind(run, w.bindings); err != nil {
 		return w, err
 	}
-	w.bindRegistryWorkspaces()
 	w.bindings, w.volumeSeed = bindVolumeClaimTemplates(run.UID, w.bindings, c), volumeSeed(run, w.bindings)
 	return w, nil
-}
-
-// bindRegistryWorkspaces replaces the volume of each binding that passes through a registry. It drops the workspaces that
-// the run does not bind, which a copy of a child run may still list.
-func (w *Set) bindRegistryWorkspaces() {
-	if len(w.Registry.Workspaces) == 0 {
-		return
-	}
-	w.bindings = slices.Clone(w.bindings)
-	used := map[string]bool{}
-	for i, b := range w.bindings {
-		if found := w.Registry.Find(b.Name); found != nil {
-			w.bindings[i], used[found.Name] = crds.WorkspaceBinding{Name: b.Name, SubPath: b.SubPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}, true
-		}
-	}
-	w.Registry.Workspaces = slices.DeleteFunc(w.Registry.Workspaces, func(r crds.RegistryWorkspace) bool { return !used[r.Name] })
 }
 
 // VolumeName returns the volume that all bindings of a workspace in the registry share.
@@ -115,7 +98,7 @@ func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 }
 
 // RegistryPaths returns the paths that the task's containers mount in each registry workspace, and those that they can change.
-func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable map[string][]string) {
+func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable registryworkspaces.Paths) {
 	var mounts []corev1.VolumeMount
 	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
 		mounts = append(mounts, own...) // they may name $(workspaces.NAME.volume)
@@ -132,20 +115,7 @@ func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable map[string][]
 	if spec.StepTemplate != nil {
 		mounts = append(mounts, spec.StepTemplate.VolumeMounts...)
 	}
-	mounted, writable = map[string][]string{}, map[string][]string{}
-	for _, r := range w.Registry.Workspaces {
-		volume := w.VolumeName(r)
-		for _, m := range mounts {
-			if m.Name != volume {
-				continue
-			}
-			path := workspacefiles.Path(m.SubPath, m.SubPathExpr)
-			if mounted[r.Name] = append(mounted[r.Name], path); !m.ReadOnly {
-				writable[r.Name] = append(writable[r.Name], path)
-			}
-		}
-	}
-	return mounted, writable
+	return registryworkspaces.MountedPaths(w.Registry, w.VolumeName, mounts)
 }
 
 func find[T any](list []T, matches func(T) bool) (item T, ok bool) {

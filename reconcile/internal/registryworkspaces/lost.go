@@ -1,27 +1,15 @@
-// Package workspacefiles describes the changes to registry workspaces that an attempt did not save. A TaskRun records
-// its own loss, its parent passes that on to later tasks, and each of those checks it against its mounts.
-package workspacefiles
+package registryworkspaces
 
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
 	"millrace/crds"
 )
 
-// Path returns a subPath in the form of crds.LostFiles.Paths. With a variable, it may be any part of the volume.
-func Path(subPaths ...string) string {
-	joined := "/" + path.Join(subPaths...)
-	if strings.Contains(joined, "$(") {
-		return "/"
-	}
-	return path.Clean(joined)
-}
-
-// Author names a TaskRun in a message, after its pipeline task if it has one.
+// Author returns the name of a TaskRun for messages. It starts with the pipeline task's name, if there is one.
 func Author(run *crds.TaskRun) string {
 	if task := run.Labels["tekton.dev/pipelineTask"]; task != "" {
 		return task + " (" + run.Name + ")"
@@ -32,8 +20,8 @@ func Author(run *crds.TaskRun) string {
 // maxCauseBytes keeps the annotations of later tasks small.
 const maxCauseBytes = 400
 
-// Lose returns the loss of a task's changes. writable holds the paths that the task could change, by workspace.
-func Lose(task, cause string, registry crds.RegistryWorkspaces, writable map[string][]string) (lost []crds.LostFiles) {
+// Lose describes the changes that a task did not push. writable holds the paths that the task could change.
+func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) (lost []crds.LostFiles) {
 	if cause, _, _ = strings.Cut(cause, "\n"); len(cause) > maxCauseBytes {
 		cause = strings.ToValidUTF8(cause[:maxCauseBytes], "") + " (and more)"
 	}
@@ -45,10 +33,11 @@ func Lose(task, cause string, registry crds.RegistryWorkspaces, writable map[str
 	return lost
 }
 
-// maxLosses is the number of losses whose paths are kept. Further ones count for their whole workspace.
+// maxLosses is the number of losses that keep their paths. Each further loss is taken to affect its whole workspace.
 const maxLosses = 64
 
-// Compact drops each loss whose paths an earlier one covers, so that a lost matrix still fits into an annotation.
+// Compact drops each loss whose paths are all inside those of an earlier loss. The losses of a large matrix then fit
+// into an annotation.
 func Compact(all []crds.LostFiles) (kept []crds.LostFiles) {
 	for _, lost := range all {
 		if slices.ContainsFunc(kept, func(earlier crds.LostFiles) bool { return covers(earlier, lost) }) {
@@ -70,9 +59,9 @@ func covers(outer, inner crds.LostFiles) bool {
 
 func contains(dir, name string) bool { return dir == "/" || strings.HasPrefix(name+"/", dir+"/") }
 
-// Missing describes the first loss that a task would notice, with its cause and remedy, or returns "". mounted holds the
-// paths that the task mounts, by workspace.
-func Missing(all []crds.LostFiles, mounted map[string][]string) string {
+// Missing describes the first loss that overlaps a path that a task mounts, with its cause and remedy. It returns "" if
+// there is none.
+func Missing(all []crds.LostFiles, mounted Paths) string {
 	for _, lost := range all {
 		for _, name := range mounted[lost.Workspace] {
 			if slices.ContainsFunc(lost.Paths, func(other string) bool { return contains(name, other) || contains(other, name) }) {

@@ -1,4 +1,4 @@
-package workspacefiles
+package registryworkspaces
 
 import (
 	"fmt"
@@ -53,9 +53,9 @@ func TestLossOfAnOlderReleaseIsInferred(t *testing.T) {
 func TestLossesOfALargeMatrixStayFewAndHideNothing(t *testing.T) {
 	var all []crds.LostFiles
 	for i := range 256 {
-		all = append(all, crds.LostFiles{Workspace: "w", Paths: []string{Path("shard", fmt.Sprint(i))}})
+		all = append(all, crds.LostFiles{Workspace: "w", Paths: []string{volumePath("shard", fmt.Sprint(i))}})
 	}
-	if kept := Compact(all); len(kept) != maxLosses+1 || Missing(kept, map[string][]string{"w": {"/shard/255"}}) == "" {
+	if kept := Compact(all); len(kept) != maxLosses+1 || Missing(kept, Paths{"w": {"/shard/255"}}) == "" {
 		t.Errorf("got %d losses, the last of which is %+v", len(kept), kept[len(kept)-1])
 	}
 }

@@ -1,17 +1,18 @@
 package plan
 
 import (
-	"encoding/json"
+	"cmp"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
-	"millrace/reconcile/controls"
-	"millrace/reconcile/internal/workspacefiles"
+	"millrace/reconcile/internal/registryworkspaces"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/status"
 	"millrace/reconcile/taskrun/internal/taskspec"
@@ -22,8 +23,8 @@ import (
 type registryFiles struct {
 	crds.RegistryWorkspaces
 
-	writable map[string][]string // the paths that the task can change, by workspace
-	missing  string              // describes an earlier task's lost changes to a path that this task mounts
+	writable registryworkspaces.Paths // the paths that the task can change
+	missing  string                   // describes an earlier task's lost changes to a path that this task mounts
 }
 
 // registryFilesOf returns no workspaces if the run uses no registry. spec is the resolved task, or nil before there is one.
@@ -34,15 +35,15 @@ func registryFilesOf(pl planner, spec *crds.TaskSpec) (files registryFiles) {
 	}
 	w, err := workspace.Bind(pl.Run, spec.Workspaces, taskspec.WithContext(pl.Run, taskspec.RunVariables(pl.Run, spec)), pl.config.Task.Workspaces)
 	if err == nil { // otherwise the run gets no pod
-		var mounted map[string][]string
+		var mounted registryworkspaces.Paths
 		mounted, files.writable = w.RegistryPaths(spec)
-		files.missing = workspacefiles.Missing(files.Lost, mounted)
+		files.missing = registryworkspaces.Missing(files.Lost, mounted)
 	}
 	return files
 }
 
 func withPullReport(pl planner, runStatus crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStatus {
-	return status.WithPullReport(runStatus, pod, registryFilesOf(pl, runStatus.TaskSpec).missing)
+	return transfer.WithPullReport(runStatus, pod, registryFilesOf(pl, runStatus.TaskSpec).missing)
 }
 
 // commandsMayHaveRun reports whether the attempt's steps may have changed their workspaces.
@@ -53,66 +54,41 @@ func commandsMayHaveRun(o *Observation) bool {
 	return o.nodeProblem() != "" || (status.PodStarted(o.Pod) || o.attemptStarted()) && !status.StepsAreBlocked(o.Pod)
 }
 
-// saveWait is how long a stopped pod has to report its push: the grace period, after which the kubelet kills it, plus 15 s.
-const saveWait = (corev1.DefaultTerminationGracePeriodSeconds + 15) * time.Second
-
-// A stoppedAttempt is the value of crds.StatusWorkspaceSaving. It keeps what stopping the pod erases from the pod's status.
-type stoppedAttempt struct {
-	Pod         string             `json:"pod"`
-	Reason      crds.TaskRunReason `json:"reason"`
-	Message     string             `json:"message"`
-	Cause       controls.Cause     `json:"cause"`
-	CommandsRan bool               `json:"commandsRan,omitempty"`
-	Transfer    string             `json:"transfer,omitempty"` // the container that was moving files
-	Until       metav1.Time        `json:"until"`
-
-	// These move to the status when the attempt ends, because clients take them as a sign of completion.
-	Results   []crds.TaskRunResult `json:"results,omitempty"`
-	Artifacts *crds.Artifacts      `json:"artifacts,omitempty"`
-}
-
 // stoppedAttemptOf returns the attempt that waits for its push, or nil.
-func stoppedAttemptOf(run *crds.TaskRun) *stoppedAttempt {
+func stoppedAttemptOf(run *crds.TaskRun) *transfer.StoppedAttempt {
 	text, ok := run.Status.Annotations[crds.StatusWorkspaceSaving]
 	if !ok {
 		return nil
 	}
-	var stopped stoppedAttempt
-	if json.Unmarshal([]byte(text), &stopped) != nil || stopped.Pod != layout.PodName(run) {
-		return nil
-	}
-	return &stopped
+	return transfer.ParseStoppedAttempt(text, layout.PodName(run))
 }
 
-// saveFilesFirst delays the end of a failed attempt whose pod can still push its changes. It stores the outcome and stops
-// the pod, whose push then runs in the grace period. Deleting the pod instead could lose the push's report.
+// saveFilesFirst delays the end of a failed attempt whose pod can still push its changes. It stores the attempt's outcome and
+// stops the pod, so that the push runs in the grace period. It does not delete the pod, which could lose the push's report.
 func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condition) (_ Plan, ok bool) {
-	if !status.MaySaveFiles(pl.Pod) || pl.nodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
+	if !transfer.MaySaveFiles(pl.Pod) || pl.nodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
 		return Plan{}, false
 	}
 	ran := commandsMayHaveRun(&pl.Observation)
 	switch {
 	case !ran && !pl.PodFromServer:
 		return Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !status.PushStarted(pl.Pod): // if it has, a sidecar may have changed files
+	case !ran && !transfer.PushStarted(pl.Pod): // if it has, a sidecar may have changed files
 		return Plan{}, false
 	}
-	raw, err := json.Marshal(stoppedAttempt{
+	stopped := transfer.StoppedAttempt{
 		Pod: pl.Pod.Name, Reason: crds.TaskRunReason(failed.Reason), Message: failed.Message, Cause: retryPolicyOf(&pl.Observation).cause(failed),
-		CommandsRan: ran, Transfer: unfinishedTransfer(&pl.Observation).Container, Until: metav1.NewTime(pl.clock.now.Add(saveWait)),
+		CommandsRan: ran, Transfer: unfinishedTransfer(&pl.Observation).Container, Until: metav1.NewTime(pl.clock.now.Add(transfer.SaveWait)),
 		Results: runStatus.Results, Artifacts: runStatus.Artifacts,
-	})
-	if err != nil {
-		panic(err) // unreachable: it has only strings, numbers and a time
 	}
 	runStatus.Results, runStatus.Artifacts = nil, nil
-	runStatus.Annotations = pure.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: string(raw)})
+	runStatus.Annotations = pure.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: stopped.String()})
 	saving := status.InProgress(crds.TaskRunReasonRunning, "saving the workspace files of the stopped attempt: "+failed.Message)
 	p := pl.patchStatus("the attempt ends once it has saved its files: "+failed.Reason, pl.withCondition(runStatus, saving))
 	if status.NeedsStop(pl.Pod) {
 		p.Actions = append(p.Actions, StopPod{pl.Pod.Name, pl.Pod.UID})
 	}
-	p.Requeue = pl.capDelayIfPodUncached(saveWait)
+	p.Requeue = pl.capDelayIfPodUncached(transfer.SaveWait)
 	return p, true
 }
 
@@ -123,21 +99,21 @@ func awaitSavedFiles(pl planner) Plan {
 	if owned && status.NeedsStop(pl.Pod) {
 		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
 	}
-	if wait := stopped.Until.Sub(pl.clock.now); wait > 0 && owned && status.MaySaveFiles(pl.Pod) && pl.nodeProblem() == "" {
+	if wait := stopped.Until.Sub(pl.clock.now); wait > 0 && owned && transfer.MaySaveFiles(pl.Pod) && pl.nodeProblem() == "" {
 		p := Plan{Why: "the stopped pod saves its files", Requeue: pl.capDelayIfPodUncached(wait)}
 		if stop != nil {
 			p.Actions = []Action{stop}
 		}
 		return p
 	}
-	if owned && status.MaySaveFiles(pl.Pod) && !pl.PodFromServer {
+	if owned && transfer.MaySaveFiles(pl.Pod) && !pl.PodFromServer {
 		return Plan{Why: "the push has not ended in time, according to the cache", FindPod: true}
 	}
 	reason, message := stopped.Reason, stopped.Message
 	if pl.Run.IsCancelled() && reason != crds.TaskRunReasonCancelled {
 		reason, message = crds.TaskRunReasonCancelled, cancelMessage(pl.Run)+"\nPrevious status: ["+string(reason)+"] "+message
 	}
-	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == layout.PushContainer && owned && status.HasPushed(pl.Pod) &&
+	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == transfer.PushContainer && owned && status.HasPushed(pl.Pod) &&
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
 		return pl.reportCompleted(pl.Run.Status) // the steps succeeded in time, as they would have on a PVC
 	}
@@ -162,9 +138,9 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	if len(files.Workspaces) == 0 || pl.DecodeErr != nil || holdsFailedAttempt(pl.Run) {
 		return runStatus, condition
 	}
-	ran, transfer := commandsMayHaveRun(&pl.Observation), unfinishedTransfer(&pl.Observation)
+	ran, unfinished := commandsMayHaveRun(&pl.Observation), unfinishedTransfer(&pl.Observation)
 	if stopped := stoppedAttemptOf(pl.Run); stopped != nil {
-		ran, transfer = stopped.CommandsRan, status.Transfer{Container: stopped.Transfer}
+		ran, unfinished = stopped.CommandsRan, transfer.Unfinished{Container: stopped.Transfer}
 	}
 	pod, saved, cause := pl.PushedPod, false, "its pod is gone"
 	if pl.OwnsPod() {
@@ -179,9 +155,9 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	problems, recorded := crds.WorkspaceProblemsOf(runStatus.Annotations)
 	problems.Failure = ""
 	stopped := condition.Reason == string(crds.TaskRunReasonTimedOut) || condition.Reason == string(crds.TaskRunReasonCancelled)
-	transferFailed := !saved && (transfer.Error != "" || transfer.Container != "" && stopped)
+	transferFailed := !saved && (unfinished.Error != "" || unfinished.Container != "" && stopped)
 	if transferFailed {
-		condition = withTransferFailure(condition, transfer)
+		condition = status.Failed(unfinished.Failed(condition))
 	}
 	switch {
 	case saved && (ran || condition.Status == corev1.ConditionTrue):
@@ -190,32 +166,61 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 		if !strings.Contains(condition.Message, cause) {
 			condition = status.Failed(crds.TaskRunReason(condition.Reason), condition.Message+"; its workspace files were not passed on: "+cause)
 		}
-		problems.Lost = workspacefiles.Lose(workspacefiles.Author(pl.Run), condition.Message, files.RegistryWorkspaces, files.writable)
+		problems.Lost = registryworkspaces.Lose(registryworkspaces.Author(pl.Run), condition.Message, files.RegistryWorkspaces, files.writable)
 	}
 	if transferFailed || crds.IsWorkspaceFailure(condition.Reason) {
 		problems.Failure = condition.Message
 	}
 	runStatus.Annotations = pure.Merged(runStatus.Annotations, nil)
 	delete(runStatus.Annotations, crds.StatusWorkspaceSaving)
-	if recorded || condition.Status != corev1.ConditionTrue { // even if empty, because an older release lost files without a record
+	if recorded || condition.Status != corev1.ConditionTrue { // without a record, even an empty one, a parent would infer a loss
 		runStatus.Annotations[crds.StatusWorkspaceProblems] = problems.String()
 	}
 	return runStatus, condition
 }
 
-// withTransferFailure names a transfer that failed or was interrupted. A cancellation keeps its reason, and so do an
-// eviction and a failed step without onError, because the run does not succeed after any of them.
-func withTransferFailure(c crds.Condition, transfer status.Transfer) crds.Condition {
-	reason := crds.TaskRunReason(c.Reason)
-	switch {
-	case reason == crds.TaskRunReasonCancelled, reason == crds.TaskRunReasonPodEvicted:
-	case transfer.Container == layout.PullContainer:
-		reason = crds.TaskRunReasonWorkspacePullFailed
-	case reason == crds.TaskRunReasonTimedOut, reason == crds.TaskRunReasonFailureIgnored:
-		reason = crds.TaskRunReasonWorkspacePushFailed
+// slowTransfer is how long a pull or push may run before its log is read. A quicker one costs no request.
+const slowTransfer = 5 * time.Second
+
+// TransferID identifies a pull or push in Observation.TransferLog.
+func TransferID(pod *corev1.Pod, container string) types.UID {
+	return pod.UID + "/" + types.UID(container)
+}
+
+// unfinishedTransfer returns the attempt's running or failed pull or push. It returns none if the node is lost, because the
+// pod's status may then be out of date.
+func unfinishedTransfer(o *Observation) transfer.Unfinished {
+	if !o.OwnsPod() || holdsFailedAttempt(o.Run) {
+		return transfer.Unfinished{}
 	}
-	if !strings.Contains(c.Message, transfer.Error) {
-		c.Message += "; " + transfer.Error
+	unfinished := status.UnfinishedTransfer(o.Pod)
+	if unfinished.Container != "" && o.nodeProblem() != "" {
+		return transfer.Unfinished{}
 	}
-	return status.Failed(reason, c.Message)
+	return unfinished
+}
+
+// checkTransfer returns the condition of an attempt whose pull or push is retrying after an error, or nil. nextRead is the
+// time until the container's log must be read again. It is negative if the log must be read now, and 0 if no transfer runs.
+func checkTransfer(o *Observation, now time.Time) (retried *crds.Condition, nextRead time.Duration) {
+	unfinished := unfinishedTransfer(o)
+	if unfinished.Container == "" || unfinished.Error != "" {
+		return nil, 0
+	}
+	id := TransferID(o.Pod, unfinished.Container)
+	if wait := unfinished.Since.Add(slowTransfer).Sub(now); wait > 0 {
+		return nil, wait
+	}
+	if !o.TransferLog.isFresh(id, now) {
+		return nil, -1
+	}
+	if cause := o.TransferLog.WarningFor(id); cause != "" {
+		retried = new(status.InProgress(unfinished.Retrying(cause)))
+	}
+	return retried, o.TransferLog.untilNextCheck(now)
+}
+
+// describeInterruptedTransfer returns the text to append to the message of an attempt that ends during a pull or push.
+func describeInterruptedTransfer(o *Observation, unfinished transfer.Unfinished) string {
+	return unfinished.Interrupted(cmp.Or(unfinished.Error, o.TransferLog.WarningFor(TransferID(o.Pod, unfinished.Container))))
 }

@@ -1,6 +1,7 @@
-package workspacefiles
+package registryworkspaces
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,8 +10,8 @@ import (
 	"millrace/crds"
 )
 
-// A Record holds the problems of a completed child run. Lost has only the child's own losses, because a rerun may reuse
-// the child and repair the inherited ones.
+// A Record holds the workspace problems of a completed child run. Lost lists only the changes that the child itself lost.
+// Inherited lists those that it started without, which a rerun can repair even if it reuses the child.
 type Record struct {
 	crds.WorkspaceProblems
 
@@ -41,7 +42,21 @@ func RecordOf(run metav1.Object) (r Record, ok bool) {
 	return r, ok
 }
 
-// inferProblems handles a failed TaskRun of an older release, which recorded only the outputs of a successful push.
+// DescribeFailure returns why the child keeps its pipeline from succeeding, or "". interrupted is true if the child alone
+// was cancelled, in which case an unfinished pull or push is no failure.
+func (r Record) DescribeFailure(task string, interrupted bool) string {
+	switch {
+	case r.Failure != "" && !interrupted:
+		return fmt.Sprintf("task %q: %s", task, r.Failure)
+	case r.Incomplete != "":
+		return fmt.Sprintf("task %q ran on incomplete files, so the run cannot succeed: %s", task, r.Incomplete)
+	default:
+		return ""
+	}
+}
+
+// inferProblems reconstructs the problems of a TaskRun that failed under an older release. That release recorded only the
+// outputs of a successful push.
 func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.WorkspaceProblems) {
 	final := run.Succeeded()
 	ignoredPull := final.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(final.Message, `workspace "`)
@@ -57,13 +72,14 @@ func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.
 		case outputs != previous, outputs != "" && completedItsPush(attempt, condition):
 			p.Lost = nil
 		case startedItsSteps(attempt, condition):
-			p.Lost = Lose(Author(run), condition.Message, registry, writablePaths(run, registry))
+			p.Lost = Lose(Author(run), condition.Message, registry, boundPaths(run, registry))
 		}
 	}
 	return p
 }
 
-// completedItsPush recognizes an attempt that pushed no changes, and so kept the outputs of the one before it.
+// completedItsPush reports whether a failed attempt ran its push to the end. If it had changed no file, its outputs equal
+// those of the previous attempt, so they do not show that.
 func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool {
 	stepFailed := condition.Reason == string(crds.TaskRunReasonStepFailed) ||
 		condition.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(condition.Message, `"step-`)
@@ -72,7 +88,7 @@ func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool
 	})
 }
 
-// startedItsSteps reports whether a command may have run. None does until every step's container has started.
+// startedItsSteps reports whether a step may have run its command. No step does until all step containers have started.
 func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool {
 	started := func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.StartedAt.Unix() > 0 }
 	switch crds.TaskRunReason(condition.Reason) {
@@ -85,17 +101,13 @@ func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool 
 	}
 }
 
-func writablePaths(run *crds.TaskRun, registry crds.RegistryWorkspaces) map[string][]string {
-	paths := map[string][]string{}
+// boundPaths returns the paths of a TaskRun's bindings that are not read-only.
+func boundPaths(run *crds.TaskRun, registry crds.RegistryWorkspaces) Paths {
+	paths := Paths{}
 	for _, b := range run.Spec.Workspaces {
-		if w := registry.Find(b.Name); w != nil && !IsReadOnly(run.Status.TaskSpec, b.Name) {
-			paths[w.Name] = append(paths[w.Name], Path(b.SubPath))
+		if w := registry.Find(b.Name); w != nil && !isReadOnly(run.Status.TaskSpec, b.Name) {
+			paths[w.Name] = append(paths[w.Name], volumePath(b.SubPath))
 		}
 	}
 	return paths
-}
-
-// IsReadOnly reports whether a task declares a workspace as read-only. spec may be nil.
-func IsReadOnly(spec *crds.TaskSpec, workspace string) bool {
-	return spec != nil && slices.ContainsFunc(spec.Workspaces, func(d crds.WorkspaceDeclaration) bool { return d.Name == workspace && d.ReadOnly })
 }

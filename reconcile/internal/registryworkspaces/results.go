@@ -1,0 +1,66 @@
+package registryworkspaces
+
+import (
+	"encoding/json"
+	"slices"
+
+	"millrace/crds"
+)
+
+// A PipelineRun keeps a child's outputs and Record as two extra results, so that one read of the child yields everything.
+// No variable can refer to these names.
+const (
+	outputsResult = "(workspaces)"
+	recordResult  = "(workspace problems)"
+)
+
+// WithOutputs adds the digests in a child's status annotations to its results.
+func WithOutputs(results []crds.TaskRunResult, annotations, statusAnnotations map[string]string) []crds.TaskRunResult {
+	if annotations[crds.AnnotationWorkspaceInputs] == "" {
+		return results
+	}
+	outputs, ok := statusAnnotations[crds.StatusWorkspaceOutputs]
+	if assigned, err := crds.RegistryWorkspacesOf(annotations, nil); err == nil && len(assigned.Workspaces) == 0 {
+		outputs, ok = "{}", true
+	}
+	if !ok {
+		return results
+	}
+	return append(slices.Clip(results), crds.TaskRunResult{Name: outputsResult, Value: crds.NewString(outputs)})
+}
+
+// OutputsIn returns the digests that WithOutputs added.
+func OutputsIn(results []crds.TaskRunResult) (_ crds.WorkspaceDigests, found bool) {
+	text, found := findResult(results, outputsResult)
+	if !found {
+		return nil, false
+	}
+	return crds.ParseWorkspaceDigests(text), true
+}
+
+// WithRecord adds a child's record to its results. It adds an empty record only for a failed child, to show that the child
+// lost nothing.
+func WithRecord(results []crds.TaskRunResult, record Record, failed bool) []crds.TaskRunResult {
+	raw, err := json.Marshal(record)
+	if err != nil {
+		panic(err) // encoding strings as JSON cannot fail
+	}
+	if string(raw) == "{}" && !failed {
+		return results
+	}
+	return append(slices.Clip(results), crds.TaskRunResult{Name: recordResult, Value: crds.NewString(string(raw))})
+}
+
+// RecordIn returns the record that WithRecord added.
+func RecordIn(results []crds.TaskRunResult) (record Record, found bool) {
+	text, found := findResult(results, recordResult)
+	found = found && json.Unmarshal([]byte(text), &record) == nil
+	return record, found
+}
+
+func findResult(results []crds.TaskRunResult, name string) (value string, found bool) {
+	if i := slices.IndexFunc(results, func(result crds.TaskRunResult) bool { return result.Name == name }); i >= 0 {
+		return results[i].Value.StringVal, true
+	}
+	return "", false
+}

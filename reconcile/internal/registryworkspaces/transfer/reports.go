@@ -1,0 +1,93 @@
+package transfer
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+)
+
+// A pullReport is the termination message of a successful pull.
+type pullReport struct {
+	Conflict string `json:"conflict"` // describes changes of parallel tasks that could not be merged
+	Warning  string `json:"warning"`
+}
+
+// parsePullReport also reads a message that the kubelet has truncated. It then returns only the first field.
+func parsePullReport(message string) (report pullReport) {
+	if message == "" || json.Unmarshal([]byte(message), &report) == nil {
+		return report
+	}
+	key, text, _ := strings.Cut(message, `":"`)
+	text += fmt.Sprintf(" (see the log of %q)", PullContainer)
+	if key == `{"warning` { // a conflict would come first
+		report.Warning = text
+	} else {
+		report.Conflict = text
+	}
+	return report
+}
+
+// WithPullReport records how the pulled files may differ from those on a PVC. missing describes the lost changes that the
+// steps run without. A retry keeps what an earlier attempt recorded, because it starts from that attempt's files.
+func WithPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) crds.TaskRunStatus {
+	terminated := PullStatus(pod).State.Terminated
+	if terminated == nil || terminated.ExitCode != 0 {
+		return status
+	}
+	report := parsePullReport(terminated.Message)
+	join := func(texts ...string) string {
+		return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "; ")
+	}
+	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
+	problems.Incomplete = cmp.Or(problems.Incomplete, join(missing, report.Conflict))
+	if problems.Incomplete != "" {
+		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceProblems: problems.String()})
+	}
+	if warning := join(problems.Incomplete, report.Warning); warning != "" {
+		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceWarning: warning})
+	}
+	return status
+}
+
+// A PushReport is the termination message of a successful push, as JSON.
+type PushReport struct {
+	Outputs map[string]string `json:"outputs"` // the digest of the new manifest, for each workspace that changed
+	Seconds float64           `json:"seconds"` // the duration of the pull and the push together
+}
+
+// WithPushReport records the digests that later tasks start from. A workspace that did not change keeps its inputs.
+func WithPushReport(run *crds.TaskRun, status crds.TaskRunStatus, report PushReport) (crds.TaskRunStatus, error) {
+	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
+	if err != nil {
+		return status, err
+	}
+	outputs := crds.WorkspaceDigests{}
+	for _, w := range registry.WithOutputs(run.Status.Annotations).Workspaces {
+		outputs[w.Name] = append([]string{}, w.Inputs...)
+	}
+	for name, digest := range report.Outputs {
+		outputs[name] = []string{digest}
+	}
+	status.Annotations = pure.Merged(status.Annotations, map[string]string{
+		crds.StatusWorkspaceOutputs: outputs.String(), crds.StatusWorkspaceSeconds: strconv.FormatFloat(report.Seconds, 'f', -1, 64),
+	})
+	return status, nil
+}
+
+// LastRetryCause returns the cause in the last line "retrying in DELAY: CAUSE" of a container's log, or "".
+func LastRetryCause(log []byte) (cause string) {
+	for line := range strings.Lines(string(log)) {
+		if rest, ok := strings.CutPrefix(line, "retrying in "); ok {
+			_, cause, _ = strings.Cut(rest, ": ")
+		}
+	}
+	return strings.TrimSpace(cause)
+}

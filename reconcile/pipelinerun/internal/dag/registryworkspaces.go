@@ -1,0 +1,177 @@
+package dag
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/reconcile/internal/registryworkspaces"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/failure"
+)
+
+// WorkspaceInputs returns the files that t starts from, or the run's final files if t is nil.
+// If NeededResults is not empty afterwards, the caller must read those results and call it again.
+func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure.Failure) {
+	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
+	if registry.Repository == "" {
+		return none, nil
+	}
+	inputs, lost := crds.WorkspaceDigests{}, slices.Clip(registry.Lost)
+	for _, w := range registry.Workspaces {
+		// A task's outputs include its inputs, so the search ends at the nearest tasks that used the workspace. It
+		// continues past a task that a rerun reuses, because a task before that one may have run again.
+		digests := reusedDescendantOutputs(d, t, w.Name)
+		visited := map[*Task]bool{}
+		for pending := predecessors(d, t); len(pending) > 0; pending = pending[1:] {
+			if visited[pending[0]] {
+				continue
+			}
+			visited[pending[0]] = true
+			outputs, used, f := workspaceOutputs(d, pending[0], w.Name)
+			if f != nil {
+				return none, f
+			}
+			otherWorkspace := func(l crds.LostFiles) bool { return l.Workspace != w.Name }
+			lost = append(lost, slices.DeleteFunc(lostFiles(d, pending[0], registry), otherWorkspace)...)
+			if digests = append(digests, outputs...); (!used || reuses(d, pending[0])) && !pending[0].Final {
+				pending = append(pending, predecessors(d, pending[0])...)
+			}
+		}
+		if len(digests) == 0 {
+			digests = slices.Clone(w.Inputs)
+		}
+		slices.Sort(digests)
+		inputs[w.Name] = slices.Compact(digests)
+	}
+	return registryworkspaces.Files{Digests: inputs, Lost: registryworkspaces.Compact(lost)}, nil
+}
+
+// predecessors returns the tasks that come directly before t, or before the end of the run if t is nil.
+func predecessors(d *DAG, t *Task) (tasks []*Task) {
+	if t != nil && !t.Final {
+		for _, i := range t.Needs {
+			tasks = append(tasks, d.Tasks[i])
+		}
+		return tasks
+	}
+	needed := map[*Task]bool{}
+	for _, other := range d.Order {
+		for _, i := range other.Needs {
+			needed[d.Tasks[i]] = true
+		}
+	}
+	tasks = slices.DeleteFunc(slices.Clone(d.Order), func(other *Task) bool { return needed[other] })
+	if t == nil {
+		tasks = append(tasks, d.Finally()...)
+	}
+	return tasks
+}
+
+// workspaceOutputs returns the digests that t's children left in a workspace. used is false if the children do not bind the
+// workspace, or ended before their steps started.
+func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used bool, _ *failure.Failure) {
+	for _, r := range t.Runs {
+		if r.Child == nil || !r.Child.Done() || r.Kind == crds.KindCustomRun {
+			continue
+		}
+		results, known := d.Results[r.Name]
+		if !known {
+			d.neededResults[r.Name], used = true, true
+			continue
+		}
+		if all, found := registryworkspaces.OutputsIn(results); found {
+			outputs, ok := all[workspace]
+			digests, used = append(digests, outputs...), used || ok
+		} else if r.Child.Status == corev1.ConditionTrue { // continuing would silently drop its files
+			return nil, false, failure.New(crds.PipelineRunReasonFailed,
+				"the workspace files of task %q are unknown, because %s %s was deleted or modified; run the pipeline again", t.Name, r.Kind, r.Name)
+		}
+	}
+	return digests, used, nil
+}
+
+// lostFiles returns the changes that t's children did not push, and those that were already missing when they started.
+// The children's results must have been read.
+func lostFiles(d *DAG, t *Task, registry crds.RegistryWorkspaces) (lost []crds.LostFiles) {
+	for _, r := range t.Runs {
+		record, recorded := registryworkspaces.RecordIn(d.Results[r.Name])
+		_, pushed := registryworkspaces.OutputsIn(d.Results[r.Name])
+		unknown := ""
+		switch {
+		case r.Kind == crds.KindCustomRun, r.Child == nil && !d.Gone[r.Name]: // a missing child that is not gone is about to be created
+		case r.Child == nil:
+			unknown = "was deleted"
+		case !r.Child.Done():
+			unknown = "had not completed when its PipelineRun did"
+		case !recorded && !pushed:
+			unknown = "has no record of them"
+		case reuses(d, t): // the tasks before it may have run again
+			lost = append(lost, record.Lost...)
+		default:
+			lost = slices.Concat(lost, record.Inherited, record.Lost)
+		}
+		if unknown != "" {
+			cause := fmt.Sprintf("the %s %s", r.Kind, unknown)
+			lost = append(lost, registryworkspaces.Lose(t.Name+" ("+r.Name+")", cause, registry, writablePaths(d, t, registry))...)
+		}
+	}
+	return lost
+}
+
+// writablePaths returns the paths that t may change in each registry workspace.
+func writablePaths(d *DAG, t *Task, registry crds.RegistryWorkspaces) registryworkspaces.Paths {
+	var referenced []string
+	if t.TaskSpec != nil {
+		for _, name := range expand.References(&t.TaskSpec.TaskSpec) {
+			if w, ok := reference.Of("workspaces", name); ok {
+				referenced = append(referenced, w.Name)
+			}
+		}
+	}
+	return registryworkspaces.WritablePaths(registry, t.PipelineTask, referenced, func(workspace string) string {
+		binding, _ := d.Scope.Binding(workspace)
+		return binding.SubPath
+	})
+}
+
+// HasUnsavedFiles reports whether a running child may still push changes.
+func HasUnsavedFiles(d *DAG) bool {
+	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
+	running := func(r Run) bool {
+		return r.Child != nil && !r.Child.Done() && !r.Child.Deleting && r.Kind != crds.KindCustomRun
+	}
+	return registry.Repository != "" && slices.ContainsFunc(d.Tasks, func(t *Task) bool {
+		return slices.ContainsFunc(t.Runs, running) && len(writablePaths(d, t, registry)) > 0
+	})
+}
+
+// WorkspaceFailure describes the first task that could not move its files or ran on incomplete ones, or returns "". The
+// run must then not succeed. If NeededResults is not empty afterwards, the caller must read those results and call it again.
+func WorkspaceFailure(d *DAG) (first string) {
+	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
+	if len(registry.Workspaces) == 0 {
+		return ""
+	}
+	for _, t := range d.Tasks {
+		for _, r := range t.Runs {
+			if r.Child == nil || !r.Child.Done() || r.Kind == crds.KindCustomRun ||
+				r.Kind == crds.KindTaskRun && r.Child.Status == corev1.ConditionTrue && !t.Final && !registry.AllowIncomplete {
+				continue
+			}
+			results, known := d.Results[r.Name]
+			if !known {
+				d.neededResults[r.Name] = true
+			}
+			record, _ := registryworkspaces.RecordIn(results)
+			// If this run is cancelled too, only its parent knows whether the cause was a timeout.
+			interrupted := r.Child.wasCancelled() && !r.Child.TimedOut && !d.Scope.Run.IsCancelled()
+			first = cmp.Or(first, record.DescribeFailure(t.Name, interrupted))
+		}
+	}
+	return first
+}
