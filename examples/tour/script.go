@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/datadriven"
-
-	"millrace/test/stagetest"
+	"millrace/test/util/transcript"
 )
 
 // stages returns the stages that the tour explains, in the order in which an event passes them.
@@ -20,7 +18,7 @@ func stages() []string {
 type scene struct {
 	narration   []string
 	commandText string // the command's source text
-	command     stagetest.Command
+	command     transcript.Command
 }
 
 // stage returns the stage that the scene explains, or "". The narration starts with it: "FIFO: …".
@@ -59,11 +57,9 @@ func parseScene(block string) (s scene, err error) {
 			return s, nil
 		default:
 			s.commandText = line
-			verb, args, err := datadriven.ParseLine(line)
-			if err != nil {
+			if s.command, err = transcript.Parse(line); err != nil {
 				return s, fmt.Errorf("read %q: %w", line, err)
 			}
-			s.command = stagetest.CommandOf(verb, args)
 		}
 	}
 	return s, nil

@@ -2,38 +2,23 @@ package main
 
 import (
 	"bufio"
-	"context"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 
-	"github.com/cockroachdb/datadriven"
-
 	"millrace/test/stagetest"
+	"millrace/test/util/transcript"
 )
 
 // life.txt holds the tour's commands and their expected output. Run the test with -rewrite to update it.
 func TestScriptMatchesGoldenOutput(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, stop := context.WithCancel(t.Context())
+	transcript.Run(t, "life.txt", func(t *testing.T) transcript.Player {
+		t.Helper()
 		var w *stagetest.World
-		w = stagetest.New(func() { pollUntil(ctx, w.CaughtUp); synctest.Wait() })
-		over := make(chan error)
-		go func() { over <- w.Run(ctx) }()
-		datadriven.RunTestAny(t, "life.txt", func(tb testing.TB, d *datadriven.TestData) string {
-			tb.Helper()
-			got, err := w.Do(ctx, stagetest.CommandOf(d.Cmd, d.CmdArgs))
-			if err != nil {
-				d.Fatalf(tb, "%v", err)
-			}
-			return got
-		})
-		stop()
-		if err := <-over; err != nil {
-			t.Error(err)
-		}
+		w = stagetest.New(func() { pollUntil(t.Context(), w.CaughtUp); synctest.Wait() })
+		return w.Start(t)
 	})
 }
 

@@ -266,7 +266,7 @@ func TestPrestartRespectsParallelismLimits(t *testing.T) {
 		{twoCombinationsAtATime, `{name: m, MATRIX, STEPS}, {name: b, runAfter: [m], STEPS}`, ""},
 	} {
 		c, f := newCluster(t, controlledRun(tc.annotations+`, millrace.dev/prestart: "true"`, `pipelineSpec: {tasks: [{name: a, STEPS}, `+tc.tasks+`]}`)),
-			&fakePrestarter{}
+			&oldPrestarter{}
 		c.rec.parts.Prestart = f
 		c.settle(nil)
 		got := make([]string, 0, len(f.upcoming))

@@ -19,24 +19,24 @@ import (
 	"millrace/test/util/fakeapi"
 )
 
-// fakePrestarter records the last call to Sync.
-type fakePrestarter struct {
+// oldPrestarter records the last call to Sync.
+type oldPrestarter struct {
 	upcoming []prestart.Upcoming
 	calls    int
 	hasPods  bool
 	err      error
 }
 
-func (f *fakePrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming []prestart.Upcoming) (time.Duration, error) {
+func (f *oldPrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming []prestart.Upcoming) (time.Duration, error) {
 	f.upcoming = upcoming
 	f.calls++
 	return 0, f.err
 }
 
-func (f *fakePrestarter) HasPods(types.UID) bool { return f.hasPods }
+func (f *oldPrestarter) HasPods(types.UID) bool { return f.hasPods }
 
 // String formats each TaskRun that is expected to start next as "NAME<PREDECESSORS PARAMS". "?" marks a param value that is not known yet.
-func (f *fakePrestarter) String() string {
+func (f *oldPrestarter) String() string {
 	var lines []string
 	for _, u := range f.upcoming {
 		line := u.Run.Name + "<" + strings.Join(u.After, ",")
@@ -49,13 +49,13 @@ func (f *fakePrestarter) String() string {
 }
 
 // newPrestartCluster starts a run with prestart enabled. In spec, STEPS stands for a task's embedded steps.
-func newPrestartCluster(t *testing.T, spec string, documents ...string) (*cluster, *fakePrestarter) {
+func newPrestartCluster(t *testing.T, spec string, documents ...string) (*cluster, *oldPrestarter) {
 	t.Helper()
 	spec = strings.ReplaceAll(spec, "STEPS",
 		"taskSpec: {results: [{name: r}, {name: list, type: array}, {name: obj, properties: {k: {}, l: {}}}], steps: [{image: busybox}]}")
 	c := newCluster(t, append(documents,
 		`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {millrace.dev/prestart: "true"}}, spec: {`+spec+`}}`)...)
-	f := &fakePrestarter{}
+	f := &oldPrestarter{}
 	c.rec.parts.Prestart, c.rec.config.CEL = f, true
 	c.settle(nil)
 	if run := c.run(); run.IsDone() {
@@ -207,7 +207,7 @@ func TestPrestartErrorRequeuesTheRunWithoutFailingIt(t *testing.T) {
 
 func TestRunWithPrestartDisabledOnlyCleansUpLeftoverPrestartedPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, f := newCluster(t, oneTask), &fakePrestarter{}
+		c, f := newCluster(t, oneTask), &oldPrestarter{}
 		c.rec.parts.Prestart = f
 		c.settle(nil)
 		c.succeedsWith("run-a", "")
@@ -250,7 +250,7 @@ func TestPrestartAnnotationPassesFromPipelineToRunToNestedRun(t *testing.T) {
 	} {
 		c := newCluster(t, fmt.Sprintf(pipeline, test.pipeline),
 			`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {`+test.run+`}}, spec: {pipelineRef: {name: p}}}`)
-		f := &fakePrestarter{}
+		f := &oldPrestarter{}
 		c.rec.parts.Prestart = f
 		c.settle(nil)
 		if test.failure != "" {

@@ -4,51 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/cockroachdb/datadriven"
+	"millrace/test/util/transcript"
 )
 
-// A Command is one line of a script: a verb and its arguments.
-type Command struct {
-	Verb string
-	Args []Arg
-}
-
-// An Arg is a word, or key=value.
-type Arg struct{ Key, Value string }
-
-// CommandOf converts a command parsed by the datadriven package.
-func CommandOf(verb string, args []datadriven.CmdArg) Command {
-	c := Command{Verb: verb}
-	for _, a := range args {
-		c.Args = append(c.Args, Arg{Key: a.Key, Value: strings.Join(a.Vals, ",")})
-	}
-	return c
-}
-
-// value returns the value of the named argument, or "" if it is absent.
-func (c Command) value(key string) string {
-	for _, a := range c.Args {
-		if a.Key == key {
-			return a.Value
-		}
-	}
-	return ""
-}
-
-// word returns the n-th argument, or "" if it is absent.
-func (c Command) word(n int) string {
-	if n >= len(c.Args) {
-		return ""
-	}
-	return c.Args[n].Key
-}
-
 // A verb implements one script command. The text that it returns is printed after the informer pipeline's own output.
-type verb func(context.Context, Command) (string, error)
+type verb func(context.Context, transcript.Command) (string, error)
 
 // verbs returns the commands that scripts can use.
 func (w *World) verbs() map[string]verb {
@@ -70,7 +33,7 @@ func (w *World) verbs() map[string]verb {
 }
 
 // Do runs a command and returns its output. It returns an error if the command is invalid.
-func (w *World) Do(ctx context.Context, c Command) (string, error) {
+func (w *World) Do(ctx context.Context, c transcript.Command) (string, error) {
 	do := w.verbs()[c.Verb]
 	if do == nil {
 		return "", fmt.Errorf("no command %q", c.Verb)
@@ -91,22 +54,22 @@ func (w *World) informerFor(name string) (*informer, error) {
 	return c, nil
 }
 
-func (w *World) doStart(ctx context.Context, c Command) (string, error) {
-	r, err := byKind(c.word(0))
+func (w *World) doStart(ctx context.Context, c transcript.Command) (string, error) {
+	r, err := byKind(c.Word(0))
 	if err != nil {
 		return "", err
 	}
 	var resync time.Duration
-	if text := c.value("resync"); text != "" {
+	if text := c.Value("resync"); text != "" {
 		if resync, err = time.ParseDuration(text); err != nil {
 			return "", err
 		}
 	}
-	return "", w.start(ctx, r, c.value("selector"), c.value("via"), resync)
+	return "", w.start(ctx, r, c.Value("selector"), c.Value("via"), resync)
 }
 
-func (w *World) doVia(_ context.Context, c Command) (string, error) {
-	r, err := byKind(c.word(0))
+func (w *World) doVia(_ context.Context, c transcript.Command) (string, error) {
+	r, err := byKind(c.Word(0))
 	if err != nil {
 		return "", err
 	}
@@ -114,19 +77,19 @@ func (w *World) doVia(_ context.Context, c Command) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return "", w.handle(r, of, c.word(1))
+	return "", w.handle(r, of, c.Word(1))
 }
 
-func (w *World) doStep(ctx context.Context, c Command) (string, error) {
-	of, err := w.informerFor(c.word(0))
+func (w *World) doStep(ctx context.Context, c transcript.Command) (string, error) {
+	of, err := w.informerFor(c.Word(0))
 	if err != nil {
 		return "", err
 	}
 	if len(of.fifo.Waiting(1)) == 0 {
 		return "nothing waits\n", nil
 	}
-	for all := c.word(1) == "all"; ; {
-		if err := w.step(ctx, c.word(0), of); err != nil {
+	for all := c.Word(1) == "all"; ; {
+		if err := w.step(ctx, c.Word(0), of); err != nil {
 			return "", err
 		}
 		if !all || len(of.fifo.Waiting(1)) == 0 {
@@ -135,15 +98,15 @@ func (w *World) doStep(ctx context.Context, c Command) (string, error) {
 	}
 }
 
-func (w *World) doShow(_ context.Context, c Command) (string, error) {
-	if c.word(0) == "queue" {
+func (w *World) doShow(_ context.Context, c transcript.Command) (string, error) {
+	if c.Word(0) == "queue" {
 		return w.queued(), nil
 	}
-	of, err := w.informerFor(c.word(1))
+	of, err := w.informerFor(c.Word(1))
 	if err != nil {
 		return "", err
 	}
-	switch c.word(0) {
+	switch c.Word(0) {
 	case "deltas":
 		return w.deltas(of), nil
 	case "stripped":
@@ -153,7 +116,7 @@ func (w *World) doShow(_ context.Context, c Command) (string, error) {
 	case "index":
 		return w.found(of, c)
 	default:
-		return "", fmt.Errorf("unknown subcommand %q: want deltas, stripped, cache, queue or index", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want deltas, stripped, cache, queue or index", c.Word(0))
 	}
 }
 
@@ -171,12 +134,12 @@ func stripped(of *informer) string {
 }
 
 // found runs an index query: owner=taskrun/a, first-owner=taskrun/a or app=web.
-func (w *World) found(of *informer, c Command) (string, error) {
-	if label := c.value("app"); label != "" {
+func (w *World) found(of *informer, c transcript.Command) (string, error) {
+	if label := c.Value("app"); label != "" {
 		return keys(of.byLabel.Keys(label)), nil
 	}
 	for name, index := range of.owners() {
-		if owner := c.value(name); owner != "" {
+		if owner := c.Value(name); owner != "" {
 			o, err := w.object(owner)
 			if err != nil {
 				return "", err
@@ -187,16 +150,16 @@ func (w *World) found(of *informer, c Command) (string, error) {
 	return "", errors.New("want owner=, first-owner= or app=")
 }
 
-func (w *World) doResync(_ context.Context, c Command) (string, error) {
-	of, err := w.informerFor(c.word(0))
+func (w *World) doResync(_ context.Context, c transcript.Command) (string, error) {
+	of, err := w.informerFor(c.Word(0))
 	if err == nil {
 		of.fifo.Resync()
 	}
 	return "", err
 }
 
-func (w *World) doAdvance(ctx context.Context, c Command) (string, error) {
-	d, err := time.ParseDuration(c.word(0))
+func (w *World) doAdvance(ctx context.Context, c transcript.Command) (string, error) {
+	d, err := time.ParseDuration(c.Word(0))
 	if err != nil {
 		return "", err
 	}
@@ -209,14 +172,14 @@ func (w *World) doAdvance(ctx context.Context, c Command) (string, error) {
 }
 
 // doAwait reports whether a cache has reached a resourceVersion, which a reconciler checks after a write.
-func (w *World) doAwait(ctx context.Context, c Command) (string, error) {
-	of, err := w.informerFor(c.word(0))
+func (w *World) doAwait(ctx context.Context, c transcript.Command) (string, error) {
+	of, err := w.informerFor(c.Word(0))
 	if err != nil {
 		return "", err
 	}
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	if err := of.store.WaitFor(ctx, c.word(1)); err != nil {
+	if err := of.store.WaitFor(ctx, c.Word(1)); err != nil {
 		return fmt.Sprintf("not yet: the cache is at @%s\n", of.store.ResourceVersion()), nil
 	}
 	return fmt.Sprintf("it has: the cache is at @%s\n", of.store.ResourceVersion()), nil
@@ -224,7 +187,3 @@ func (w *World) doAwait(ctx context.Context, c Command) (string, error) {
 
 // commandTimeout limits commands that could otherwise block forever.
 const commandTimeout = time.Millisecond
-
-func has(c Command, word string) bool {
-	return slices.ContainsFunc(c.Args, func(a Arg) bool { return a.Key == word })
-}

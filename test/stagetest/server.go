@@ -14,27 +14,28 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/transcript"
 )
 
 func (c *informer) owners() map[string]*indexer.Index[types.UID] {
 	return map[string]*indexer.Index[types.UID]{"owner": c.byOwner, "first-owner": c.byFirst}
 }
 
-func (w *World) doServer(_ context.Context, c Command) (string, error) {
-	switch c.word(0) {
+func (w *World) doServer(_ context.Context, c transcript.Command) (string, error) {
+	switch c.Word(0) {
 	case "set", "delete":
-		kind, name, _ := strings.Cut(c.word(1), "/")
+		kind, name, _ := strings.Cut(c.Word(1), "/")
 		r, err := byKind(kind)
 		if err != nil {
 			return "", err
 		}
-		if c.word(0) == "delete" {
+		if c.Word(0) == "delete" {
 			return "", w.remove(r, name)
 		}
 		_, err = w.set(r, name, c)
 		return "", err
 	case "has":
-		return w.present(c.word(1))
+		return w.present(c.Word(1))
 	}
 	disturb := map[string]func(){
 		"drop":   func() { w.server.EndWatches(apiserver.Close) },
@@ -42,9 +43,9 @@ func (w *World) doServer(_ context.Context, c Command) (string, error) {
 		"expire": w.server.Compact,
 		"down":   func() { w.down = true; w.server.Down() },
 		"up":     func() { w.down = false; w.server.Up() },
-	}[c.word(0)]
+	}[c.Word(0)]
 	if disturb == nil {
-		return "", fmt.Errorf("unknown subcommand %q: want set, delete, has, drop, tear, expire, down or up", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want set, delete, has, drop, tear, expire, down or up", c.Word(0))
 	}
 	disturb()
 	return "", nil
@@ -88,7 +89,7 @@ func (w *World) remove(r resource, name string) error {
 
 // set creates or updates an object. The arguments spec=, status=, app= and owners=(taskrun/a, taskrun/b) set its
 // spec, status, label and owners. An empty app= removes the labels. The status is written in a separate request.
-func (w *World) set(r resource, name string, c Command) (o *apiserver.Object, err error) {
+func (w *World) set(r resource, name string, c transcript.Command) (o *apiserver.Object, err error) {
 	change, status, err := w.changes(r, c)
 	if err != nil {
 		return nil, err
@@ -124,7 +125,7 @@ func (w *World) patch(r resource, subresource, name string, change tree) (*apise
 }
 
 // changes builds the merge patches for an object and its status from a command's arguments.
-func (w *World) changes(r resource, c Command) (change, status tree, err error) {
+func (w *World) changes(r resource, c transcript.Command) (change, status tree, err error) {
 	change, status = tree{}, tree{}
 	for _, a := range c.Args {
 		switch {

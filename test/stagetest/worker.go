@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/test/util/transcript"
 	"millrace/workqueue"
 )
 
@@ -30,12 +31,12 @@ func (w *World) take(ctx context.Context) (name string, err error) {
 }
 
 // finish marks a key done, and requeues it according to the reconcile result in the command.
-func (w *World) finish(name string, c Command) error {
+func (w *World) finish(name string, c transcript.Command) error {
 	key := nameOf(name)
-	switch after := c.value("after"); {
-	case has(c, "error"):
+	switch after := c.Value("after"); {
+	case c.Has("error"):
 		w.queue.AddRateLimited(key, workqueue.Cause{Source: "reconcile", Event: "retry"})
-	case has(c, "requeue"):
+	case c.Has("requeue"):
 		w.queue.AddRateLimited(key, workqueue.Cause{Source: "reconcile", Event: "requeue"})
 	case after != "":
 		d, err := time.ParseDuration(after)
@@ -44,7 +45,7 @@ func (w *World) finish(name string, c Command) error {
 		}
 		w.queue.Forget(key)
 		w.queue.AddAfter(key, d, workqueue.Cause{Source: "reconcile", Event: "requeue-after"})
-	case has(c, "no-forget"):
+	case c.Has("no-forget"):
 	default:
 		w.queue.Forget(key)
 	}
@@ -53,7 +54,7 @@ func (w *World) finish(name string, c Command) error {
 }
 
 // finishAndReport calls finish and prints the key's state transition.
-func (w *World) finishAndReport(name string, c Command) error {
+func (w *World) finishAndReport(name string, c transcript.Command) error {
 	key := nameOf(name)
 	before := w.queue.Explain(key).State
 	if err := w.finish(name, c); err != nil {
@@ -66,15 +67,15 @@ func (w *World) finishAndReport(name string, c Command) error {
 	return nil
 }
 
-func (w *World) doWorker(ctx context.Context, c Command) (string, error) {
-	switch c.word(0) {
+func (w *World) doWorker(ctx context.Context, c transcript.Command) (string, error) {
+	switch c.Word(0) {
 	case "get":
 		_, err := w.take(ctx)
 		return describeGetError(err)
 	case "done":
-		return "", w.finishAndReport(c.word(1), c)
+		return "", w.finishAndReport(c.Word(1), c)
 	default:
-		return "", fmt.Errorf("unknown subcommand %q: want get or done", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want get or done", c.Word(0))
 	}
 }
 
@@ -91,13 +92,13 @@ func describeGetError(err error) (string, error) {
 
 // doReconcile simulates one reconcile. It gets a key, checks that the cache has observed the key's last write
 // (unless no-gate is set), and reads the object from the cache.
-func (w *World) doReconcile(ctx context.Context, c Command) (string, error) {
+func (w *World) doReconcile(ctx context.Context, c transcript.Command) (string, error) {
 	name, err := w.take(ctx)
 	if err != nil {
 		return describeGetError(err)
 	}
 	key := nameOf(name)
-	if !has(c, "no-gate") && w.isStale(ctx, key) {
+	if !c.Has("no-gate") && w.isStale(ctx, key) {
 		w.printf("worker", "waits: the cache has not seen what the last reconcile wrote")
 		w.queue.AddAfter(key, time.Second, workqueue.Cause{Source: "reconcile", Event: "stale"})
 		w.queue.Done(key)
@@ -118,9 +119,9 @@ func (w *World) isStale(ctx context.Context, key types.NamespacedName) bool {
 	return w.gate.Wait(ctx, key) != nil
 }
 
-func (w *World) doAdd(_ context.Context, c Command) (string, error) {
-	key, cause := nameOf(c.word(0)), workqueue.Cause{Source: "script", Event: "add"}
-	after := c.value("after")
+func (w *World) doAdd(_ context.Context, c transcript.Command) (string, error) {
+	key, cause := nameOf(c.Word(0)), workqueue.Cause{Source: "script", Event: "add"}
+	after := c.Value("after")
 	switch {
 	case after != "":
 		d, err := time.ParseDuration(after)
@@ -128,7 +129,7 @@ func (w *World) doAdd(_ context.Context, c Command) (string, error) {
 			return "", err
 		}
 		w.queue.AddAfter(key, d, cause)
-	case has(c, "urgent"):
+	case c.Has("urgent"):
 		w.queue.AddUrgent(key, cause)
 	default:
 		w.queue.Add(key, cause)
@@ -137,8 +138,8 @@ func (w *World) doAdd(_ context.Context, c Command) (string, error) {
 }
 
 // doWrite simulates a reconciler's write, whose response arrives before its watch event reaches the cache.
-func (w *World) doWrite(_ context.Context, c Command) (string, error) {
-	kind, name, _ := strings.Cut(c.word(0), "/")
+func (w *World) doWrite(_ context.Context, c transcript.Command) (string, error) {
+	kind, name, _ := strings.Cut(c.Word(0), "/")
 	r, err := byKind(kind)
 	if err != nil {
 		return "", err
@@ -156,7 +157,7 @@ func (w *World) doWrite(_ context.Context, c Command) (string, error) {
 }
 
 // doDrain shuts the queue down, and prints a line once all ready and in-flight keys are done.
-func (w *World) doDrain(ctx context.Context, _ Command) (string, error) {
+func (w *World) doDrain(ctx context.Context, _ transcript.Command) (string, error) {
 	w.parts.Go(func() error {
 		if err := w.queue.Drain(ctx); err != nil {
 			return nil //nolint:nilerr // The script ended before the queue drained.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,6 +18,7 @@ import (
 	"millrace/internal/controller/inspect"
 	"millrace/reconcile"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/transcript"
 	"millrace/workqueue"
 )
 
@@ -88,6 +90,19 @@ func (w *World) Run(ctx context.Context) error {
 	w.http.CloseIdleConnections()
 	w.queue.ShutDown()
 	return errors.Join(err, w.parts.Wait())
+}
+
+// Start runs the World until the test ends, and returns the function that plays a transcript's commands in it.
+func (w *World) Start(t *testing.T) transcript.Player {
+	t.Helper()
+	over := make(chan error)
+	go func() { over <- w.Run(t.Context()) }()
+	t.Cleanup(func() {
+		if err := <-over; err != nil {
+			t.Errorf("running the informers: %v", err)
+		}
+	})
+	return func(c transcript.Command) (string, error) { return w.Do(t.Context(), c) }
 }
 
 // Unavailable reports whether the fake API server is down. An interactive caller should not wait for user input during an outage,

@@ -57,7 +57,7 @@ reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, i
   reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/registryworkspaces, reconcile/internal/shell,
   reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun,
-  reconcile/resolution, reconcile/variables, test/util/fakeapi, test/util/verdicts, wire]
+  reconcile/resolution, reconcile/variables, test/util/fakeapi, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
@@ -205,7 +205,7 @@ examples/learn/lab: [test/simulation/apiserver]
 # Examples, tests and tools.
 examples/foo: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
 examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, transform, wire, workqueue]
-examples/tour: [internal/controller/inspect, test/stagetest]
+examples/tour: [internal/controller/inspect, test/stagetest, test/util/transcript]
 examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, workqueue]
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, workqueue]

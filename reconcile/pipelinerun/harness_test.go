@@ -1,0 +1,148 @@
+package pipelinerun
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/indexer"
+	"millrace/reconcile/resolution"
+	"millrace/test/util/reconciletest"
+	"millrace/test/util/transcript"
+)
+
+func TestTranscripts(t *testing.T) {
+	transcript.Run(t, "testdata/*/*.txt", func(t *testing.T) transcript.Player {
+		t.Helper()
+		return newHarness(t).Play
+	})
+}
+
+// A harness connects a Reconciler to an in-memory cluster. Its commands are in commands_test.go.
+type harness struct {
+	*reconciletest.Cluster
+
+	tb         testing.TB
+	caches     Caches
+	settings   settings
+	remotes    map[string]remote
+	prestarter fakePrestarter
+}
+
+// settings is the input of the command "config".
+type settings struct {
+	Config
+
+	DefaultTimeout    metav1.Duration // replaces the field of Config, so that it can be written as "2h"
+	ExternalResolvers []string        // the resolvers that are called through a ResolutionRequest
+	TrustedKey        string          // if set, a remote definition must have this value in its annotation "signature"
+	OnlyWarn          bool            // a definition without the signature is accepted
+	WithoutPins       bool            // remote definitions are not stored, as in earlier releases
+}
+
+// newHarness returns a harness whose cluster has the objects in the YAML documents.
+func newHarness(tb testing.TB, documents ...string) *harness {
+	tb.Helper()
+	h := &harness{tb: tb, settings: settings{Config: Config{Alpha: true}}, remotes: map[string]remote{}}
+	h.Cluster = reconciletest.New(tb, crds.KindPipelineRun, h.newReconciler)
+	h.Detail = describePatch
+	h.addCaches()
+	h.addCommands()
+	for _, document := range documents {
+		h.Do("apply\n" + document)
+	}
+	return h
+}
+
+func (h *harness) addCaches() {
+	pipelineRuns := h.NewCache(crds.KindPipelineRun, InnerFacets().List()...)
+	taskRuns := h.NewCache(crds.KindTaskRun, TaskRunFacets().List()...)
+	customRuns := h.NewCache(crds.KindCustomRun, CustomRunFacets().List()...)
+	h.caches = Caches{
+		PipelineRun: reportDecodes[crds.PipelineRun](h, "pipelinerun", pipelineRuns),
+		TaskRun:     reportDecodes[crds.TaskRun](h, "taskrun", taskRuns),
+		CustomRun:   reportDecodes[crds.CustomRun](h, "customrun", customRuns),
+		Head:        indexer.Read[Head](pipelineRuns).Get,
+		Known:       pipelineRuns.Known,
+		Pipeline:    indexer.Read[crds.Pipeline](h.NewCache(crds.KindPipeline)).Get,
+		Task:        indexer.Read[crds.Task](h.NewCache(crds.KindTask)).Get,
+		Children: []Children{
+			TaskRunsOf(taskRuns, TaskRunFacets()), CustomRunsOf(customRuns, CustomRunFacets()), PipelineRunsOf(pipelineRuns, InnerFacets()),
+		},
+		PipelineRuns: pipelineRuns, TaskRuns: taskRuns, CustomRuns: customRuns,
+	}
+}
+
+func reportDecodes[T any](h *harness, kind string, cache *indexer.Indexer) func(types.NamespacedName) (T, bool, error) {
+	get := indexer.Read[T](cache).Get
+	return func(key types.NamespacedName) (T, bool, error) {
+		h.Showf("decodes", "decode %s %s", kind, key.Name)
+		return get(key)
+	}
+}
+
+func (h *harness) newReconciler() reconciletest.Reconciler {
+	client := NewAPIClient(h.TektonClient("v1"), h.TektonClient("v1beta1"), h.CoreClient())
+	parts := Parts{
+		Caches: h.caches, Client: client, Objects: client, Gate: h.Gate, Recorder: h, Prestart: &h.prestarter,
+		Resolution: resolution.Hooks{Fetch: h.fetch, Verify: h.verify},
+		Trace: Trace{
+			Planned: func(types.NamespacedName, Plan) { h.Showf("plans", "compute a plan") },
+			Done: func(d Done) {
+				h.Showf("done", "report that %s completed after %s: Succeeded=%s, reason %s", d.Key, d.Duration, d.Status, d.Reason)
+			},
+		},
+	}
+	if !h.settings.WithoutPins {
+		parts.Pins = client
+	}
+	config := h.settings.Config
+	config.DefaultTimeout = h.settings.DefaultTimeout.Duration
+	config.Resolver = func(name string) bool { return slices.Contains(h.settings.ExternalResolvers, name) }
+	return New(config, parts)
+}
+
+// describePatch says what a patch does, if it cancels a run or only appends to a status.
+func describePatch(r *reconciletest.Request) string {
+	if r.PatchType == types.JSONPatchType {
+		return "append only"
+	}
+	var patch struct{ Spec struct{ Status string } }
+	if r.Verb != "patch" || json.Unmarshal(r.Body, &patch) != nil || patch.Spec.Status == "" {
+		return ""
+	}
+	return "set spec.status to " + patch.Spec.Status
+}
+
+func (h *harness) reconciler() *Reconciler { return h.Reconciler().(*Reconciler) }
+
+func (h *harness) pipelineRun(name string) *crds.PipelineRun {
+	h.tb.Helper()
+	return stored[crds.PipelineRun](h, crds.KindPipelineRun, name)
+}
+
+func (h *harness) taskRun(name string) *crds.TaskRun {
+	h.tb.Helper()
+	return stored[crds.TaskRun](h, crds.KindTaskRun, name)
+}
+
+func stored[T any](h *harness, kind, name string) *T {
+	h.tb.Helper()
+	object := new(T)
+	if err := json.Unmarshal(h.Object(kind, name), object); err != nil {
+		h.tb.Fatalf("reading the %s %s, among %q: %v", kind, name, h.Names(kind), err)
+	}
+	return object
+}
+
+// wantOutput runs a command, and stops the test unless it prints want.
+func (h *harness) wantOutput(command, want string) {
+	h.tb.Helper()
+	if got := h.Do(command); got != want {
+		h.tb.Fatalf("%s printed:\n%s\nwant:\n%s", command, got, want)
+	}
+}

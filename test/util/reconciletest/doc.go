@@ -1,0 +1,47 @@
+// Package reconciletest plays transcripts against a reconciler, with its real API client and an in-memory API server.
+// Package transcript describes the format. This page lists the commands that every reconciler has, and the file
+// commands_test.go beside a reconciler lists those that it adds.
+//
+// KIND is a kind in lower case, such as taskrun. Every object is in the namespace "default".
+//
+// # Acting as a user or another controller
+//
+//	apply [unchecked]     Creates the objects in the input: YAML documents, separated by "---". They need no apiVersion.
+//	                      An unknown field or a wrong type is an error, unless the command says "unchecked".
+//	patch KIND NAME...    Merges the YAML in the input into the objects. null removes a field.
+//	delete KIND NAME...   Removes the objects at once.
+//	advance DURATION      Moves the clock, which starts at 2000-01-01T00:00:00Z.
+//
+// # Reconciling
+//
+//	reconcile [NAME] [once] [show=(TOPIC,...)]
+//
+// This reconciles every run, or the named one, until the reconciler has nothing new to do. With "once", it reconciles
+// once and prints when the reconciler wants to be called again. It prints writes to objects other than the run, failed
+// requests, and each run's new condition, with its message if the run has ended. The topic "requests" adds all other
+// requests, and the topic "events" adds Kubernetes events.
+//
+// # Looking at objects
+//
+//	get KIND [NAME...] [.PATH...]
+//
+// This prints fields of the named objects, or of all objects of the kind. Without a path, it prints their conditions.
+// In a path, [0] selects an item by position, [build] the item with that name, [*] all items, and [example.dev/key] a key
+// that contains dots. A path can continue into a string that holds JSON, as many annotations do.
+//
+// # Injecting faults
+//
+//	fail next|every VERB KIND [NAME] error=ERROR [skip=N]
+//	                      Fails requests, as "reconcile show=requests" prints them, after letting N of them pass.
+//	                      The input, if any, is the error's message.
+//	fail none             Stops failing requests.
+//	restart               Replaces the reconciler, which loses its memory. The caches stay as they are.
+//	cache pause           Holds back watch events, so that the caches become stale.
+//	cache forget KIND NAME
+//	                      Pauses the caches, and removes an object from them as if they had never seen it.
+//	cache resume          Lets the caches catch up.
+//	cache distrust        Tells the reconciler that its caches may be stale, as a write with an unknown outcome does.
+//
+// ERROR is one of already-exists, bad-request, conflict, forbidden, internal, invalid, overloaded, quota, lost-request,
+// lost-response (the server executes the request) and garbled (the response cannot be decoded).
+package reconciletest

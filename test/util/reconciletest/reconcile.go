@@ -1,0 +1,138 @@
+package reconciletest
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"millrace/reconcile"
+	"millrace/test/util/transcript"
+)
+
+// maxRounds stops a reconciler that never settles.
+const maxRounds = 100
+
+func (c *Cluster) doReconcile(command transcript.Command) error {
+	names := slices.DeleteFunc(command.Words(), func(word string) bool { return word == "once" })
+	if i := slices.IndexFunc(names, func(name string) bool { return !c.runs[name] }); i >= 0 {
+		return fmt.Errorf("the cache has never had a run named %q", names[i])
+	}
+	before := c.conditions()
+	if command.Has("once") {
+		c.reconcileRound(names, true)
+	} else if err := c.Settle(names...); err != nil {
+		return err
+	}
+	after := c.conditions()
+	for _, name := range c.Names(c.Kind) {
+		if after[name] != before[name] && after[name] != noCondition {
+			c.Printf("%s %s %s", strings.ToLower(c.Kind), name, after[name])
+		}
+	}
+	if len(c.output) == 0 {
+		c.Printf("nothing to report")
+	}
+	return nil
+}
+
+// conditions describes each run's condition. It leaves out the message of an unfinished run, which changes with every step.
+func (c *Cluster) conditions() map[string]string {
+	conditions := map[string]string{}
+	for name, raw := range c.objects[c.Kind] {
+		conditions[name] = DescribeCondition(raw)
+		if strings.HasPrefix(conditions[name], unfinished) {
+			conditions[name], _, _ = strings.Cut(conditions[name], ": ")
+		}
+	}
+	return conditions
+}
+
+// Settle reconciles the named runs, or all runs, until they make no request or only repeat the same requests.
+func (c *Cluster) Settle(names ...string) error {
+	var previous []string
+	for range maxRounds {
+		version, printed := c.version, len(c.output)
+		round := c.reconcileRound(names, false)
+		switch {
+		case len(round) == 0:
+			return nil
+		case c.version == version && slices.Equal(round, previous):
+			c.output = c.output[:printed]
+			c.Printf("every further reconcile repeats: %s", strings.Join(round, ", "))
+			return nil
+		}
+		previous = round
+	}
+	return fmt.Errorf("the reconciler has not settled after %d rounds; the last one did: %q", maxRounds, previous)
+}
+
+// reconcileRound reconciles each named run, or every run, once. It returns the requests and retries that this caused.
+func (c *Cluster) reconcileRound(names []string, printResult bool) (round []string) {
+	if len(names) == 0 {
+		names = slices.Sorted(maps.Keys(c.runs))
+	}
+	for _, name := range names {
+		first := len(c.Requests)
+		result, err := c.Reconciler().Reconcile(c.tb.Context(), Key(name))
+		if reconcile.IsTerminal(err) {
+			c.tb.Fatalf("reconciling %s: got the terminal error %q, want an error that is retried", name, err)
+		}
+		if printResult || err != nil {
+			c.Printf("%s", describeResult(result, err))
+		}
+		for _, r := range c.Requests[first:] {
+			if r.Err != nil {
+				round = append(round, r.String()+" (fails)")
+			} else {
+				round = append(round, r.String())
+			}
+		}
+		if err != nil || result.Requeue {
+			round = append(round, "requeue")
+		}
+		if c.afterReconcile != nil {
+			c.afterReconcile(err)
+		}
+	}
+	return round
+}
+
+func describeResult(result reconcile.Result, err error) string {
+	switch {
+	case errors.Is(err, errLost):
+		return "the reconcile fails, and is retried" // the rest of the message is a URL
+	case err != nil:
+		return "the reconcile fails, and is retried: " + err.Error()
+	case result.RequeueAfter != 0:
+		return "requeue after " + result.RequeueAfter.String()
+	case result.Requeue:
+		return "requeue with backoff"
+	default:
+		return "no requeue"
+	}
+}
+
+// reportRequest prints a request. Reads, writes to the run's own metadata and status, and repeated failures are printed only on demand.
+func (c *Cluster) reportRequest(r *Request) {
+	line := r.String()
+	if c.Detail != nil {
+		if detail := c.Detail(r); detail != "" {
+			line += " (" + detail + ")"
+		}
+	}
+	if r.Err != nil {
+		line += " fails: " + r.Err.Error()
+	}
+	read := (r.Verb == "get" || r.Verb == "list") && (r.Err == nil || apierrors.IsNotFound(r.Err))
+	ownWrite := r.Verb == "patch" && r.Kind == c.Kind && r.Err == nil && decode(r.Body).Object["spec"] == nil
+	failsAgain := r.Err != nil && slices.Contains(c.output, line+"\n")
+	if read || ownWrite || failsAgain {
+		c.Showf("requests", "%s", line)
+	} else {
+		c.Printf("%s", line)
+	}
+}

@@ -1,0 +1,127 @@
+package reconciletest
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"path"
+	"reflect"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes/scheme"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+)
+
+// A Request is an API request and its outcome.
+type Request struct {
+	Verb                    string // get, list, create, patch or delete
+	Kind, Subresource, Name string
+	Resource                schema.GroupResource
+	Query                   url.Values
+	PatchType               types.PatchType
+	Body                    []byte
+	Err                     error
+}
+
+// String returns the request as transcripts name it, such as "patch taskrun/status build".
+func (r *Request) String() string {
+	return strings.TrimSpace(r.Verb + " " + path.Join(strings.ToLower(r.Kind), r.Subresource) + " " + r.Name)
+}
+
+// typeOfKind returns the Go type for a kind or a resource, whatever its case. The type's name is the kind.
+func typeOfKind(word string) (reflect.Type, error) {
+	for _, object := range []any{
+		crds.PipelineRun{}, crds.TaskRun{}, crds.CustomRun{}, crds.Pipeline{}, crds.Task{}, crds.StepAction{}, crds.ResolutionRequest{},
+		corev1.Pod{}, corev1.PersistentVolumeClaim{}, corev1.Secret{}, corev1.ServiceAccount{}, corev1.LimitRange{}, corev1.Event{},
+		appsv1.StatefulSet{},
+	} {
+		if t := reflect.TypeOf(object); strings.EqualFold(t.Name(), strings.TrimSuffix(word, "s")) {
+			return t, nil
+		}
+	}
+	return nil, fmt.Errorf("unknown kind %q", word)
+}
+
+// TektonClient returns a client for a version of the group tekton.dev. It calls the server without a socket.
+func (c *Cluster) TektonClient(version string) *rest.RESTClient {
+	config := c.restConfig()
+	config.APIPath, config.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: version}
+	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
+	client, err := rest.RESTClientFor(config)
+	if err != nil {
+		c.tb.Fatalf("creating a client for %s: %v", config.GroupVersion, err)
+	}
+	return client
+}
+
+// CoreClient is like TektonClient, for the core group.
+func (c *Cluster) CoreClient() *typedcorev1.CoreV1Client {
+	return typedcorev1.NewForConfigOrDie(c.restConfig())
+}
+
+func (c *Cluster) restConfig() *rest.Config {
+	return &rest.Config{Host: "http://api.invalid", Transport: c, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
+}
+
+// RoundTrip implements http.RoundTripper. It records the request, and injects any fault that applies to it.
+func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
+	r, err := parseRequest(in)
+	if err != nil {
+		return nil, err
+	}
+	var body []byte
+	c.Requests = append(c.Requests, r)
+	body, r.Err = c.respondOrFail(r)
+	c.reportRequest(r)
+
+	code := http.StatusOK
+	if failure, ok := errors.AsType[*apierrors.StatusError](r.Err); ok {
+		status := failure.Status()
+		status.APIVersion, status.Kind, code = "v1", "Status", int(status.Code)
+		if body, err = json.Marshal(status); err != nil {
+			return nil, err
+		}
+	} else if r.Err != nil {
+		return nil, r.Err
+	}
+	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(body))}, nil
+}
+
+// parseRequest parses a request for /api/v1/namespaces/default/RESOURCE/NAME/SUBRESOURCE, or a similar path under /apis/GROUP.
+func parseRequest(in *http.Request) (*Request, error) {
+	prefix, suffix, _ := strings.Cut(in.URL.Path, "/namespaces/"+Namespace+"/")
+	resource, suffix, _ := strings.Cut(suffix, "/")
+	kind, err := typeOfKind(resource)
+	if err != nil {
+		return nil, err
+	}
+	r := &Request{Verb: strings.ToLower(in.Method), Kind: kind.Name(), Query: in.URL.Query(), PatchType: types.PatchType(in.Header.Get("Content-Type"))}
+	r.Name, r.Subresource, _ = strings.Cut(suffix, "/")
+	r.Resource.Resource = resource
+	if groupVersion, ok := strings.CutPrefix(prefix, "/apis/"); ok {
+		r.Resource.Group = path.Dir(groupVersion)
+	}
+	if in.Body != nil {
+		defer in.Body.Close()
+		r.Body, err = io.ReadAll(in.Body)
+	}
+	if in.Method == http.MethodPost {
+		r.Verb, r.Name = "create", decode(r.Body).GetName()
+	} else if r.Name == "" {
+		r.Verb = "list"
+	}
+	return r, err
+}
