@@ -73,7 +73,8 @@ func IsPending(pod *corev1.Pod) bool {
 // NeedsStop reports whether the pod has containers that will not exit unless the pod is stopped.
 func NeedsStop(pod *corev1.Pod) bool {
 	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	return !ended && !hasStopDeadline(pod) && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !transfer.PushDone(pod))
+	return !ended && !hasStopDeadline(pod) && pod.DeletionTimestamp == nil &&
+		(!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !transfer.PushDone(pod))
 }
 
 // hasStopDeadline reports whether the controller has stopped the pod.

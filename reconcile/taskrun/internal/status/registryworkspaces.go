@@ -23,7 +23,8 @@ func readPush(pod *corev1.Pod) (report transfer.PushReport, _ *failure.Error) {
 	case terminated.ExitCode != 0 || json.Unmarshal([]byte(terminated.Message), &report) != nil:
 		return report, failure.Newf(crds.TaskRunReasonWorkspacePushFailed, "%s", transferError(container))
 	case !transfer.SavesWhenStopped(pod) && countSteps(pod) > 1 && anyStepReceivedSignal(pod):
-		return report, failure.Newf(crds.TaskRunReasonWorkspacePushFailed, "the workspace files are lost: a step may have run during %q", transfer.PushContainer)
+		return report, failure.Newf(crds.TaskRunReasonWorkspacePushFailed,
+			"the workspace files are lost: a step may have run during %q", transfer.PushContainer)
 	}
 	return report, nil
 }
@@ -55,7 +56,9 @@ func UnfinishedTransfer(pod *corev1.Pod) transfer.Unfinished {
 	pull := transfer.PullStatus(pod)
 	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
 	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") { // a PVC would have held the files
-		return transfer.Unfinished{Container: transfer.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC"}
+		return transfer.Unfinished{
+			Container: transfer.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
+		}
 	}
 	timedOut := pod.Status.Reason == "DeadlineExceeded"
 	if !transfer.UsedBy(pod) || pod.DeletionTimestamp != nil || pod.Status.Reason != "" && !timedOut || hasStopDeadline(pod) ||
