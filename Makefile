@@ -252,7 +252,7 @@ e2e-existing: ### e2e existing: run test/e2e on the devcluster in KUBECONFIG, wi
 e2e-fresh: ### e2e fresh: start a cluster, install this checkout and run the core tests (ONLY=pattern: these tests instead; KEEP=1)
 	@ONLY='$(value ONLY)' test/e2e/gate.sh e2e
 
-e2e-faults: ### e2e faults: inject faults between a real controller and a real cluster (SCENARIO=name, PLAN=plan, LIST=1)
+e2e-faults: ### e2e faults: inject the faults that the simulation cannot, such as TLS errors and an etcd restore (SCENARIO=name, LIST=1)
 	@test/e2efaults/faults.sh
 
 e2e-nodes: ### e2e nodes: test coscheduling with the real scheduler and three kwok nodes

@@ -5,127 +5,17 @@ package e2efaults
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/test/faultproxy"
 )
-
-// checkRecovery checks that the controller can complete a new run, and that its recorded requests violate no invariant.
-func (s *testEnv) checkRecovery() {
-	s.t.Helper()
-	s.create("afterwards", quick)
-	s.succeeds("afterwards")
-	s.sleep(time.Second) // also catch writes that follow the run's completion
-	for _, check := range []func() error{
-		s.everyRunHasEnded, s.noDuplicatePods, s.noWriteAfterCompletion, s.writesHavePreconditions, s.writesUnderALease, s.processesLive, s.nothingPanicked,
-	} {
-		s.must(check())
-	}
-}
-
-func (s *testEnv) everyRunHasEnded() error {
-	var list struct{ Items []crds.TaskRun }
-	if err := s.list(&list); err != nil {
-		return err
-	}
-	for _, run := range list.Items {
-		if why, over := reason(run); !over && run.DeletionTimestamp == nil {
-			return fmt.Errorf("lost (I2): run %s has not completed: %s", run.Name, why)
-		}
-	}
-	return nil
-}
-
-// noDuplicatePods checks that no run has two active pods, and that each run had the expected number of pods in total.
-func (s *testEnv) noDuplicatePods() error {
-	pods, err := s.cluster.core.Pods(s.ns).List(s.ctx, metav1.ListOptions{})
-	if err != nil {
-		return err
-	}
-	live := map[string]int{}
-	for i, pod := range pods.Items {
-		s.cluster.podRecorder.see(&pods.Items[i])
-		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
-			continue // a completed pod may belong to an earlier attempt
-		}
-		if live[runOf(pod.Name)]++; live[runOf(pod.Name)] > 1 {
-			return fmt.Errorf("duplicated (I1): run %s has two pods", runOf(pod.Name))
-		}
-	}
-	made := s.cluster.podRecorder.podCounts(s.ns)
-	for run, want := range s.podCounts {
-		if made[run] != want {
-			return fmt.Errorf("duplicated or lost (I3): %d pods were created for run %s, want %d", made[run], run, want)
-		}
-	}
-	return nil
-}
-
-func runOf(pod string) string {
-	name, _, _ := strings.Cut(pod, "-pod")
-	return name
-}
-
-// noWriteAfterCompletion checks that the controller never patched a TaskRun after completing it.
-func (s *testEnv) noWriteAfterCompletion() error {
-	for _, r := range s.replicas {
-		ended := map[types.NamespacedName]faultproxy.Exchange{}
-		for _, x := range r.proxy.Matching(faultproxy.Selector{Verb: "patch"}) {
-			if x.Resource != crds.ResourceTaskRuns || !x.Committed() {
-				continue
-			}
-			if x.Sent.Before(s.restoredAt) {
-				continue // the backup restore may have undone this write
-			}
-			end, over := ended[x.Key]
-			again := s.created[x.Key.Name] // the run may have been recreated with the same name
-			if over && !(end.Sent.Before(again) && x.Sent.After(again)) {
-				return fmt.Errorf("write after completion (I5): %s; the run was completed by %s", x, end)
-			}
-			delete(ended, x.Key)
-			if completesRun(x.Body) {
-				ended[x.Key] = x
-			}
-		}
-	}
-	return nil
-}
-
-// completesRun reports whether a patch sets status.completionTime. The completion time of a retried attempt is in
-// retriesStatus and does not count.
-func completesRun(patch []byte) bool {
-	var p struct {
-		Status struct {
-			CompletionTime *metav1.Time `json:"completionTime"`
-		} `json:"status"`
-	}
-	return json.Unmarshal(patch, &p) == nil && p.Status.CompletionTime != nil
-}
-
-// writesHavePreconditions checks that every TaskRun patch has a resourceVersion precondition, and every delete a
-// UID precondition.
-func (s *testEnv) writesHavePreconditions() error {
-	for _, r := range s.replicas {
-		for _, x := range r.proxy.Exchanges() {
-			switch {
-			case !faultproxy.IsWorkloadWrite(x.Request):
-			case x.Verb == "patch" && x.Resource == crds.ResourceTaskRuns && x.ResourceVersion == "":
-				return fmt.Errorf("patch without a resourceVersion precondition (I8): %s", x)
-			case x.Verb == "delete" && x.UID == "":
-				return fmt.Errorf("delete without a UID precondition (I8): %s", x)
-			}
-		}
-	}
-	return nil
-}
 
 // renewDeadline is the controller's default Lease renew deadline. slack is how long a request may take to reach
 // the proxy on a busy machine.
@@ -134,85 +24,171 @@ const (
 	slack         = 2 * time.Second
 )
 
-// writesUnderALease checks that every write was sent within the renew deadline of the last successful Lease renewal.
-func (s *testEnv) writesUnderALease() error {
-	if s.leaseless {
-		return nil
-	}
+// checkRecovery checks that the controller can complete a new run, and that the scenario violated no invariant.
+func (s *testEnv) checkRecovery() {
+	s.create("afterwards", quick)
+	s.succeeds("afterwards")
+	time.Sleep(time.Second) // also catch writes that follow the run's completion
+	s.checkRunsCompleted()
+	s.checkPodCounts()
+	s.checkExits()
 	for _, r := range s.replicas {
-		var renewed time.Time
-		for _, x := range r.proxy.Exchanges() {
-			if x.Resource == "leases" && x.Committed() {
-				renewed = x.Sent
-			}
-			if faultproxy.IsWorkloadWrite(x.Request) && x.Sent.Sub(renewed) > renewDeadline+slack {
-				return fmt.Errorf("written %v after the last renewal (I8): %s", x.Sent.Sub(renewed).Round(time.Millisecond), x)
-			}
-		}
+		s.checkNoWriteAfterCompletion(r)
+		s.checkWritesHoldTheLease(r)
+		s.checkNoPanic(r)
 	}
-	return nil
 }
 
-func (s *testEnv) processesLive() error {
+func (s *testEnv) checkRunsCompleted() {
+	runs, err := s.listRuns(s.ns)
+	s.must(err)
+	for _, run := range runs {
+		if !run.Status.Done() && run.DeletionTimestamp == nil {
+			s.t.Errorf("run %s has %s, want it to have completed (I2)", run.Name, run.Status.Succeeded())
+		}
+	}
+}
+
+// checkPodCounts checks that no run has two active pods, and that each run had the expected number of pods in total.
+func (s *testEnv) checkPodCounts() {
+	pods, err := s.cluster.CoreV1().Pods(s.ns).List(s.ctx, metav1.ListOptions{})
+	s.must(err)
+	active := map[string]int{}
+	for _, pod := range pods.Items {
+		s.pods.see(&pod)
+		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+			continue
+		}
+		if active[runOf(pod.Name)]++; active[runOf(pod.Name)] > 1 {
+			s.t.Errorf("run %s has two active pods, want at most one (I1)", runOf(pod.Name))
+		}
+	}
+	created := s.pods.podCounts(s.ns)
+	for run, want := range s.wantPods {
+		if created[run] != want {
+			s.t.Errorf("%d pods were created for run %s, want %d (I3)", created[run], run, want)
+		}
+	}
+}
+
+func runOf(pod string) string {
+	name, _, _ := strings.Cut(pod, "-pod")
+	return name
+}
+
+func (s *testEnv) checkExits() {
 	var exits []string
 	for _, r := range s.replicas {
-		for _, l := range r.unexpectedExits() {
-			exits = append(exits, r.name+": "+l.reason)
+		for _, p := range r.exitedProcesses() {
+			if !p.terminated.Load() {
+				exits = append(exits, r.name+": "+p.cmd.ProcessState.String())
+			}
 		}
 	}
 	if len(exits) > s.allowedExits {
-		return fmt.Errorf("%d controller processes exited unexpectedly, want at most %d: %s", len(exits), s.allowedExits, strings.Join(exits, ", "))
+		s.t.Errorf("%d controller processes exited unexpectedly, want at most %d: %q", len(exits), s.allowedExits, exits)
 	}
-	return nil
 }
 
-func (s *testEnv) nothingPanicked() error {
-	for _, r := range s.replicas {
-		log, err := os.ReadFile(r.log)
-		if err != nil {
-			return err
+// checkNoWriteAfterCompletion checks that a replica never patched a TaskRun after completing it.
+func (s *testEnv) checkNoWriteAfterCompletion(r *replica) {
+	completed := map[string]bool{}
+	for _, x := range r.proxy.Exchanges() {
+		undone := x.Sent.Before(s.restoredAt)
+		if x.Verb != "patch" || !strings.HasPrefix(x.Resource, crds.ResourceTaskRuns) || !x.Committed() || undone {
+			continue
 		}
-		for _, word := range []string{"panic:", "fatal error:", "DATA RACE"} {
-			if bytes.Contains(log, []byte(word)) {
-				return fmt.Errorf("%s in %s", word, r.log)
-			}
+		if completed[x.Name] {
+			s.t.Errorf("the controller sent %s, want no write to a completed run (I5)", x)
 		}
+		var patch struct {
+			Status struct{ CompletionTime string }
+		}
+		s.must(json.Unmarshal(x.Patch, &patch))
+		completed[x.Name] = patch.Status.CompletionTime != ""
 	}
-	return nil
 }
 
-// rate returns the most requested resource in a period, and its average request rate. It ignores Leases, which are
-// renewed on a timer, and Events, which are sent asynchronously.
-func (s *testEnv) rate(from, to time.Time) (resource string, perSecond float64) {
-	counts := map[string]int{}
-	for _, x := range s.proxy.Exchanges() {
-		if x.Sent.After(from) && x.Sent.Before(to) && x.Resource != "leases" && x.Resource != "events" {
-			counts[x.Resource]++
+// checkWritesHoldTheLease checks that every write was sent within the renew deadline of the last successful Lease renewal.
+func (s *testEnv) checkWritesHoldTheLease(r *replica) {
+	if s.leaseless {
+		return
+	}
+	var renewed time.Time
+	for _, x := range r.proxy.Exchanges() {
+		if x.Resource == "leases" && x.Committed() {
+			renewed = x.Sent
+		}
+		if isWorkloadWrite(x) && x.Sent.After(renewed.Add(renewDeadline+slack)) {
+			s.t.Errorf("the controller sent %s at %v, want no write over %v after its last renewal at %v (I8)", x, x.Sent, renewDeadline, renewed)
 		}
 	}
-	for r, n := range counts {
-		if rate := float64(n) / to.Sub(from).Seconds(); rate > perSecond {
-			resource, perSecond = r, rate
-		}
-	}
-	return resource, perSecond
 }
 
-// checkRequestRate fails if the controller sent over one request per second for any resource since the given time, allowing a small burst.
-func (s *testEnv) checkRequestRate(from time.Time) {
+// isWorkloadWrite reports whether a request writes a run or a pod.
+func isWorkloadWrite(x faultproxy.Exchange) bool {
+	resource, _, _ := strings.Cut(x.Resource, "/")
+	return x.IsWrite() && slices.Contains([]string{"pipelineruns", "taskruns", "pods"}, resource)
+}
+
+func (s *testEnv) checkNoPanic(r *replica) {
+	log, err := os.ReadFile(r.logFile)
+	s.must(err)
+	for _, text := range []string{"panic:", "fatal error:", "DATA RACE"} {
+		if bytes.Contains(log, []byte(text)) {
+			s.t.Errorf("%s contains %q", r.logFile, text)
+		}
+	}
+}
+
+// checkRequestRate fails if the controller has exceeded a rate of requests per second, plus a burst, for any resource since the given
+// time. It ignores Leases, which are renewed on a timer, and Events, which are sent asynchronously.
+func (s *testEnv) checkRequestRate(from time.Time, perSecond, burst int) {
 	s.t.Helper()
-	const atFirst = 6
-	lasted := time.Since(from)
-	resource, perSecond := s.rate(from, time.Now())
-	if n := perSecond * lasted.Seconds(); n > lasted.Seconds()+atFirst {
-		s.fatalf("during an outage of %v, the controller sent %.0f requests for %s (I11)", lasted.Round(time.Second), n, resource)
+	counts := map[string]int{}
+	for _, x := range s.exchangesSince(from) {
+		if resource, _, _ := strings.Cut(x.Resource, "/"); resource != "leases" && resource != "events" {
+			counts[resource]++
+		}
+	}
+	elapsed := time.Since(from)
+	limit := int(float64(perSecond)*elapsed.Seconds()) + burst
+	for resource, n := range counts {
+		if n > limit {
+			s.t.Errorf("the controller sent %d requests for %s in %v, want at most %d (I11)", n, resource, elapsed.Round(time.Second), limit)
+		}
 	}
 }
 
-func (s *testEnv) list(into any) error {
-	raw, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Do(s.ctx).Raw()
-	if err != nil {
-		return err
+// checkBackoff fails if the controller retried a request that got HTTP 403 too often to have used exponential backoff.
+func (s *testEnv) checkBackoff(from time.Time) {
+	s.t.Helper()
+	const limit = 18
+	counts := map[faultproxy.Request]int{}
+	for _, x := range s.exchangesSince(from) {
+		if x.Code == 403 {
+			counts[x.Request]++
+		}
 	}
-	return json.Unmarshal(raw, into)
+	for request, n := range counts {
+		if n > limit {
+			s.t.Errorf("the forbidden request %v was sent %d times in %v, want at most %d (I11)", request, n, time.Since(from).Round(time.Second), limit)
+		}
+	}
+}
+
+// checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run must report the error,
+// retry at a low rate, and succeed after lift removes the cause.
+func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
+	s.t.Helper()
+	from := time.Now()
+	s.create("a", quick)
+	s.awaitStatusCode(from, code)
+	time.Sleep(10 * time.Second)
+	if run := s.mustGet("a"); run.IsDone() || run.Succeeded().Reason == "" || !strings.Contains(run.Succeeded().Message, message) {
+		s.t.Fatalf("the pod is rejected and the run has %+v, want a pending run that reports %q", run.Succeeded(), message)
+	}
+	s.checkRequestRate(from, 3, 0)
+	lift()
+	s.succeeds("a")
 }

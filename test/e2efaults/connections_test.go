@@ -3,107 +3,121 @@
 package e2efaults
 
 import (
-	"os/exec"
+	"os"
+	"slices"
 	"time"
 
 	"millrace/crds"
 	"millrace/test/faultproxy"
 )
 
-// connections returns the scenarios with TCP-level faults.
-func connections() []scenario {
-	return []scenario{
-		{name: "connection-refused-for-60-s", numbers: []int{11, 14}, try: refused, long: true},
-		{name: "connection-refused-for-60-s-no-lease", numbers: []int{11}, try: refusedWithoutLease, long: true},
-		{name: "half-open-connection-found-by-pings", numbers: []int{5}, try: halfOpen(60 * time.Second), long: true},
-		{name: "half-open-connection-of-http-1", numbers: []int{5}, try: halfOpenWithoutPings, long: true},
-		{name: "black-hole-for-60-s", numbers: []int{11, 14}, try: blackHole, long: true},
-		{name: "every-connection-reset-ten-times", numbers: []int{2}, try: resets},
-	}
-}
-
-// refused makes the API server unreachable for 60 s. The controller loses its Lease and may exit many times,
-// because the test restarts it without the kubelet's backoff.
+// refused makes the API server unreachable for a minute. The controller loses its Lease and cannot start again until then.
 func refused(s *testEnv) {
-	s.allowedExits = 1000
-	refuseForAMinute(s)
-}
-
-func refuseForAMinute(s *testEnv) {
+	s.allowedExits = manyExits
 	s.start()
-	s.create("a", sleep15s)
-	s.awaitRunning("a")
+	s.createRunning("a", sleeps(15))
 	s.must(s.proxy.RefuseConnections())
 	s.create("b", quick)
-	s.sleep(60 * time.Second)
+	time.Sleep(time.Minute)
 	s.must(s.proxy.AcceptConnections())
+	s.succeeds("a", "b")
+}
+
+// halfOpenHTTP2 expects pings to detect a half-open connection. client-go pings after 30 s and waits 15 s for the reply.
+func halfOpenHTTP2(s *testEnv) { s.checkHalfOpen(time.Minute) }
+
+// halfOpenHTTP1 expects the reflector's timeout for a silent watch to detect a half-open connection.
+func halfOpenHTTP1(s *testEnv) {
+	s.env = append(s.env, "DISABLE_HTTP2=1")
+	s.checkHalfOpen(90*time.Second + slack)
+}
+
+// checkHalfOpen drops all traffic on existing connections. The controller must reopen its watches within the limit.
+func (s *testEnv) checkHalfOpen(limit time.Duration) {
+	s.startWithoutLease()
+	s.createRunning("a", sleeps(15))
+	from := time.Now()
+	s.proxy.Silence()
+	s.awaitWatch(crds.ResourceTaskRuns, from, limit)
+	s.awaitWatch("pods", from, limit)
 	s.succeeds("a")
-	s.succeeds("b")
-	s.checkRecovery()
 }
 
-// withoutLease disables leader election. The controller then survives long outages, which tests the recovery of
-// its reflectors.
-func (s *testEnv) withoutLease(env ...string) {
-	s.leaseless = true
-	with := s.command
-	s.command = func() *exec.Cmd {
-		cmd := with()
-		cmd.Args = append(cmd.Args, "--leader-elect=false")
-		cmd.Env = append(cmd.Env, env...)
-		return cmd
-	}
-}
-
-func refusedWithoutLease(s *testEnv) {
-	s.withoutLease()
-	refuseForAMinute(s)
-}
-
-// halfOpen silently drops all traffic on existing connections, while new ones work. The controller must detect
-// this and reopen its watches within the given time.
-func halfOpen(found time.Duration, env ...string) func(*testEnv) {
-	return func(s *testEnv) {
-		s.withoutLease(env...)
-		s.start()
-		s.create("a", sleep15s)
-		s.awaitRunning("a")
-		from := time.Now()
-		s.proxy.Silence(false)
-		s.awaitRequest(from, found, faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns})
-		s.awaitRequest(from, found, faultproxy.Selector{Verb: "watch", Resource: "pods"})
-		s.succeeds("a")
-		s.checkRecovery()
-	}
-}
-
-func halfOpenWithoutPings(s *testEnv) {
-	halfOpen(90*time.Second+slack, "DISABLE_HTTP2=1")(s)
-}
-
-// blackHole silently drops all traffic for 60 s, on both existing and new connections.
+// blackHole drops all traffic for a minute, on both existing and new connections. The leader must exit meanwhile.
 func blackHole(s *testEnv) {
 	s.allowedExits = 10
 	s.start()
-	s.create("a", sleep15s)
-	s.awaitRunning("a")
-	s.proxy.Silence(true)
+	s.createRunning("a", sleeps(15))
+	leader, from := s.current(), time.Now()
+	s.proxy.BlackHole()
 	s.create("b", quick)
-	s.sleep(60 * time.Second)
+	s.awaitExit(leader)
+	time.Sleep(time.Until(from.Add(time.Minute)))
 	s.must(s.proxy.AcceptConnections())
 	s.proxy.Reset()
-	s.succeeds("a")
-	s.succeeds("b")
-	s.checkRecovery()
+	s.succeeds("a", "b")
 }
 
 func resets(s *testEnv) {
 	s.start()
-	s.create("a", slow(5))
+	s.create("a", sleeps(5))
 	for range 10 {
 		s.proxy.Reset()
-		s.sleep(time.Second)
+		time.Sleep(time.Second)
 	}
 	s.succeeds("a")
-	s.checkRecovery()
+}
+
+// createResponseLost resets the connection after the API server has created a run's pod. The run must not get a second pod.
+func createResponseLost(s *testEnv) {
+	s.start()
+	injected := make(chan struct{})
+	s.proxy.BeforeResponse(s.podCreation(), func() {
+		s.proxy.Reset()
+		close(injected)
+	})
+	s.create("a", quick)
+	s.succeeds("a")
+	select {
+	case <-injected:
+	default:
+		s.t.Error("run a succeeded, but the proxy saw no request to create its pod")
+	}
+}
+
+// podCreation is the request that creates a pod in the scenario's namespace.
+func (s *testEnv) podCreation() faultproxy.Request {
+	return faultproxy.Request{Verb: "create", Resource: "pods", Namespace: s.ns}
+}
+
+// certificateExpired checks that the controller rejects an expired API server certificate and recovers once it is
+// renewed. The controller may lose its Lease in the meantime.
+func certificateExpired(s *testEnv) {
+	s.allowedExits = manyExits
+	s.start()
+	s.createRunning("a", sleeps(15))
+	s.must(s.proxy.Present(s.proxy.CA, time.Now().Add(-time.Minute)))
+	s.proxy.Reset()
+	s.create("b", quick)
+	time.Sleep(20 * time.Second)
+	s.wantNoStatus("b", "the API server's certificate has expired")
+	s.must(s.proxy.Present(s.proxy.CA, time.Now().Add(time.Hour)))
+	s.succeeds("a", "b")
+}
+
+// caRotated adds a new CA to the controller's CA file, waits for the reload, and then switches the server to a
+// certificate from that CA. The controller must keep working without a restart.
+func caRotated(s *testEnv) {
+	s.start()
+	s.createRunning("a", sleeps(400))
+	next, err := faultproxy.NewCA()
+	s.must(err)
+	s.must(os.WriteFile(s.caFile, slices.Concat(s.proxy.CA.PEM(), next.PEM()), 0o600))
+	time.Sleep(5*time.Minute + 10*time.Second) // client-go reloads the CA file every five minutes
+	s.must(s.proxy.Present(next, time.Now().Add(time.Hour)))
+	from := time.Now()
+	s.proxy.Reset()
+	s.create("b", quick)
+	s.awaitWatch(crds.ResourceTaskRuns, from, waitLimit)
+	s.succeeds("a", "b")
 }

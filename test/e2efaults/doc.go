@@ -1,27 +1,25 @@
-// Package e2efaults injects faults between the real controller and a real cluster, and checks that
-// the controller recovers.
+// Package e2efaults checks that the controller recovers from the faults that the simulation cannot inject: those of
+// real connections, certificates, processes, clocks, admission plugins and etcd.
 //
 //	devcluster ◀──TLS── faultproxy ◀──TLS, HTTP/2── .build/bin/millrace
-//	     ▲                  ▲  plan, exchanges          ▲ kill, stop, restart
+//	     ▲                  ▲  refuse, reset, silence   ▲ signal, restart
 //	     └──────────────────┴──────── scenario ─────────┘
 //
-// Each scenario has its own namespace, copy of the shipped RBAC rules, proxy and controller, which
-// selects its runs by spec.managedBy. Scenarios run in parallel unless they break the cluster itself.
+// scenarios_test.go lists the scenarios, each with the reason why it needs a real cluster. Add any other fault to
+// test/simulation, which runs in virtual time and checks more invariants.
 //
-//	make e2e-faults                        all scenarios, in a temporary cluster
-//	make e2e-faults SCENARIO=node-lost     the scenarios that match a pattern
-//	make e2e-faults LIST=1                 their names and fault numbers
-//	make e2e-faults PLAN='seed=1 workload="one step" crash=3:unanswered'
+//	make e2e WHAT=faults                  all scenarios, in a temporary cluster
+//	make e2e WHAT=faults SCENARIO=token   the scenarios that match a pattern
+//	make e2e WHAT=faults LIST=1           their names and reasons
 //
-// PLAN takes a simulation plan (see [millrace/test/simulation.ParsePlan]) and expects
-// the same outcome; testdata/words.sh interprets its steps. Workloads with several namespaces,
-// several replicas or pod faults run only in the simulation.
+// Each scenario has its own namespace, copy of the shipped RBAC rules, proxy and controller, which selects its runs by
+// spec.managedBy. The controller is a local process, so a test can signal it, and it is restarted as a kubelet would
+// restart it.
 //
-// The controller is a local process, so a test can signal it, and it is restarted as a kubelet
-// would restart it. checks_test.go ends every scenario with these checks: a new run succeeds; all runs have
-// their expected outcomes and pods (invariants I1, I2, I3); no completed run is written to (I5); writes have
-// preconditions and come from the Lease holder (I8); and no controller exited unexpectedly. timeline.txt, beside the
-// controller's log, lists the requests.
+// Every scenario ends with the checks in checks_test.go: a new run succeeds; all runs have completed with the expected
+// number of pods (invariants I1, I2, I3); no completed run is written to (I5); writes come from the Lease holder (I8);
+// and no controller exited unexpectedly. The controller's log and timeline.txt, which lists its requests, are saved in
+// .build/e2e-faults.
 //
 // # Limits
 //

@@ -4,26 +4,19 @@ package e2efaults
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/test/faultproxy"
+	"millrace/test/util/testcluster"
 )
 
 // A testEnv holds one scenario's resources: a namespace, a controller that handles only the scenario's runs, and a
@@ -32,374 +25,128 @@ type testEnv struct {
 	*replica // the controller replica that every scenario has
 
 	t        *testing.T
-	ctx      context.Context //nolint:containedctx // the test's context
-	cluster  *cluster
+	ctx      context.Context      //nolint:containedctx // the test's context
+	cluster  *testcluster.Cluster // bypasses the proxy
+	pods     *podRecorder
 	ns       string
-	dir      string
+	dir      string // holds the logs and the controller's credentials
 	replicas []*replica
-	parts    sync.WaitGroup
-	stop     context.CancelFunc
+	started  time.Time
 
-	podCounts    map[string]int       // the expected number of pods, by run name
-	created      map[string]time.Time // when each run name was last created
-	allowedExits int                  // how many times the controller may exit without being signalled
-	leaseless    bool                 // leader election is disabled
-	restoredAt   time.Time            // when the etcd backup was restored
-	failed       string               // the scenario's failure message
-	began        time.Time
+	wantPods     map[string]int // the expected number of pods, by run name
+	allowedExits int            // how many times the controller may exit without being signalled
+	leaseless    bool           // leader election is disabled
+	restoredAt   time.Time      // when the etcd backup was restored
 }
 
-// waitLimit is the default timeout of a wait. It is long enough for a busy machine.
-const waitLimit = 4 * time.Minute
+const (
+	// waitLimit is the default timeout of a wait. It is long enough for a busy machine.
+	waitLimit = 4 * time.Minute
+	// propagationDelay is how long the API server may take to enforce a new role, LimitRange or webhook configuration.
+	propagationDelay = 2 * time.Second
+	// manyExits allows a controller to exit throughout an outage. The test restarts it without the kubelet's backoff.
+	manyExits = 1000
+)
 
-func newTestEnv(t *testing.T, c *cluster, name string) *testEnv {
+// logDirectory returns the directory of a scenario's logs, relative to the repository's root.
+func logDirectory(scenario string) string { return filepath.Join(".build/e2e-faults", scenario) }
+
+func newTestEnv(t *testing.T, name string, cluster *testcluster.Cluster, pods *podRecorder) *testEnv {
 	t.Helper()
-	ctx, stop := context.WithCancel(t.Context())
-	s := &testEnv{t: t, ctx: ctx, stop: stop, cluster: c, ns: "f-" + name, dir: filepath.Join(c.root, ".build/e2e-faults", name),
-		podCounts: map[string]int{}, created: map[string]time.Time{}, began: time.Now()}
+	s := &testEnv{t: t, ctx: t.Context(), cluster: cluster, pods: pods, started: time.Now(), wantPods: map[string]int{}}
+	var err error
+	s.dir, err = filepath.Abs(filepath.Join(root, logDirectory(name)))
+	s.must(err)
 	s.must(os.RemoveAll(s.dir))
 	s.must(os.MkdirAll(s.dir, 0o755))
-	s.must(c.createNamespace(ctx, s.ns))
-	t.Cleanup(s.tearDown)
-	s.replica = s.newReplica("a")
-	s.eventually("the namespace's default ServiceAccount", func() bool {
-		_, err := c.core.ServiceAccounts(s.ns).Get(ctx, "default", metav1.GetOptions{})
-		return err == nil
+	s.ns, err = cluster.CreateNamespace(s.ctx, metav1.ObjectMeta{GenerateName: fmt.Sprintf("%.40s-", name)})
+	s.must(err)
+	t.Cleanup(func() {
+		if os.Getenv("KEEP") != "1" {
+			s.must(cluster.DeleteNamespace(s.ctx, s.ns))
+		}
 	})
+	s.copyRBAC()
+	t.Cleanup(s.writeTimeline)
+	s.replica = s.newReplica("a")
 	return s
 }
 
-// newReplica creates a replica and starts its proxy, but not its controller process.
-func (s *testEnv) newReplica(name string) *replica {
+// copyRBAC gives the scenario its own copy of the shipped RBAC objects, so that it can change permissions without
+// affecting the others.
+func (s *testEnv) copyRBAC() {
 	s.t.Helper()
-	r, err := newReplica(s.cluster, s.dir, s.ns, name)
+	shipped, err := os.ReadFile(filepath.Join(root, "manifests/base/rbac.yaml"))
 	s.must(err)
-	s.giveToken(r, nil)
-	s.parts.Go(func() {
-		if err := r.proxy.Run(s.ctx); err != nil {
-			s.t.Errorf("%v", err)
-		}
-	})
-	s.replicas = append(s.replicas, r)
-	return r
+	rename := strings.NewReplacer("namespace: "+testcluster.SystemNamespace, "namespace: "+s.ns, "name: millrace-", "name: "+s.ns+"-")
+	s.createObjects(rename.Replace(string(shipped)))
 }
 
-// giveToken writes a new ServiceAccount token to the replica's token file, optionally bound to an object.
-func (s *testEnv) giveToken(r *replica, to *authenticationv1.BoundObjectReference) {
+// account returns the name of the scenario's copy of the controller's ServiceAccount and of its ClusterRole for runs.
+func (s *testEnv) account() string { return s.ns + "-controller" }
+
+// createObjects creates the objects of a manifest, and deletes them when the scenario ends.
+func (s *testEnv) createObjects(manifest string) {
 	s.t.Helper()
-	lasts := int64(3600)
-	token, err := s.cluster.core.ServiceAccounts(s.ns).CreateToken(s.ctx, account,
-		&authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: &lasts, BoundObjectRef: to}}, metav1.CreateOptions{})
+	s.kubectl(manifest, "create", "-f", "-")
+	s.t.Cleanup(func() { s.kubectl(manifest, "delete", "--ignore-not-found", "--wait=false", "-f", "-") })
+}
+
+// kubectl runs kubectl in the scenario's namespace. It also works in a cleanup function.
+func (s *testEnv) kubectl(stdin string, args ...string) {
+	s.t.Helper()
+	_, err := s.cluster.Kubectl(context.WithoutCancel(s.ctx), stdin, append(args, "--namespace", s.ns)...)
 	s.must(err)
-	s.must(os.WriteFile(r.token, []byte(token.Status.Token), 0o600))
 }
 
-// begin starts a replica's process without waiting for anything.
-func (s *testEnv) begin(r *replica) {
-	s.parts.Go(func() {
-		if err := r.supervise(s.ctx); err != nil {
-			s.t.Errorf("%v", err)
-		}
-	})
-}
-
-// start starts the first replica, and waits until it is the leader and its caches have synced.
-func (s *testEnv) start() {
-	s.t.Helper()
-	s.begin(s.replica)
-	s.ready(s.replica)
-}
-
-func (s *testEnv) ready(r *replica) {
-	s.t.Helper()
-	s.eventually("the controller to become the leader and sync its caches", func() bool {
-		code, _ := r.get(s.ctx, "/readyz")
-		return code == 200 && (s.leaseless || s.holder() == s.ns+"-"+r.name)
-	})
-}
-
-func (s *testEnv) holder() string {
-	lease, err := s.cluster.leases.Leases(s.ns).Get(s.ctx, "millrace-controller", metav1.GetOptions{})
-	if err != nil || lease.Spec.HolderIdentity == nil {
-		return ""
-	}
-	return *lease.Spec.HolderIdentity
-}
-
-// tearDown stops the scenario's processes and, unless KEEP=1, deletes its namespace.
-func (s *testEnv) tearDown() {
-	s.writeTimeline()
-	s.stop()
-	s.parts.Wait()
-	if os.Getenv("KEEP") == "1" {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.ctx), 30*time.Second)
-	defer cancel()
-	if err := s.cluster.deleteNamespace(ctx, s.ns); err != nil {
-		s.t.Logf("cleaning up: %v", err)
-	}
-}
-
-// writeTimeline saves the scenario's requests, process exits and TaskRuns in timeline.txt, next to the
-// controller's logs.
+// writeTimeline saves the scenario's requests, process exits and TaskRuns in timeline.txt.
 func (s *testEnv) writeTimeline() {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s\n%s\n\n", s.ns, s.failed)
 	for _, r := range s.replicas {
 		for _, x := range r.proxy.Exchanges() {
-			fmt.Fprintf(&text, "%8.3f  %s\n", x.Sent.Sub(s.began).Seconds(), x)
+			fmt.Fprintf(&text, "%8.3f  %s: %s\n", x.Sent.Sub(s.started).Seconds(), r.name, x)
 		}
-		for _, l := range r.history {
-			fmt.Fprintf(&text, "%s: began %.3f, ended %.3f: %s\n", r.name, l.began.Sub(s.began).Seconds(), l.ended.Sub(s.began).Seconds(), l.reason)
+		for _, p := range r.exitedProcesses() {
+			fmt.Fprintf(&text, "%8.3f  %s: %s\n", p.exitedAt.Sub(s.started).Seconds(), r.name, p.cmd.ProcessState)
 		}
 	}
-	runs, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Do(context.WithoutCancel(s.ctx)).Raw()
+	runs, err := s.cluster.Tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Do(context.WithoutCancel(s.ctx)).Raw()
 	fmt.Fprintf(&text, "\n%s %v\n", runs, err)
-	if err := os.WriteFile(filepath.Join(s.dir, "timeline.txt"), []byte(text.String()), 0o600); err != nil {
-		s.t.Log(err)
-	}
+	s.must(os.WriteFile(filepath.Join(s.dir, "timeline.txt"), []byte(text.String()), 0o600))
 }
 
 func (s *testEnv) must(err error) {
 	s.t.Helper()
 	if err != nil {
-		s.fatalf("%v", err)
+		s.t.Fatal(err)
 	}
-}
-
-func (s *testEnv) fatalf(format string, args ...any) {
-	s.t.Helper()
-	s.failed = fmt.Sprintf(format, args...)
-	s.t.Fatal(s.failed)
 }
 
 // eventually polls a condition, and fails the scenario if it is still false after waitLimit.
-func (s *testEnv) eventually(what string, is func() bool) {
+func (s *testEnv) eventually(what string, done func() bool) {
 	s.t.Helper()
-	s.within(waitLimit, what, is)
+	testcluster.Eventually(s.t, waitLimit, what, done)
 }
 
-func (s *testEnv) within(limit time.Duration, what string, is func() bool) {
+// awaitStatusCode waits until a request sent after the given time gets an HTTP status.
+func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	s.t.Helper()
-	poll := time.NewTicker(time.Second / 4)
-	defer poll.Stop()
-	for end := time.After(limit); !is(); {
-		select {
-		case <-poll.C:
-		case <-end:
-			s.fatalf("timed out after %v waiting for %s", limit, what)
-		case <-s.ctx.Done():
-			s.fatalf("interrupted, waiting for %s", what)
-		}
-	}
-}
-
-// sleep waits for d, or until the scenario is cancelled.
-func (s *testEnv) sleep(d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-s.ctx.Done():
-	}
-}
-
-// create creates a TaskRun from a YAML spec, and records that it should get exactly one pod.
-func (s *testEnv) create(name, spec string) { s.t.Helper(); s.createIn(s.ns, name, spec) }
-
-func (s *testEnv) createIn(ns, name, spec string) {
-	s.t.Helper()
-	run := fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: %s}, spec: {managedBy: %s, %s}}`, name, s.ns, spec)
-	s.created[name] = time.Now()
-	s.post(ns, crds.ResourceTaskRuns, run)
-	s.podCounts[name] = 1
-}
-
-func (s *testEnv) post(ns, resource, text string) {
-	s.t.Helper()
-	body, err := yaml.YAMLToJSON([]byte(text))
-	s.must(err)
-	s.must(s.cluster.tekton.Post().Namespace(ns).Resource(resource).Body(body).Do(s.ctx).Error())
-}
-
-// TaskRun specs that the scenarios share.
-const (
-	quick = `taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`
-	fails = `taskSpec: {steps: [{name: s, image: busybox, script: "exit 3"}]}`
-	// fromTask is a TaskRun spec that refers to a labelled Task. The controller makes one extra write to copy the labels to the run.
-	fromTask = `taskRef: {name: labelled}`
-)
-
-// sleep15s is a TaskRun spec for faults that are injected while the step runs. On a busy machine, a shorter step
-// could complete before the test sees it start.
-const sleep15s = `taskSpec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}`
-
-// slow returns a TaskRun spec whose step sleeps for the given number of seconds.
-func slow(seconds int) string {
-	return fmt.Sprintf(`taskSpec: {steps: [{name: s, image: busybox, script: "sleep %d"}]}`, seconds)
-}
-
-// createTask creates the Task that fromTask refers to. Its step sleeps long enough to be seen running.
-func (s *testEnv) createTask() {
-	s.t.Helper()
-	s.post(s.ns, crds.ResourceTasks, `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: labelled, labels: {of: task}}, `+
-		`spec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}}`)
-}
-
-func (s *testEnv) get(name string) (crds.TaskRun, error) {
-	var run crds.TaskRun
-	raw, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Do(s.ctx).Raw()
-	if err != nil {
-		return run, err
-	}
-	return run, json.Unmarshal(raw, &run)
-}
-
-func (s *testEnv) mustGet(name string) crds.TaskRun {
-	s.t.Helper()
-	run, err := s.get(name)
-	s.must(err)
-	return run
-}
-
-// reason returns the reason of a run's Succeeded condition, and whether the run has completed.
-func reason(run crds.TaskRun) (string, bool) {
-	for _, c := range run.Status.Conditions {
-		if c.Type == "Succeeded" {
-			return c.Reason, c.Status != corev1.ConditionUnknown
-		}
-	}
-	return "", false
-}
-
-// until waits for a TaskRun to satisfy a condition. It fails if the run completes without doing so.
-func (s *testEnv) until(name, what string, is func(crds.TaskRun) bool) crds.TaskRun {
-	s.t.Helper()
-	var last crds.TaskRun
-	var failure error
-	end := time.Now().Add(waitLimit)
-	for {
-		run, err := s.get(name)
-		if failure = err; err == nil {
-			if last = run; is(run) {
-				return run
-			}
-			if why, over := reason(run); over {
-				s.fatalf("waiting for run %s to be %s, but it completed with %s: %+v", name, what, why, run.Status.Conditions)
-			}
-		}
-		if time.Now().After(end) {
-			s.fatalf("timed out after %v waiting for run %s to be %s: %v, %+v", waitLimit, name, what, failure, last.Status.Conditions)
-		}
-		if s.sleep(time.Second / 4); s.ctx.Err() != nil {
-			s.fatalf("interrupted, waiting for run %s to be %s", name, what)
-		}
-	}
-}
-
-func (s *testEnv) ends(name, with string) {
-	s.t.Helper()
-	s.until(name, with, func(run crds.TaskRun) bool {
-		why, over := reason(run)
-		return over && why == with
+	s.eventually(fmt.Sprint("the API server to respond with ", code), func() bool {
+		return slices.ContainsFunc(s.exchangesSince(from), func(x faultproxy.Exchange) bool { return x.Code == code })
 	})
 }
 
-func (s *testEnv) succeeds(name string) { s.t.Helper(); s.ends(name, "Succeeded") }
-
-// awaitRunning waits until the TaskRun's status shows that its first step is running.
-func (s *testEnv) awaitRunning(name string) crds.TaskRun {
+// awaitWatch waits until the controller has opened a new watch of a resource, within a limit that starts at from.
+func (s *testEnv) awaitWatch(resource string, from time.Time, limit time.Duration) {
 	s.t.Helper()
-	return s.until(name, "running its step", func(run crds.TaskRun) bool {
-		return len(run.Status.Steps) > 0 && run.Status.Steps[0].Running != nil
+	testcluster.Eventually(s.t, time.Until(from.Add(limit)), "a new watch of "+resource, func() bool {
+		return slices.ContainsFunc(s.exchangesSince(from), func(x faultproxy.Exchange) bool {
+			return x.Verb == "watch" && x.Resource == resource && x.Code == 200
+		})
 	})
 }
 
-func (s *testEnv) patch(name, patch string) error {
-	return s.cluster.tekton.Patch(types.MergePatchType).Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Body([]byte(patch)).Do(s.ctx).Error()
+// exchangesSince returns the requests that the first replica sent after the given time.
+func (s *testEnv) exchangesSince(from time.Time) []faultproxy.Exchange {
+	return slices.DeleteFunc(s.proxy.Exchanges(), func(x faultproxy.Exchange) bool { return x.Sent.Before(from) })
 }
-
-func (s *testEnv) deleteRun(name string) {
-	s.t.Helper()
-	s.must(s.cluster.tekton.Delete().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Do(s.ctx).Error())
-}
-
-func (s *testEnv) deletePod(run string) {
-	s.t.Helper()
-	now := int64(0)
-	err := s.cluster.core.Pods(s.ns).Delete(s.ctx, run+"-pod", metav1.DeleteOptions{GracePeriodSeconds: &now})
-	if !apierrors.IsNotFound(err) {
-		s.must(err)
-	}
-}
-
-// awaitPodDeleted waits until the pod no longer exists.
-func (s *testEnv) awaitPodDeleted(pod string) {
-	s.t.Helper()
-	s.eventually("pod "+pod+" to be gone", func() bool {
-		_, err := s.cluster.core.Pods(s.ns).Get(s.ctx, pod, metav1.GetOptions{})
-		return apierrors.IsNotFound(err)
-	})
-}
-
-// annotate patches a TaskRun's annotations 20 times per second until stop is closed.
-func (s *testEnv) annotate(run string, stop <-chan struct{}) {
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for n := 0; ; n++ {
-		select {
-		case <-stop:
-			return
-		case <-tick.C:
-			s.patch(run, fmt.Sprintf(`{"metadata":{"annotations":{"n":"%d"}}}`, n)) //nolint:errcheck // a failed patch is retried 50 ms later
-		}
-	}
-}
-
-// plan activates faults. The returned function deactivates them, and fails the scenario if any was never injected.
-func (s *testEnv) plan(faults ...faultproxy.Fault) (endFaults func()) {
-	end := s.proxy.Plan(faults...)
-	return func() {
-		s.t.Helper()
-		for i, hits := range end() {
-			if hits == 0 {
-				s.fatalf("the fault was never injected: %s", faults[i].On)
-			}
-		}
-	}
-}
-
-// awaitFault waits until the proxy has injected the named fault.
-func (s *testEnv) awaitFault(fault string) {
-	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.ctx, waitLimit)
-	defer cancel()
-	err := s.proxy.Await(ctx, func(all []faultproxy.Exchange) bool {
-		return slices.ContainsFunc(all, func(x faultproxy.Exchange) bool { return strings.Contains(x.Fault, fault) })
-	})
-	if err != nil {
-		s.fatalf("timed out waiting for the fault to be injected: %s", fault)
-	}
-}
-
-// awaitRequest waits for a matching request that was sent after the given time and got HTTP 200.
-func (s *testEnv) awaitRequest(from time.Time, within time.Duration, on faultproxy.Selector) {
-	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.ctx, time.Until(from.Add(within)))
-	defer cancel()
-	err := s.proxy.Await(ctx, func(all []faultproxy.Exchange) bool {
-		return slices.ContainsFunc(all, func(x faultproxy.Exchange) bool { return x.Sent.After(from) && on.Matches(x.Request) && x.Code == 200 })
-	})
-	if err != nil {
-		s.fatalf("no request %s succeeded within %v", on, within)
-	}
-}
-
-// awaitExit waits for a controller process to exit, and returns it.
-func (s *testEnv) awaitExit(r *replica, l *process) *process {
-	s.t.Helper()
-	s.eventually("a process of replica "+r.name+" to end", l.over)
-	return l
-}
-
-// kill sends SIGKILL to the first controller replica.
-func (s *testEnv) kill() { s.signal(syscall.SIGKILL) }

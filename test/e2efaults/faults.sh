@@ -2,7 +2,7 @@
 # make e2e WHAT=faults: starts a temporary cluster, runs the controller outside it, and injects faults between the two.
 #   KEEP=1          keep the cluster for the next call
 #   SCENARIO=NAME   only the scenarios whose names match
-#   PLAN=TEXT       only this plan of the simulation
+#   LIST=1          print the scenarios without running them
 #   AT_ONCE=12      how many independent scenarios run in parallel
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -11,11 +11,7 @@ unset KUBECONFIG # never use the developer's cluster
 export NAME=faults PORT=${PORT:-7543} AUDIT=0
 program=$PWD/.build/bin/millrace tests=$PWD/.build/bin/e2efaults.test
 
-build() {
-  make build
-  build_jumping
-  go test -c -tags e2e -o "$tests" ./test/e2efaults
-}
+[ -z "${PLAN:-}" ] || die "make e2e WHAT=faults does not support PLAN; replay the plan in the simulation with: PLAN='$PLAN' make sim"
 
 # build_jumping builds a controller whose clock the tests can shift without changing the machine's clock.
 # It patches the time package, so the first build recompiles everything and takes a few minutes.
@@ -52,22 +48,23 @@ cluster() {
 }
 
 title "Building the controller and the tests"
-build
+go test -c -tags e2e -o "$tests" ./test/e2efaults
 if [ "${LIST:-}" = 1 ]; then
   "$tests" -list
   exit
 fi
+selected=$("$tests" -list | cut -d' ' -f1 | grep -E -- "${SCENARIO:-.}") ||
+  die "no scenario matches '${SCENARIO:-}'; LIST=1 lists them, and make sim injects the other faults in test/simulation/README.md"
 [ "$(id -u)" = 0 ] || die "starting a cluster needs root"
+make build
+[[ $selected != *clock-jumps* ]] || build_jumping
 trap clean_up EXIT
 title "Starting the cluster"
 cluster
 title "Scenarios"
-run=.
-[ -z "${SCENARIO:-}" ] || run="TestFaults/($SCENARIO)"
-[ -z "${PLAN:-}" ] || run=TestAPlan
 log=.build/e2e-faults.log
 status=0
-(cd test/e2efaults && CLUSTER=$PWD/../../devcluster/.state/faults PROGRAM=$program IMAGE=$image PLAN=${PLAN:-} \
-  "$tests" -test.timeout 0 -test.parallel 1000 -at-once "${AT_ONCE:-12}" -test.run "$run") | tee "$log" || status=$?
+(cd test/e2efaults && FAULTS_KUBECONFIG=$KUBECONFIG PROGRAM=$program IMAGE=$image \
+  "$tests" -test.timeout 0 -test.parallel "${AT_ONCE:-12}" -test.run "TestFaults/(${SCENARIO:-.})") | tee "$log" || status=$?
 last=$(tail -n 1 "$log")
 exit $status

@@ -3,105 +3,96 @@
 package e2efaults
 
 import (
-	"fmt"
 	"net"
 	"os"
-	"os/exec"
+	"strings"
+	"syscall"
 	"time"
-
-	"millrace/test/faultproxy"
-	"millrace/test/simulation/apiserver"
 )
 
-// processes returns the scenarios with a broken stderr, stalled metrics clients or a blocked worker.
-func processes() []scenario {
-	return []scenario{
-		{name: "nobody-reads-standard-error-any-more", numbers: []int{25}, try: stderrBroken},
-		{name: "standard-error-is-closed", numbers: []int{25}, try: stderrClosed},
-		{name: "clients-of-metrics-that-do-not-read", numbers: []int{25}, try: metricsUnread},
-		{name: "calls-for-one-run-hang-for-10-minutes", numbers: []int{24}, try: oneHangs, long: true},
+// sigtermAtWrite sends SIGTERM while the controller creates a pod. It must exit with code 0, and release its Lease so that
+// the next leader need not wait for it to expire.
+func sigtermAtWrite(s *testEnv) {
+	s.start()
+	leader := s.current()
+	s.stayDown.Store(true) // a restarted controller would acquire the Lease again
+	s.proxy.BeforeResponse(s.podCreation(), func() {
+		leader.terminated.Store(true)
+		_ = leader.cmd.Process.Signal(syscall.SIGTERM) // awaitExit detects a failure
+	})
+	s.create("a", quick)
+	if code := s.awaitExit(leader); code != 0 {
+		s.t.Errorf("after SIGTERM, the controller exited with code %d, want 0", code)
 	}
+	if holder, err := s.leaseHolder(); err != nil || holder != "" {
+		s.t.Errorf("after SIGTERM, the Lease has the holder %q (error: %v), want none", holder, err)
+	}
+	s.stayDown.Store(false)
+	s.succeeds("a")
+}
+
+// leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT the old leader
+// must not write, although its in-flight reconciles resume at the same time as its Lease timer.
+func leaderSuspended(s *testEnv) {
+	s.allowedExits = 1
+	s.start()
+	standby := s.startStandby()
+	s.createRunning("a", sleeps(30))
+	s.create("b", quick) // this run is in flight when the leader is suspended
+	leader, suspended := s.current(), time.Now()
+	s.signal(syscall.SIGSTOP)
+	s.awaitLeader(standby)
+	s.create("c", quick)
+	s.succeeds("a", "b", "c")
+	time.Sleep(time.Until(suspended.Add(time.Minute)))
+	resumed := time.Now()
+	s.signal(syscall.SIGCONT)
+	if s.awaitExit(leader) == 0 {
+		s.t.Error("the controller lost its Lease and exited with code 0, want a failure")
+	}
+	for _, x := range s.exchangesSince(resumed) {
+		if isWorkloadWrite(x) && x.Committed() {
+			s.t.Errorf("the resumed controller sent %s, want no write without the Lease (I8)", x)
+		}
+	}
+}
+
+func leaseDeleted(s *testEnv) {
+	s.allowedExits = 1
+	s.start()
+	s.createRunning("a", sleeps(15))
+	s.kubectl("", "delete", "lease", leaseName, "--wait=false")
+	s.succeeds("a")
 }
 
 // stderrBroken closes the read end of the controller's stderr pipe. The resulting SIGPIPE must not kill the controller.
 func stderrBroken(s *testEnv) {
-	with := s.command
-	s.command = func() *exec.Cmd {
-		read, write, err := os.Pipe()
-		if err != nil {
-			panic(err)
-		}
-		read.Close() //nolint:errcheck // the pipe is being broken on purpose
-		cmd := with()
-		cmd.Stderr = write
-		return cmd
-	}
+	read, write, err := os.Pipe()
+	s.must(err)
+	s.must(read.Close())
+	s.stderr = write
 	s.start()
-	s.create("a", slow(2))
-	s.succeeds("a")
-	s.checkRecovery()
 }
 
 func stderrClosed(s *testEnv) {
-	with := s.command
-	s.command = func() *exec.Cmd {
-		cmd := with()
-		cmd.Args = append([]string{"sh", "-c", `exec "$0" "$@" 2>&-`}, cmd.Args...)
-		cmd.Path = "/bin/sh"
-		return cmd
-	}
+	s.command = append([]string{"/bin/sh", "-c", `exec "$0" "$@" 2>&-`}, s.command...)
 	s.start()
-	s.create("a", slow(2))
-	s.succeeds("a")
-	s.checkRecovery()
-}
-
-// oneHangs makes all API calls for one run hang for ten minutes. The remaining workers must keep completing other runs.
-func oneHangs(s *testEnv) {
-	s.start()
-	endFaults := s.plan(faultproxy.Fault{
-		On:      faultproxy.Selector{Namespace: s.ns, Name: "stuck*", Filter: func(r apiserver.Request) bool { return r.Verb != "list" && r.Verb != "watch" }},
-		Verdict: apiserver.Verdict{Fault: "calls for one run hang", Lose: apiserver.BeforeActing, Hang: true},
-	})
-	from := time.Now()
-	s.create("stuck", quick)
-	s.awaitFault("calls for one run hang")
-	for i := 0; time.Since(from) < 10*time.Minute; i++ {
-		name := fmt.Sprint("free-", i)
-		s.create(name, quick)
-		s.within(time.Minute, "run "+name+" to end, while calls for another hang", func() bool {
-			run, err := s.get(name)
-			why, over := reason(run)
-			return err == nil && over && why == "Succeeded"
-		})
-		s.sleep(20 * time.Second)
-	}
-	if why, ended := reason(s.mustGet("stuck")); ended {
-		s.fatalf("run stuck completed with %s although all its API calls hang", why)
-	}
-	endFaults()
-	s.succeeds("stuck")
-	s.checkRecovery()
 }
 
 // metricsUnread opens many connections that request /metrics and never read the responses. Runs and other scrapes
 // must still work.
 func metricsUnread(s *testEnv) {
 	s.start()
+	requests := []byte(strings.Repeat("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n", 20))
 	for range 100 {
-		c, err := net.Dial("tcp", s.metrics)
+		conn, err := net.Dial("tcp", s.address)
 		s.must(err)
-		defer c.Close()
-		for range 20 {
-			if _, err := fmt.Fprintf(c, "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
-				break
-			}
-		}
+		defer conn.Close()
+		_, err = conn.Write(requests)
+		s.must(err)
 	}
-	s.create("a", slow(2))
+	s.create("a", sleeps(2))
 	s.succeeds("a")
-	if code, _ := s.replica.get(s.ctx, "/metrics"); code != 200 {
-		s.fatalf("/metrics returned %d to another client, want 200", code)
-	}
-	s.checkRecovery()
+	_, err := s.fetch("/metrics")
+	s.must(err)
 }

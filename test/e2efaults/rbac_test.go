@@ -4,7 +4,6 @@ package e2efaults
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -12,180 +11,123 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/test/faultproxy"
+	"millrace/crds"
 )
 
-// permissions returns the scenarios that revoke and restore the controller's RBAC permissions or token.
-func permissions() []scenario {
-	return []scenario{
-		{name: "rbac-patch-taskruns-status-taken-and-given-back", numbers: []int{22}, try: withoutPermission("taskruns/status", "patch")},
-		{name: "rbac-create-pods-taken-and-given-back", numbers: []int{22}, try: withoutCreatingPods},
-		{name: "rbac-watch-taskruns-taken-and-given-back", numbers: []int{22}, try: withoutPermission("taskruns", "list", "watch")},
-		{name: "rbac-watch-pods-taken-and-given-back", numbers: []int{22}, try: withoutPermission("pods", "list", "watch")},
-		{name: "rbac-delete-pods-taken-and-given-back", numbers: []int{22}, try: withoutDeletingPods},
-		{name: "token-rotated", numbers: []int{22}, try: tokenRotated, long: true},
-		{name: "token-revoked-and-replaced-later", numbers: []int{22}, try: tokenRevoked, long: true},
-	}
-}
-
-// revokeVerbs removes verbs on a resource from the scenario's ClusterRole, and returns a function that restores them.
-func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restoreVerbs func()) {
-	s.t.Helper()
-	role, err := s.cluster.rbac.ClusterRoles().Get(s.ctx, s.ns, metav1.GetOptions{})
-	s.must(err)
-	before := role.DeepCopy().Rules
-	role.Rules = slices.DeleteFunc(without(role.Rules, resource, verbs), func(r rbacv1.PolicyRule) bool { return len(r.Verbs) == 0 })
-	_, err = s.cluster.rbac.ClusterRoles().Update(s.ctx, role, metav1.UpdateOptions{})
-	s.must(err)
-	return func() {
-		s.t.Helper()
-		role, err := s.cluster.rbac.ClusterRoles().Get(s.ctx, s.ns, metav1.GetOptions{})
-		s.must(err)
-		role.Rules = before
-		_, err = s.cluster.rbac.ClusterRoles().Update(s.ctx, role, metav1.UpdateOptions{})
-		s.must(err)
-	}
-}
-
-// without removes verbs from one resource. It splits the rules by resource, so that other resources keep those verbs.
-func without(rules []rbacv1.PolicyRule, resource string, verbs []string) (all []rbacv1.PolicyRule) {
-	for _, r := range rules {
-		for _, one := range r.Resources {
-			single := *r.DeepCopy()
-			single.Resources = []string{one}
-			if one == resource {
-				single.Verbs = slices.DeleteFunc(single.Verbs, func(v string) bool { return slices.Contains(verbs, v) })
-			}
-			all = append(all, single)
-		}
-	}
-	return all
-}
-
+// withoutPermission revokes a permission during a run. The controller must back off, and recover once it is restored.
 func withoutPermission(resource string, verbs ...string) func(*testEnv) {
 	return func(s *testEnv) {
 		s.start()
-		s.create("before", sleep15s)
-		s.awaitRunning("before")
-		restoreVerbs := s.revokeVerbs(resource, verbs...)
-		s.sleep(2 * time.Second) // wait for the RBAC authorizer to see the change
+		s.createRunning("before", sleeps(15))
+		restore := s.revokeVerbs(resource, verbs...)
 		from := time.Now()
 		s.proxy.Reset() // drop the open watches, because RBAC is checked only when a watch starts
-		s.create("amidst", quick)
-		s.forbidden(from)
-		s.sleep(15 * time.Second)
+		s.create("during", quick)
+		s.awaitStatusCode(from, 403)
+		time.Sleep(15 * time.Second)
 		s.checkBackoff(from)
-		restoreVerbs()
-		s.succeeds("before")
-		s.succeeds("amidst")
-		s.checkRecovery()
+		restore()
+		s.succeeds("before", "during")
 	}
-}
-
-// checkBackoff fails if the controller retried a request that got HTTP 403 too often to have used exponential backoff.
-func (s *testEnv) checkBackoff(from time.Time) {
-	s.t.Helper()
-	counts := map[string]int{}
-	for _, x := range s.proxy.Exchanges() {
-		if x.Code != 403 || x.Sent.Before(from) {
-			continue
-		}
-		same := x.Request
-		same.Nth = 0
-		if counts[same.String()]++; counts[same.String()] > 18 {
-			s.fatalf("a forbidden request was sent %d times in %v (I11): %s", counts[same.String()], time.Since(from).Round(time.Second), x)
-		}
-	}
-}
-
-// forbidden waits until a request sent after the given time gets HTTP 403.
-func (s *testEnv) forbidden(from time.Time) { s.t.Helper(); s.awaitStatusCode(from, 403) }
-
-func (s *testEnv) awaitStatusCode(from time.Time, code int) {
-	s.t.Helper()
-	s.eventually("the server to answer "+strconv.Itoa(code), func() bool {
-		return slices.ContainsFunc(s.proxy.Exchanges(), func(x faultproxy.Exchange) bool { return x.Code == code && x.Sent.After(from) })
-	})
 }
 
 // withoutCreatingPods revokes the controller's permission to create pods. A run must wait, and succeed once the permission is restored.
 func withoutCreatingPods(s *testEnv) {
 	s.start()
-	restoreVerbs := s.revokeVerbs("pods", "create")
-	s.sleep(2 * time.Second) // wait for the RBAC authorizer to see the change
-	s.checkRejectedPod(403, "cannot create resource", func() {
-		restoreVerbs()
-		s.sleep(2 * time.Second)
-	})
+	restore := s.revokeVerbs("pods", "create")
+	s.checkRejectedPod(403, "cannot create resource", restore)
 }
 
 // withoutDeletingPods cancels a run while the controller may not delete pods. The pod must be deleted once the
 // permission is restored.
 func withoutDeletingPods(s *testEnv) {
 	s.start()
-	s.create("a", slow(600))
-	s.awaitRunning("a")
-	restoreVerbs := s.revokeVerbs("pods", "delete")
-	s.sleep(2 * time.Second)
+	s.createRunning("a", sleeps(600))
+	restore := s.revokeVerbs("pods", "delete")
 	from := time.Now()
-	s.must(s.patch("a", `{"spec":{"status":"TaskRunCancelled"}}`))
-	s.forbidden(from)
-	s.sleep(10 * time.Second)
-	restoreVerbs()
-	s.ends("a", "TaskRunCancelled")
-	s.awaitPodDeleted("a-pod")
-	s.checkRecovery()
+	s.kubectl("", "patch", "taskrun", "a", "--type=merge", "--patch", `{"spec":{"status":"TaskRunCancelled"}}`)
+	s.awaitStatusCode(from, 403)
+	time.Sleep(10 * time.Second)
+	restore()
+	s.completes("a", "TaskRunCancelled")
+	s.awaitPodDeleted("a")
 }
 
-// revocable gives the controller a token that is bound to a Secret. The returned function revokes the token by
-// deleting the Secret.
-func (s *testEnv) revocable() (revoke func()) {
+// revokeVerbs removes verbs on a resource from the scenario's ClusterRole, and returns a function that restores them.
+func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restore func()) {
 	s.t.Helper()
-	secret, err := s.cluster.core.Secrets(s.ns).Create(s.ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "token"}}, metav1.CreateOptions{})
+	roles := s.cluster.RbacV1().ClusterRoles()
+	role, err := roles.Get(s.ctx, s.account(), metav1.GetOptions{})
 	s.must(err)
-	s.giveToken(s.replica, &authenticationv1.BoundObjectReference{Kind: "Secret", APIVersion: "v1", Name: "token", UID: secret.UID})
-	return func() {
-		s.t.Helper()
-		s.must(s.cluster.core.Secrets(s.ns).Delete(s.ctx, "token", metav1.DeleteOptions{}))
+	setRules := func(rules []rbacv1.PolicyRule) {
+		role.Rules = rules
+		role, err = roles.Update(s.ctx, role, metav1.UpdateOptions{})
+		s.must(err)
+		time.Sleep(propagationDelay)
 	}
+	shipped := role.Rules
+	setRules(withoutVerbs(shipped, resource, verbs))
+	return func() { setRules(shipped) }
+}
+
+// withoutVerbs removes verbs from one resource. It splits the rules by resource, so that other resources keep those verbs.
+func withoutVerbs(rules []rbacv1.PolicyRule, resource string, verbs []string) (remaining []rbacv1.PolicyRule) {
+	for _, rule := range rules {
+		for _, name := range rule.Resources {
+			single := *rule.DeepCopy()
+			single.Resources = []string{name}
+			if name == resource {
+				single.Verbs = slices.DeleteFunc(single.Verbs, func(verb string) bool { return slices.Contains(verbs, verb) })
+			}
+			if len(single.Verbs) > 0 {
+				remaining = append(remaining, single)
+			}
+		}
+	}
+	return remaining
 }
 
 // tokenRotated replaces the token file before the old token becomes invalid, as the kubelet does. The controller
 // must keep working without a restart.
 func tokenRotated(s *testEnv) {
-	revoke := s.revocable()
+	revoke := s.useRevocableToken()
 	s.start()
-	s.create("a", slow(100))
-	s.awaitRunning("a")
-	s.giveToken(s.replica, nil)
-	s.sleep(70 * time.Second) // client-go reads the file once a minute
+	s.createRunning("a", sleeps(100))
+	s.writeToken(s.replica, nil)
+	time.Sleep(70 * time.Second) // client-go reads the file once a minute
 	revoke()
-	s.sleep(12 * time.Second) // the API server caches successful authentication for 10 s
-	from := time.Now()
+	time.Sleep(12 * time.Second) // the API server caches successful authentication for 10 s
 	s.create("b", quick)
-	s.succeeds("a")
-	s.succeeds("b")
+	s.succeeds("a", "b")
+	from := time.Now()
 	s.proxy.Reset() // force the watches to authenticate again
-	s.awaitRequest(from, waitLimit, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
-	s.checkRecovery()
+	s.awaitWatch(crds.ResourceTaskRuns, from, waitLimit)
 }
 
 // tokenRevoked revokes the controller's token and replaces it only later. In between, the controller loses its
 // Lease and cannot start.
 func tokenRevoked(s *testEnv) {
-	revoke := s.revocable()
-	s.allowedExits = 1000
+	s.allowedExits = manyExits
+	revoke := s.useRevocableToken()
 	s.start()
-	s.create("a", sleep15s)
-	s.awaitRunning("a")
+	s.createRunning("a", sleeps(15))
 	revoke()
 	from := time.Now()
 	s.proxy.Reset()
 	s.create("b", quick)
-	s.awaitStatusCode(from, 401) // the API server caches successful authentication for 10 s
-	s.sleep(20 * time.Second)
-	s.giveToken(s.replica, nil)
-	s.succeeds("a")
-	s.succeeds("b")
-	s.checkRecovery()
+	s.awaitStatusCode(from, 401)
+	time.Sleep(20 * time.Second)
+	s.writeToken(s.replica, nil)
+	s.succeeds("a", "b")
+}
+
+// useRevocableToken gives the controller a token that is bound to a Secret. The returned function revokes the token by
+// deleting the Secret.
+func (s *testEnv) useRevocableToken() (revoke func()) {
+	s.t.Helper()
+	secrets := s.cluster.CoreV1().Secrets(s.ns)
+	secret, err := secrets.Create(s.ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "token"}}, metav1.CreateOptions{})
+	s.must(err)
+	s.writeToken(s.replica, &authenticationv1.BoundObjectReference{Kind: "Secret", APIVersion: "v1", Name: secret.Name, UID: secret.UID})
+	return func() { s.must(secrets.Delete(s.ctx, secret.Name, metav1.DeleteOptions{})) }
 }

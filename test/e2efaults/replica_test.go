@@ -4,227 +4,243 @@ package e2efaults
 
 import (
 	"context"
-	"encoding/base64"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
 	"millrace/test/faultproxy"
+	"millrace/test/util/testcluster"
 )
 
 // A replica is a controller with its own fault proxy. Its process is restarted when it exits, as a kubelet would
-// restart a container.
+// restart a container. A scenario may change command, env and stderr before it starts the replica.
 type replica struct {
-	name    string
+	name    string // its identity in the Lease
 	proxy   *faultproxy.Proxy
-	metrics string // host:port
-	kubecfg string
-	token   string // path of the token file
-	log     string // path of the log file
-	command func() *exec.Cmd
+	address string // serves the metrics and probes
+	command []string
+	env     []string
+	stderr  *os.File
 
-	mu      sync.Mutex
-	history []*process
-	held    chan struct{} // the controller is not restarted until this channel is closed
+	caFile, tokenFile, logFile string
+
+	stayDown atomic.Bool // postpones restarts
+
+	mu        sync.Mutex
+	processes []*process
 }
 
-// A process is one execution of a replica's controller binary.
+// A process is one execution of a replica's command.
 type process struct {
-	cmd       *exec.Cmd
-	began     time.Time
-	signalled bool          // the test sent SIGKILL or SIGTERM
-	dead      chan struct{} // closed when the process has exited
-	ended     time.Time
-	reason    string // the exit status as text
-	code      int    // the exit code, or -1 if a signal killed the process
+	cmd        *exec.Cmd
+	terminated atomic.Bool   // the test stopped it
+	done       chan struct{} // closed when the process has exited
+	exitedAt   time.Time
 }
 
-func (l *process) over() bool {
+func (p *process) exited() bool {
 	select {
-	case <-l.dead:
+	case <-p.done:
 		return true
 	default:
 		return false
 	}
 }
 
+// newReplica starts a replica's proxy and writes its credentials, but does not start its process.
+func (s *testEnv) newReplica(name string) *replica {
+	s.t.Helper()
+	file := filepath.Join(s.dir, name)
+	r := &replica{name: s.ns + "-" + name, caFile: file + ".crt", tokenFile: file + ".token", logFile: file + ".log"}
+	server, err := url.Parse(s.cluster.Config.Host)
+	s.must(err)
+	transport, err := rest.TransportFor(rest.AnonymousClientConfig(s.cluster.Config))
+	s.must(err)
+	r.proxy, err = faultproxy.Start(s.ctx, server, transport)
+	s.must(err)
+	s.t.Cleanup(func() { s.must(r.proxy.Close()) })
+	s.replicas = append(s.replicas, r)
+
+	// The CA and the token are in files, as they are in a pod.
+	s.must(os.WriteFile(r.caFile, r.proxy.CA.PEM(), 0o600))
+	s.writeToken(r, nil)
+	s.must(os.WriteFile(file+".kubeconfig", fmt.Appendf(nil, `apiVersion: v1
+kind: Config
+clusters: [{name: c, cluster: {server: %q, certificate-authority: %q}}]
+users: [{name: u, user: {tokenFile: %q}}]
+contexts: [{name: c, context: {cluster: c, user: u}}]
+current-context: c
+`, r.proxy.URL, r.caFile, r.tokenFile), 0o600))
+
+	r.stderr, err = os.Create(r.logFile)
+	s.must(err)
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	s.must(err)
+	s.must(free.Close())
+	r.address = free.Addr().String()
+	r.env = []string{} // do not inherit the test's environment
+	r.command = []string{program, "--kubeconfig=" + file + ".kubeconfig", "--namespace=" + s.ns, "--managed-by=" + s.ns, "--pod-name=" + r.name,
+		"--entrypoint-image=" + entrypointImage, "--bind-address=" + r.address, "--webhook-bind-address=", "--v=4"}
+	return r
+}
+
+// writeToken writes a new ServiceAccount token to the replica's token file, optionally bound to an object.
+func (s *testEnv) writeToken(r *replica, boundTo *authenticationv1.BoundObjectReference) {
+	s.t.Helper()
+	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{BoundObjectRef: boundTo}}
+	token, err := s.cluster.CoreV1().ServiceAccounts(s.ns).CreateToken(s.ctx, s.account(), request, metav1.CreateOptions{})
+	s.must(err)
+	s.must(os.WriteFile(r.tokenFile, []byte(token.Status.Token), 0o600))
+}
+
+// start starts the first replica, and waits until it is the leader.
+func (s *testEnv) start() {
+	s.t.Helper()
+	s.startReplica(s.replica)
+	s.awaitLeader(s.replica)
+}
+
+// startWithoutLease starts the first replica without leader election. One process then has to survive a long outage.
+func (s *testEnv) startWithoutLease() {
+	s.t.Helper()
+	s.leaseless = true
+	s.command = append(s.command, "--leader-elect=false")
+	s.startReplica(s.replica)
+}
+
+// startStandby starts a second replica.
+func (s *testEnv) startStandby() *replica {
+	s.t.Helper()
+	standby := s.newReplica("b")
+	s.startReplica(standby)
+	return standby
+}
+
+// startReplica runs a replica until the scenario ends, and waits until its caches have synced.
+func (s *testEnv) startReplica(r *replica) {
+	s.t.Helper()
+	stopped := make(chan error, 1)
+	go func() { stopped <- r.supervise(s.ctx) }()
+	s.t.Cleanup(func() {
+		s.must(<-stopped)
+		s.must(r.stderr.Close())
+	})
+	s.eventually("replica "+r.name+" to be ready", func() bool {
+		_, err := r.fetch("/readyz")
+		return err == nil
+	})
+}
+
+func (s *testEnv) awaitLeader(r *replica) {
+	s.t.Helper()
+	s.eventually("replica "+r.name+" to become the leader", func() bool {
+		holder, err := s.leaseHolder()
+		return err == nil && holder == r.name
+	})
+}
+
+const leaseName = "millrace-controller"
+
+func (s *testEnv) leaseHolder() (string, error) {
+	lease, err := s.cluster.CoordinationV1().Leases(s.ns).Get(s.ctx, leaseName, metav1.GetOptions{})
+	if err != nil || lease.Spec.HolderIdentity == nil {
+		return "", err
+	}
+	return *lease.Spec.HolderIdentity, nil
+}
+
 // supervise runs the controller and restarts it whenever it exits, until ctx is cancelled.
 func (r *replica) supervise(ctx context.Context) error {
-	for ctx.Err() == nil {
-		l, err := r.start()
-		if err != nil {
-			return err
+	for {
+		if !r.stayDown.Load() {
+			if err := r.runProcess(ctx); err != nil && ctx.Err() == nil {
+				return err
+			}
 		}
-		stop := context.AfterFunc(ctx, func() { r.signal(syscall.SIGKILL) })
-		l.reason = reasonOf(l.cmd.Wait())
-		l.code = l.cmd.ProcessState.ExitCode()
-		stop()
-		r.mu.Lock()
-		l.ended = time.Now()
-		r.mu.Unlock()
-		close(l.dead)
 		select {
 		case <-ctx.Done():
+			return nil
 		case <-time.After(time.Second / 2):
 		}
-		r.mu.Lock()
-		held := r.held
-		r.mu.Unlock()
-		select {
-		case <-ctx.Done():
-		case <-held:
-		}
 	}
+}
+
+// runProcess runs the controller until it exits. It returns an error only if the process did not start.
+func (r *replica) runProcess(ctx context.Context) error {
+	p := &process{cmd: exec.CommandContext(ctx, r.command[0], r.command[1:]...), done: make(chan struct{})}
+	p.cmd.Env, p.cmd.Stderr = r.env, r.stderr
+	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := p.cmd.Start(); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	r.processes = append(r.processes, p)
+	r.mu.Unlock()
+	_ = p.cmd.Wait() // the checks read the exit status from ProcessState
+	p.exitedAt = time.Now()
+	close(p.done)
 	return nil
 }
-
-func (r *replica) start() (*process, error) {
-	log, err := os.OpenFile(r.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	defer log.Close()
-	l := &process{cmd: r.command(), began: time.Now(), dead: make(chan struct{})}
-	if l.cmd.Stderr == nil {
-		l.cmd.Stderr = log
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if err := l.cmd.Start(); err != nil {
-		return nil, err
-	}
-	r.history = append(r.history, l)
-	return l, nil
-}
-
-func reasonOf(err error) string {
-	if err == nil {
-		return "exit status 0"
-	}
-	return err.Error()
-}
-
-// hold prevents restarts of the controller until resume is called.
-func (r *replica) hold() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.held = make(chan struct{})
-}
-
-func (r *replica) resume() { close(r.held) }
 
 // current returns the most recently started process, which may have exited.
 func (r *replica) current() *process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.history) == 0 {
-		return nil
-	}
-	return r.history[len(r.history)-1]
+	return r.processes[len(r.processes)-1]
 }
 
-// signal signals the running controller process. After SIGKILL, it waits for the process to exit.
-func (r *replica) signal(s syscall.Signal) {
-	l := r.current()
-	if l == nil || l.over() {
-		return
-	}
-	r.mu.Lock()
-	l.signalled = l.signalled || s == syscall.SIGKILL || s == syscall.SIGTERM
-	r.mu.Unlock()
-	l.cmd.Process.Signal(s) //nolint:errcheck // the process may have just exited
-	if s == syscall.SIGKILL {
-		select {
-		case <-l.dead:
-		case <-time.After(10 * time.Second):
-		}
-	}
-}
-
-// unexpectedExits returns the processes that exited without a SIGKILL or SIGTERM from the test.
-func (r *replica) unexpectedExits() (all []*process) {
+func (r *replica) exitedProcesses() []*process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, l := range r.history {
-		if !l.ended.IsZero() && !l.signalled {
-			all = append(all, l)
-		}
-	}
-	return all
+	return slices.DeleteFunc(slices.Clone(r.processes), func(p *process) bool { return !p.exited() })
 }
 
-func (r *replica) get(ctx context.Context, path string) (int, string) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+r.metrics+path, nil)
-	if err != nil {
-		return 0, err.Error()
-	}
-	resp, err := http.DefaultTransport.RoundTrip(req)
-	if err != nil {
-		return 0, err.Error()
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		return 0, err.Error()
-	}
-	return resp.StatusCode, string(text)
+// signal signals the first replica's current process.
+func (s *testEnv) signal(signal syscall.Signal) {
+	s.t.Helper()
+	s.must(s.current().cmd.Process.Signal(signal))
 }
 
-// newReplica prepares a replica's proxy, kubeconfig and command, but starts nothing.
-func newReplica(c *cluster, dir, ns, name string) (*replica, error) {
-	r := &replica{
-		name: name, kubecfg: filepath.Join(dir, name+".kubeconfig"), token: filepath.Join(dir, name+".token"),
-		log: filepath.Join(dir, name+".log"), held: make(chan struct{}),
-	}
-	r.resume()
-	front, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, err
-	}
-	r.proxy, err = faultproxy.New(faultproxy.Config{
-		Server: c.server, Transport: c.transport, Listener: front, Actor: name, Signal: r.signal,
-	})
-	if err != nil {
-		return nil, err
-	}
-	if r.metrics, err = freePort(); err != nil {
-		return nil, err
-	}
-	kubeconfig := fmt.Sprintf(`apiVersion: v1
-kind: Config
-clusters: [{name: c, cluster: {server: %q, certificate-authority-data: %s}}]
-users: [{name: u, user: {tokenFile: %q}}]
-contexts: [{name: c, context: {cluster: c, user: u}}]
-current-context: c
-`, r.proxy.URL(), base64.StdEncoding.EncodeToString(r.proxy.CABundle()), r.token)
-	if err := os.WriteFile(r.kubecfg, []byte(kubeconfig), 0o600); err != nil {
-		return nil, err
-	}
-	r.command = func() *exec.Cmd {
-		cmd := exec.Command(c.program,
-			"--kubeconfig="+r.kubecfg, "--namespace="+ns, "--managed-by="+ns, "--pod-name="+ns+"-"+name,
-			"--entrypoint-image="+c.image, "--bind-address="+r.metrics, "--webhook-bind-address=", "--v=4")
-		cmd.Env = []string{} // do not inherit the test's environment
-		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-		return cmd
-	}
-	return r, nil
+// awaitExit waits for a process to exit, and returns its exit code.
+func (s *testEnv) awaitExit(p *process) int {
+	s.t.Helper()
+	s.eventually("the controller to exit", p.exited)
+	return p.cmd.ProcessState.ExitCode()
 }
 
-func freePort() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+// fetch returns the body of one of the controller's HTTP endpoints, or an error unless the status is 200.
+func (r *replica) fetch(path string) ([]byte, error) {
+	client := http.Client{Timeout: 25 * time.Second} // shorter than the 30 s after which the controller drops a stalled client
+	response, err := client.Get("http://" + r.address + path)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	defer l.Close()
-	return l.Addr().String(), nil
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("GET %s returned %s, want 200", path, response.Status)
+	}
+	return io.ReadAll(response.Body)
+}
+
+func (s *testEnv) metrics() testcluster.Metrics {
+	s.t.Helper()
+	text, err := s.fetch("/metrics")
+	s.must(err)
+	metrics, err := testcluster.ParseMetrics(text)
+	s.must(err)
+	return metrics
 }

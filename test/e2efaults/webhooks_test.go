@@ -3,107 +3,103 @@
 package e2efaults
 
 import (
+	"fmt"
 	"time"
-
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
 	"millrace/crds"
 	"millrace/test/faultproxy"
+	"millrace/test/util/testcluster"
 )
 
-// webhooks returns the scenarios in which a third-party admission webhook rejects the controller's writes or is unavailable.
-func webhooks() []scenario {
-	return []scenario{
-		{name: "another-webhook-refuses-pods", numbers: []int{17}, try: webhookRefusesPods},
-		{name: "another-webhook-refuses-statuses", numbers: []int{17}, try: webhookRefusesStatuses},
-		{name: "another-webhook-refuses-the-taskruns-of-a-pipeline", numbers: []int{17}, try: webhookRefusesChildren},
-		{name: "another-webhook-is-away", numbers: []int{21}, try: webhookUnavailable},
-		{name: "another-webhook-does-not-answer", numbers: []int{21}, try: webhookSilent},
-		{name: "another-webhooks-certificate-has-expired", numbers: []int{21}, try: webhookExpired},
-		{name: "another-webhooks-ca-bundle-is-stale", numbers: []int{21}, try: webhookStaleCABundle},
-	}
-}
+// These rules select the requests that a webhook reviews.
+const (
+	podCreates     = `{operations: [CREATE], apiGroups: [""], apiVersions: ["*"], resources: [pods]}`
+	taskRunCreates = `{operations: [CREATE], apiGroups: [tekton.dev], apiVersions: ["*"], resources: [taskruns]}`
+	statusUpdates  = `{operations: [UPDATE], apiGroups: [tekton.dev], apiVersions: ["*"], resources: [taskruns/status]}`
+)
 
-func createsPods() admissionregistrationv1.RuleWithOperations {
-	return on("", "pods", admissionregistrationv1.Create)
-}
-
-func webhookRefusesPods(s *testEnv) {
-	f := s.startWebhook("not on a Friday", createsPods())
+func webhookRejectsPods(s *testEnv) {
+	webhook := s.startWebhook(podCreates)
+	webhook.deny("not on a Friday")
 	s.start()
-	s.checkRejectedPod(403, "not on a Friday", func() { f.setResponse("", 0) })
+	s.checkRejectedPod(403, "not on a Friday", webhook.allow)
 }
 
-// webhookRefusesStatuses rejects status updates during a run. The step keeps running, and the controller must
+// webhookRejectsStatuses rejects status updates during a run. The step keeps running, and the controller must
 // record its result once updates are allowed again.
-func webhookRefusesStatuses(s *testEnv) {
-	f := s.startWebhook("", on(crds.Group, "taskruns/status", admissionregistrationv1.Update))
+func webhookRejectsStatuses(s *testEnv) {
+	webhook := s.startWebhook(statusUpdates)
 	s.start()
-	s.create("a", sleep15s)
-	s.awaitRunning("a")
+	s.createRunning("a", sleeps(15))
 	from := time.Now()
-	f.setResponse("the books are closed", 0)
+	webhook.deny("the books are closed")
 	s.create("b", quick)
-	s.forbidden(from)
-	s.sleep(20 * time.Second) // long enough for the step of run "a" to complete
+	s.awaitStatusCode(from, 403)
+	time.Sleep(20 * time.Second) // long enough for the step of run "a" to complete
 	s.checkBackoff(from)
-	if run := s.mustGet("b"); len(run.Status.Conditions) > 0 {
-		s.fatalf("run b has a status although status updates are rejected: %+v", run.Status.Conditions)
-	}
-	f.setResponse("", 0)
-	s.succeeds("a")
-	s.succeeds("b")
-	s.checkRecovery()
+	s.wantNoStatus("b", "status updates are rejected")
+	webhook.allow()
+	s.succeeds("a", "b")
 }
 
-func webhookRefusesChildren(s *testEnv) {
-	f := s.startWebhook("no more today", on(crds.Group, crds.ResourceTaskRuns, admissionregistrationv1.Create))
+// webhookRejectsChildren rejects the TaskRuns of a PipelineRun for a while. Each task must then get exactly one TaskRun.
+func webhookRejectsChildren(s *testEnv) {
+	webhook := s.startWebhook(taskRunCreates)
+	webhook.deny("no more today")
 	s.start()
 	from := time.Now()
-	s.createPipeline()
-	s.forbidden(from)
-	s.sleep(10 * time.Second)
+	s.post(s.ns, crds.ResourcePipelineRuns, fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: p},
+	  spec: {managedBy: %s, pipelineSpec: {tasks: [{name: one, %s}, {name: two, runAfter: [one], %[2]s}]}}}`, s.ns, quick))
+	s.wantPods["p-one"], s.wantPods["p-two"] = 1, 1
+	s.awaitStatusCode(from, 403)
+	time.Sleep(10 * time.Second)
 	s.checkBackoff(from)
-	f.setResponse("", 0)
-	s.pipelineSucceeds()
-	s.checkRecovery()
+	webhook.allow()
+
+	var status testcluster.RunStatus
+	s.eventually("the PipelineRun to complete", func() bool {
+		run, err := testcluster.Get[testcluster.Run](s.ctx, s.cluster.Tekton, s.ns, crds.ResourcePipelineRuns, "p")
+		status = run.Status
+		return err == nil && status.Done()
+	})
+	children := 0
+	for _, x := range s.proxy.Exchanges() {
+		if x.Verb == "create" && x.Resource == crds.ResourceTaskRuns && x.Committed() {
+			children++
+		}
+	}
+	if status.Succeeded().Status != "True" || children != 2 {
+		s.t.Errorf("the PipelineRun created %d TaskRuns and completed with %s, want 2 and success (I3)", children, status.Succeeded())
+	}
 }
 
 func webhookUnavailable(s *testEnv) {
-	f := s.startWebhook("", createsPods())
-	away, err := s.cluster.listen("127.0.0.1:0")
+	webhook := s.startWebhook(podCreates)
+	s.must(webhook.listener.Close())
+	s.start()
+	s.checkRejectedPod(500, "failed calling webhook", func() { webhook.listen(webhook.listener.Addr().String()) })
+}
+
+func webhookTimesOut(s *testEnv) {
+	webhook := s.startWebhook(podCreates)
+	webhook.hangs.Store(true)
+	s.start()
+	s.checkRejectedPod(500, "failed calling webhook", func() { webhook.hangs.Store(false) })
+}
+
+func webhookCertificateExpired(s *testEnv) {
+	webhook := s.startWebhook(podCreates)
+	webhook.present(webhook.ca, -time.Minute)
+	s.start()
+	s.checkRejectedPod(500, "certificate has expired", func() { webhook.present(webhook.ca, time.Hour) })
+}
+
+// webhookCAUnknown gives the webhook a certificate from a CA that is not in its configuration's caBundle.
+func webhookCAUnknown(s *testEnv) {
+	webhook := s.startWebhook(podCreates)
+	unknown, err := faultproxy.NewCA()
 	s.must(err)
-	f.setAddress(away.Addr().String())
-	s.must(away.Close()) // connections to the webhook are now refused
+	webhook.present(unknown, time.Hour)
 	s.start()
-	s.checkRejectedPod(500, "failed calling webhook", func() {
-		l, err := s.cluster.listen(away.Addr().String())
-		s.must(err)
-		f.serve(l)
-	})
-}
-
-// webhookSilent makes the webhook respond more slowly than its 2 s timeout.
-func webhookSilent(s *testEnv) {
-	f := s.startWebhook("", createsPods())
-	f.setResponse("", 5*time.Second)
-	s.start()
-	s.checkRejectedPod(500, "failed calling webhook", func() { f.setResponse("", 0) })
-}
-
-func webhookExpired(s *testEnv) {
-	f := s.startWebhook("", createsPods())
-	f.certify(time.Now().Add(-time.Minute))
-	s.start()
-	s.checkRejectedPod(500, "certificate has expired", func() { f.certify(time.Now().Add(time.Hour)) })
-}
-
-// webhookStaleCABundle configures a caBundle that does not match the CA of the webhook's certificate.
-func webhookStaleCABundle(s *testEnv) {
-	f := s.startWebhook("", createsPods())
-	another, err := faultproxy.NewCA()
-	s.must(err)
-	f.setCABundle(another)
-	s.start()
-	s.checkRejectedPod(500, "unknown authority", func() { f.setCABundle(f.authority) })
+	s.checkRejectedPod(500, "unknown authority", func() { webhook.present(webhook.ca, time.Hour) })
 }

@@ -67,18 +67,3 @@ func (a *CA) Sign(until time.Time) (*tls.Certificate, error) {
 	}
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, nil
 }
-
-// Present makes the proxy serve new connections with a new certificate, which has the given CA and expiry time.
-func (p *Proxy) Present(of *CA, until time.Time) error {
-	certificate, err := of.Sign(until)
-	if err != nil {
-		return err
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.certificate = certificate
-	return nil
-}
-
-// CA returns the CA that signed the proxy's initial certificate.
-func (p *Proxy) CA() *CA { return p.authority }

@@ -1,25 +1,12 @@
-// Package faultproxy injects faults between a process and a real API server.
+// Package faultproxy breaks the TCP and TLS connections between a process and a real API server, and records the
+// requests that pass. Faults in API responses and watch events belong to the simulation.
 //
-//	process ──TLS, HTTP/2──▶ listener ─▶ serve ─▶ ReverseProxy ──TLS, HTTP/2──▶ API server
-//	   ▲                                  │ │
-//	   └──────────── signal ──────────────┘ └──▶ Exchange: a request and its outcome
-//
-// A [Fault] selects requests or watch events and says how they fail. It uses the fault types of the simulated API
-// server, so [Faults] can replay a simulation plan against a real server.
+//	process ──TLS, HTTP/2──▶ Proxy ──TLS, HTTP/2──▶ API server
 //
 // # Guarantees
 //
-//  1. Traffic that no fault selects passes unchanged and unbuffered. Watches are requested
-//     uncompressed, because the proxy parses them.
-//  2. A fault affects only the requests that its [Selector] matches, from match number From to To.
-//  3. A request that is rejected or lost before the server acts never reaches the server. If only
-//     the response is lost, the server has applied the request.
-//  4. A client that a fault kills during an API write receives no further data.
-//  5. A watch ends as planned: cleanly, within an event, with a reset, with 410, or never.
-//  6. An event can be duplicated, delayed past the next or dropped. Other events keep their order.
-//  7. Connections can be refused, reset or left half-open, and recover at the same address.
-//  8. Every request is recorded on arrival. The server's status code is recorded even if the client never receives the response.
-//
-// [Proxy.Run] serves until its context ends and waits for its handlers. Each watch has a goroutine
-// that reads ahead, and closing the watch waits for it.
+//  1. Requests and responses pass unchanged and unbuffered.
+//  2. Connections can be refused, reset or left half-open, and recover at the same address.
+//  3. The server certificate can be replaced while the proxy runs.
+//  4. Every request is recorded on arrival. The server's status code is recorded even if the client never receives it.
 package faultproxy

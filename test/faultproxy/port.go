@@ -14,7 +14,7 @@ import (
 // its number to another listener or outgoing connection before the proxy needs it again.
 type port int
 
-// noPort is returned when a port could not be reserved.
+// noPort means that no port is reserved.
 const noPort port = -1
 
 // reservePort closes a listener but keeps its port bound.

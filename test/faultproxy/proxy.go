@@ -1,215 +1,161 @@
 package faultproxy
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
-	"fmt"
 	"io"
 	"log"
 	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"sync"
-	"syscall"
 	"time"
-
-	"millrace/test/simulation/apiserver"
 )
 
-// Config configures a Proxy.
-type Config struct {
-	// Server is the API server's URL. Transport must trust its CA, but needs no credentials because the client's are forwarded.
-	Server    *url.URL
-	Transport http.RoundTripper
-	// Listener accepts the client's connections. The Proxy takes ownership of it.
-	Listener net.Listener
-	// Actor is an optional name for the client in recorded exchanges.
-	Actor string
-	// Signal sends a signal to the client process and, for SIGKILL, waits for the exit. It is needed only for faults that signal the client.
-	Signal func(syscall.Signal)
-}
-
-// A Proxy forwards requests to an API server and injects faults. It is safe for concurrent use.
+// A Proxy forwards requests to an API server. It is safe for concurrent use.
 type Proxy struct {
-	cfg       Config
-	authority *CA
-	listener  *faultListener
-	reverse   *httputil.ReverseProxy
+	// URL is the address that the client should use as its API server.
+	URL string
+	// CA signed the proxy's initial certificate.
+	CA *CA
 
-	serving sync.WaitGroup // counts the running handlers
+	upstream  *url.URL
+	transport http.RoundTripper
+	server    *http.Server
+	serving   sync.WaitGroup
 
 	mu          sync.Mutex
-	over        bool // the proxy has shut down and aborts new requests
 	certificate *tls.Certificate
-	plan        []*activeFault
-	exchanges   []*Exchange
-	counts      map[apiserver.Request]int
-	changed     chan struct{} // closed and replaced whenever exchanges changes
+	listener    net.Listener // nil while connections are refused
+	port        port         // reserves the address while connections are refused
+	blackHole   bool         // silence new connections
+	conns       map[*conn]bool
+	exchanges   []Exchange
+	hooks       map[Request]func()
 }
 
-// New creates a Proxy with its own CA and server certificate.
-func New(cfg Config) (*Proxy, error) {
-	authority, err := NewCA()
+// Start starts a Proxy on a loopback port. The transport must trust the API server's CA. It needs no credentials,
+// because the client's token is forwarded.
+func Start(ctx context.Context, upstream *url.URL, transport http.RoundTripper) (*Proxy, error) {
+	ca, err := NewCA()
 	if err != nil {
-		return nil, fmt.Errorf("create the proxy: %w", err)
+		return nil, err
 	}
-	p := &Proxy{
-		cfg: cfg, authority: authority, listener: newFaultListener(cfg.Listener),
-		counts: map[apiserver.Request]int{}, changed: make(chan struct{}),
+	p := &Proxy{CA: ca, upstream: upstream, transport: transport, conns: map[*conn]bool{}, hooks: map[Request]func(){}}
+	if err := p.Present(ca, time.Now().Add(24*time.Hour)); err != nil {
+		return nil, err
 	}
-	p.reverse = &httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(cfg.Server)
-		},
-		Transport:      cfg.Transport,
-		FlushInterval:  -1, // forward each watch event immediately
-		ModifyResponse: modifyResponse,
-		ErrorHandler:   onUpstreamError,
-		ErrorLog:       log.New(io.Discard, "", 0), // errors are injected on purpose and recorded in exchanges
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
 	}
-	return p, p.Present(authority, time.Now().Add(24*time.Hour))
+	p.URL = "https://" + l.Addr().String()
+	p.server = &http.Server{
+		Handler:           http.HandlerFunc(p.forward),
+		TLSConfig:         &tls.Config{GetCertificate: p.currentCertificate, MinVersion: tls.VersionTLS12},
+		ReadHeaderTimeout: time.Minute,
+		ErrorLog:          log.New(io.Discard, "", 0), // connections fail on purpose
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.serveLocked(l)
+	return p, nil
 }
 
-// URL returns the address that the client should use as its API server.
-func (p *Proxy) URL() string { return "https://" + p.listener.address }
+// Close stops the proxy and resets its connections.
+func (p *Proxy) Close() error {
+	p.Reset()
+	err := p.server.Close()
+	p.serving.Wait()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.port.release()
+	return err
+}
 
-// CABundle returns the PEM certificate of the CA that signed the proxy's initial certificate.
-func (p *Proxy) CABundle() []byte { return p.authority.PEM() }
+// Present makes the proxy serve new connections with a certificate that has the given CA and expiry time.
+func (p *Proxy) Present(ca *CA, until time.Time) error {
+	certificate, err := ca.Sign(until)
+	if err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.certificate = certificate
+	return nil
+}
 
-func (p *Proxy) presented(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+func (p *Proxy) currentCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.certificate, nil
 }
 
-// Run serves until ctx is cancelled, and then waits for all handlers. Call it only once.
-func (p *Proxy) Run(ctx context.Context) error {
-	server := &http.Server{
-		Handler:           http.HandlerFunc(p.serve),
-		TLSConfig:         &tls.Config{GetCertificate: p.presented, MinVersion: tls.VersionTLS12},
-		ReadHeaderTimeout: time.Minute,
-		ErrorLog:          log.New(io.Discard, "", 0),
-		ConnContext:       withConn,
-		BaseContext:       func(net.Listener) context.Context { return ctx },
-	}
-	defer context.AfterFunc(ctx, func() {
-		p.listener.Close() //nolint:errcheck // shutting down
-		p.listener.reset()
-		server.Close() //nolint:errcheck // shutting down
-	})()
-	err := server.ServeTLS(p.listener, "", "")
-	p.note(func() { p.over = true })
-	p.serving.Wait()
-	if ctx.Err() == nil {
-		return fmt.Errorf("proxy at %s: %w", p.listener.address, err)
-	}
-	return nil
-}
-
-// Plan activates faults. If several match a request, the first one applies. The returned function deactivates them
-// and reports how many times each was injected.
-func (p *Proxy) Plan(faults ...Fault) (end func() []int) {
+// BeforeResponse calls hook once: when the server has responded to the next such request, and before the client receives
+// the response. With [Proxy.Reset] as the hook, the client cannot know that its write was applied.
+func (p *Proxy) BeforeResponse(r Request, hook func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	added := make([]*activeFault, len(faults))
-	for i, f := range faults {
-		added[i] = &activeFault{Fault: f}
-	}
-	p.plan = append(p.plan, added...)
-	return func() []int {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		hits := make([]int, len(added))
-		for i, f := range added {
-			f.ended = true
-			hits[i] = f.hits
-		}
-		return hits
-	}
+	p.hooks[r] = hook
 }
-
-// RefuseConnections resets existing connections and refuses new ones until AcceptConnections is called.
-func (p *Proxy) RefuseConnections() error { return p.listener.shut() }
-
-// AcceptConnections makes new connections work again after RefuseConnections or Silence.
-func (p *Proxy) AcceptConnections() error { return p.listener.open() }
-
-// Reset closes every connection with a TCP RST.
-func (p *Proxy) Reset() { p.listener.reset() }
-
-// Silence drops all traffic on existing connections without closing them.
-// With all=true, it also drops traffic on new connections until AcceptConnections is called.
-func (p *Proxy) Silence(all bool) { p.listener.silence(all) }
 
 // Exchanges returns a copy of the recorded requests, in arrival order.
 func (p *Proxy) Exchanges() []Exchange {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	all := make([]Exchange, len(p.exchanges))
-	for i, x := range p.exchanges {
-		all[i] = *x
-	}
-	return all
+	return slices.Clone(p.exchanges)
 }
 
-// Matching returns the recorded requests that the selector matches, ignoring its From, To and Event.
-func (p *Proxy) Matching(on Selector) []Exchange {
-	var some []Exchange
-	for _, x := range p.Exchanges() {
-		if on.Matches(x.Request) {
-			some = append(some, x)
+// forward records a request and passes it to the API server.
+func (p *Proxy) forward(w http.ResponseWriter, r *http.Request) {
+	exchange := Exchange{Request: parseRequest(r), Sent: time.Now()}
+	if exchange.Verb == "patch" {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			panic(http.ErrAbortHandler) // the client disconnected while sending the body
 		}
+		exchange.Patch, r.Body = body, io.NopCloser(bytes.NewReader(body))
 	}
-	return some
-}
-
-// Await blocks until the recorded requests satisfy the condition, or until ctx is cancelled.
-func (p *Proxy) Await(ctx context.Context, condition func([]Exchange) bool) error {
-	for {
-		p.mu.Lock()
-		changed := p.changed
-		p.mu.Unlock()
-		if condition(p.Exchanges()) {
+	index := p.record(exchange)
+	reverse := httputil.ReverseProxy{
+		Rewrite:       func(r *httputil.ProxyRequest) { r.SetURL(p.upstream) },
+		Transport:     p.transport,
+		FlushInterval: -1, // forward each watch event immediately
+		ErrorLog:      p.server.ErrorLog,
+		ModifyResponse: func(response *http.Response) error {
+			if hook := p.recordResponse(index, response.StatusCode); hook != nil {
+				hook()
+			}
 			return nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+		},
+		ErrorHandler: func(http.ResponseWriter, *http.Request, error) {
+			if r.Context().Err() == nil {
+				p.Reset() // the API server is down, so a client without the proxy would lose its connections
+			}
+			panic(http.ErrAbortHandler)
+		},
 	}
+	reverse.ServeHTTP(w, r)
 }
 
-// note runs the callback under the lock and notifies the callers of Await.
-func (p *Proxy) note(change func()) {
+// record appends an exchange, and returns its index.
+func (p *Proxy) record(e Exchange) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	change()
-	close(p.changed)
-	p.changed = make(chan struct{})
+	p.exchanges = append(p.exchanges, e)
+	return len(p.exchanges) - 1
 }
 
-// request returns the fault to inject into a request, if any.
-func (p *Proxy) request(r apiserver.Request) (Fault, bool) {
+// recordResponse sets the status code of an exchange. It removes and returns the request's hook, if there is one.
+func (p *Proxy) recordResponse(index, code int) (hook func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, f := range p.plan {
-		if f.On.Event == "" && f.On.Matches(r) && f.turn() {
-			return f.Fault, true
-		}
-	}
-	return Fault{}, false
-}
-
-// event returns the fault to inject into a watch event, if any.
-func (p *Proxy) event(e Event) (Fault, bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, f := range p.plan {
-		if f.On.Event != "" && f.On.event(e) && f.turn() {
-			return f.Fault, true
-		}
-	}
-	return Fault{}, false
+	exchange := &p.exchanges[index]
+	exchange.Code = code
+	hook = p.hooks[exchange.Request]
+	delete(p.hooks, exchange.Request)
+	return hook
 }

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // faultRows returns the columns of each row of the fault table in README.md, by fault number.
@@ -27,57 +29,45 @@ func faultRows(t *testing.T) map[int][]string {
 	return rows
 }
 
-func TestReadmeListsEverySimulatedFault(t *testing.T) {
-	rows := faultRows(t)
-	code := regexp.MustCompile("`([^`]*)`")
-	var named []string
-	for n := 1; n <= 25; n++ {
-		row, ok := rows[n]
-		if !ok {
-			t.Errorf("fault %d has no row", n)
-			continue
-		}
-		for _, kind := range code.FindAllStringSubmatch(row[1], -1) {
-			named = append(named, kind[1])
-		}
-		if strings.TrimSpace(row[1]) == "" && strings.TrimSpace(row[2]) == "0" {
-			t.Errorf("fault %d has neither a simulated nor an end-to-end test", n)
+// The indexes of two columns in a row from faultRows.
+const simulatedColumn, realColumn = 1, 2
+
+// checkColumn checks that a column of the fault table lists each wanted name once, and no other name.
+func checkColumn(t *testing.T, column int, want []string) {
+	t.Helper()
+	var listed []string
+	for _, row := range faultRows(t) {
+		for _, name := range regexp.MustCompile("`([^`]*)`").FindAllStringSubmatch(row[column], -1) {
+			listed = append(listed, name[1])
 		}
 	}
-	for _, kind := range FaultKinds() {
-		if !slices.Contains(named, kind) {
-			t.Errorf("README.md does not list the simulated fault %q", kind)
-		}
-	}
-	for i, kind := range named {
-		if !slices.Contains(FaultKinds(), kind) {
-			t.Errorf("README.md lists the unknown fault %q", kind)
-		}
-		if slices.Contains(named[:i], kind) {
-			t.Errorf("README.md lists %q twice", kind)
-		}
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(listed))); diff != "" {
+		t.Errorf("the fault table in README.md differs from the code (-code +README.md):\n%s", diff)
 	}
 }
 
-// Each line of scenarios.txt names an end-to-end scenario and the numbers of the faults that it covers.
-func TestReadmeStatesCorrectNumberOfEndToEndScenariosForEachFault(t *testing.T) {
-	list, err := os.ReadFile("../e2efaults/testdata/scenarios.txt")
+func TestReadmeListsEverySimulatedFault(t *testing.T) {
+	checkColumn(t, simulatedColumn, FaultKinds())
+}
+
+// The test reads the scenarios from their source file, because only a build with the tag e2e contains them.
+func TestReadmeListsEveryEndToEndScenario(t *testing.T) {
+	source, err := os.ReadFile("../e2efaults/scenarios_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	count := map[int]int{}
-	for line := range strings.Lines(string(list)) {
-		for _, word := range strings.Fields(strings.ReplaceAll(line, ",", " "))[1:] {
-			n, err := strconv.Atoi(word)
-			if err != nil {
-				t.Fatalf("%q: %v", line, err)
-			}
-			count[n]++
-		}
+	var scenarios []string
+	for _, name := range regexp.MustCompile(`(?m)^\t\{"([^"]+)",`).FindAllSubmatch(source, -1) {
+		scenarios = append(scenarios, string(name[1]))
 	}
-	for n, row := range faultRows(t) {
-		if told := strings.TrimSpace(row[2]); told != strconv.Itoa(count[n]) {
-			t.Errorf("fault %d has %d scenarios, but README.md says %s", n, count[n], told)
+	checkColumn(t, realColumn, scenarios)
+}
+
+func TestEveryFaultInTheReadmeIsInjected(t *testing.T) {
+	rows := faultRows(t)
+	for n := 1; n <= 25; n++ {
+		if row, ok := rows[n]; !ok || strings.TrimSpace(row[simulatedColumn]+row[realColumn]) == "" {
+			t.Errorf("fault %d has the row %q, want a simulated fault or an end-to-end scenario", n, row)
 		}
 	}
 }

@@ -1,0 +1,87 @@
+//go:build e2e
+
+package e2efaults
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"time"
+)
+
+// restarts stops a control plane component during a run and starts it again. The controller may lose its Lease and exit.
+func restarts(component string, signal syscall.Signal) func(*testEnv) {
+	return func(s *testEnv) {
+		s.allowedExits = manyExits
+		s.start()
+		s.createRunning("a", sleeps(15))
+		s.create("b", quick)
+		s.stopComponent(component, signal)
+		s.restartComponents()
+		s.succeeds("a", "b")
+	}
+}
+
+// controlPlaneDown checks that the controller backs off during an outage of a minute.
+func controlPlaneDown(s *testEnv) {
+	s.startWithoutLease()
+	s.createRunning("a", sleeps(15))
+	from := time.Now()
+	s.killComponents("kube-apiserver", "etcd")
+	time.Sleep(time.Minute)
+	s.checkRequestRate(from, 1, 6)
+	s.restartComponents()
+	s.succeeds("a")
+}
+
+// crdDeleted deletes the TaskRun CRD, and with it all TaskRuns. The controller must keep running and resume when
+// the CRD is reapplied.
+func crdDeleted(s *testEnv) {
+	s.start()
+	s.createRunning("a", sleeps(600))
+	s.kubectl("", "delete", "crd", "taskruns.tekton.dev", "--timeout=60s")
+	from := time.Now()
+	s.awaitPodDeleted("a")
+	time.Sleep(5 * time.Second)
+	s.checkRequestRate(from, 1, 6)
+	s.kubectl("", "apply", "-k", filepath.Join(root, "crds"))
+	s.eventually("the TaskRun CRD to be served again", func() bool {
+		_, err := s.listRuns(s.ns)
+		return err == nil
+	})
+}
+
+// stopComponent signals a control plane component and waits for it to exit. It sends SIGKILL after ten seconds, because
+// the API server waits up to a minute for open watches after SIGTERM.
+func (s *testEnv) stopComponent(component string, signal syscall.Signal) {
+	s.t.Helper()
+	pid, err := s.cluster.Process(component)
+	s.must(err)
+	s.must(syscall.Kill(int(pid), signal))
+	killAt := time.Now().Add(10 * time.Second)
+	s.eventually(component+" to exit", func() bool {
+		_, err := s.cluster.Process(component)
+		if err == nil && time.Now().After(killAt) {
+			_ = syscall.Kill(int(pid), syscall.SIGKILL) // it may have just exited
+		}
+		return err != nil
+	})
+}
+
+func (s *testEnv) killComponents(components ...string) {
+	s.t.Helper()
+	for _, component := range components {
+		s.stopComponent(component, syscall.SIGKILL)
+	}
+}
+
+// restartComponents starts the cluster components that are not running.
+func (s *testEnv) restartComponents() {
+	s.t.Helper()
+	up := exec.CommandContext(s.ctx, filepath.Join(root, "devcluster/up.sh"))
+	up.Env = append(os.Environ(), "NAME="+filepath.Base(filepath.Dir(kubeconfig)))
+	if out, err := up.CombinedOutput(); err != nil {
+		s.t.Fatalf("%s: %v: %s", up, err, out)
+	}
+}
