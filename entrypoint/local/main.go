@@ -27,7 +27,7 @@ import (
 
 	"golang.org/x/term"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // pauseDir is the value of the entrypoint's flag -pause_dir.
@@ -51,7 +51,7 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	case "stop":
 		return os.WriteFile(stopFile, nil, 0o644)
 	case "unpack":
-		extracted, err := archive.Extract(stdin, argument, archive.Trusted)
+		extracted, err := uploads.Extract(stdin, argument, uploads.Trusted)
 		if err == nil {
 			_, err = fmt.Fprint(stdout, extracted.Files)
 		}
@@ -59,7 +59,7 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	case "share":
 		return os.Chmod(argument, 0o777)
 	case "pack":
-		tree, err := archive.Scan(argument, nil)
+		tree, err := uploads.Scan(argument, nil)
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // backupName is the directory, inside a download's own, that holds what the download must not destroy. It has a .gitignore
@@ -120,7 +120,7 @@ func move(from, to string, rename func(from, to string) error) error {
 }
 
 func copyFile(from, to string) error {
-	entry, err := archive.Stat(from)
+	entry, err := uploads.Stat(from)
 	if err != nil {
 		return err
 	} else if entry.Link != "" {
@@ -141,7 +141,7 @@ func copyFile(from, to string) error {
 
 // renameIfAbsent fails instead of replacing a file that the user has just saved.
 func renameIfAbsent(from, to string) error {
-	if entry, err := archive.Stat(from); err == nil && entry.Mode.IsRegular() && os.Link(from, to) == nil {
+	if entry, err := uploads.Stat(from); err == nil && entry.Mode.IsRegular() && os.Link(from, to) == nil {
 		return os.Remove(from)
 	}
 	if exists(to) { // some file systems have no hard links, and macOS would follow a symlink

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // scan lists the files to upload: those of dir, without .git, the copies that downloads kept, and what git ignores. It asks
 // git, because only git applies all of its rules: those of parent directories, the user's global excludes, and the exception
 // for tracked files. The warnings name the rules that the user may expect to apply, but that do not.
-func scan(dir string) (tree *archive.Tree, warnings []string, err error) {
+func scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := resolve(dir)
 	if err != nil {
 		return nil, nil, err
@@ -29,7 +29,7 @@ func scan(dir string) (tree *archive.Tree, warnings []string, err error) {
 		return nil, nil, err
 	}
 	f := &filter{root: root, scopes: []scope{{workTree: top}}}
-	if tree, err = archive.Scan(dir, f.skip); err != nil {
+	if tree, err = uploads.Scan(dir, f.skip); err != nil {
 		return nil, nil, err
 	}
 	switch outer := outerGitignore(root); {
@@ -44,7 +44,7 @@ func scan(dir string) (tree *archive.Tree, warnings []string, err error) {
 }
 
 // scanWithoutGit fails if any ignore rule could apply.
-func scanWithoutGit(dir, root string, missing error) (*archive.Tree, error) {
+func scanWithoutGit(dir, root string, missing error) (*uploads.Tree, error) {
 	needsGit := func(name string) error {
 		return fmt.Errorf("%s needs git to find the ignored files; install git: %w", name, missing)
 	}
@@ -56,7 +56,7 @@ func scanWithoutGit(dir, root string, missing error) (*archive.Tree, error) {
 	if name := outerGitignore(root); name != "" {
 		return nil, needsGit(name)
 	}
-	return archive.Scan(dir, func(name string, entry fs.DirEntry) (bool, error) {
+	return uploads.Scan(dir, func(name string, entry fs.DirEntry) (bool, error) {
 		if entry.Name() == ".gitignore" || entry.Name() == ".git" {
 			return false, needsGit(name)
 		}

@@ -18,7 +18,7 @@ import (
 	"time"
 	"unicode"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // This file holds the only code that changes the user's files. For each received file, it compares three versions: the one
@@ -36,15 +36,15 @@ var credentialFile = regexp.MustCompile(`(^|/)(\.git-credentials|\.docker/config
 // A history holds what this command knows about local files, by absolute path.
 type history struct {
 	start      time.Time
-	uploaded   map[string]*archive.Entry
-	downloaded map[string]*archive.Entry // by an earlier output, whose changes are no local edits
+	uploaded   map[string]*uploads.Entry
+	downloaded map[string]*uploads.Entry // by an earlier output, whose changes are no local edits
 	// moved holds the hashes of the replaced files. Moving one also changes the ctime of its other hard links.
 	moved map[[sha256.Size]byte]bool
 }
 
 func (p *Plan) newHistory() *history {
 	h := &history{
-		start: p.created, uploaded: map[string]*archive.Entry{}, downloaded: map[string]*archive.Entry{}, moved: map[[sha256.Size]byte]bool{},
+		start: p.created, uploaded: map[string]*uploads.Entry{}, downloaded: map[string]*uploads.Entry{}, moved: map[[sha256.Size]byte]bool{},
 	}
 	for _, s := range p.sources {
 		if s.sent != nil {
@@ -57,7 +57,7 @@ func (p *Plan) newHistory() *history {
 }
 
 // edited reports whether the user changed a file during the command. local is nil if the file does not exist.
-func (h *history) edited(file string, local *archive.Entry) bool {
+func (h *history) edited(file string, local *uploads.Entry) bool {
 	if known := h.downloaded[file]; known != nil {
 		return !sameContent(known, local)
 	} else if known := h.uploaded[file]; known != nil {
@@ -133,7 +133,7 @@ func (m *merge) mergeDir(ctx context.Context, dir string, blocked bool) error {
 		}
 		name := path.Join(dir, entry.Name())
 		remote, err := m.read(filepath.Join(m.backup.incoming, name))
-		var local *archive.Entry
+		var local *uploads.Entry
 		if err == nil && !blocked {
 			local, err = m.read(filepath.Join(m.root, name))
 		}
@@ -155,7 +155,7 @@ func (m *merge) mergeDir(ctx context.Context, dir string, blocked bool) error {
 	return nil
 }
 
-func (m *merge) enterDir(ctx context.Context, name string, local, remote *archive.Entry, blocked bool) error {
+func (m *merge) enterDir(ctx context.Context, name string, local, remote *uploads.Entry, blocked bool) error {
 	file := filepath.Join(m.root, name)
 	base := m.uploaded[file]
 	switch {
@@ -179,7 +179,7 @@ func (m *merge) enterDir(ctx context.Context, name string, local, remote *archiv
 	return os.Chtimes(file, remote.ModTime(), remote.ModTime())
 }
 
-func (m *merge) mergeFile(name string, local, remote *archive.Entry, blocked bool) error {
+func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked bool) error {
 	file, received := filepath.Join(m.root, name), filepath.Join(m.backup.incoming, name)
 	base := m.uploaded[file]
 	if sameContent(base, remote) && mergeMode(base, base, remote) == base.Mode {
@@ -217,7 +217,7 @@ func (m *merge) mergeFile(name string, local, remote *archive.Entry, blocked boo
 	return err
 }
 
-func replaceable(file string, local *archive.Entry) bool {
+func replaceable(file string, local *uploads.Entry) bool {
 	if local.Mode.IsDir() {
 		entries, err := os.ReadDir(file)
 		return err == nil && len(entries) == 0
@@ -226,7 +226,7 @@ func replaceable(file string, local *archive.Entry) bool {
 }
 
 // replace moves the local file to the backup, and calls create. Moving also keeps a save that came after the comparison.
-func (m *merge) replace(name string, local *archive.Entry, create func() error) error {
+func (m *merge) replace(name string, local *uploads.Entry, create func() error) error {
 	file := filepath.Join(m.root, name)
 	if local == nil || local.Mode.IsDir() {
 		_ = syscall.Rmdir(file) // create reports a directory that remains
@@ -246,8 +246,8 @@ func (m *merge) replace(name string, local *archive.Entry, create func() error) 
 }
 
 // read describes a file, with its hash. It returns nil if the file does not exist.
-func (m *merge) read(name string) (*archive.Entry, error) {
-	entry, err := archive.Stat(name)
+func (m *merge) read(name string) (*uploads.Entry, error) {
+	entry, err := uploads.Stat(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil //nolint:nilnil // absence is one of the versions
 	} else if err != nil || !entry.Mode.IsRegular() {
@@ -266,14 +266,14 @@ func (m *merge) read(name string) (*archive.Entry, error) {
 	return &entry, err
 }
 
-func sameContent(a, b *archive.Entry) bool {
+func sameContent(a, b *uploads.Entry) bool {
 	return a != nil && b != nil && a.Mode.Type() == b.Mode.Type() && a.Link == b.Link &&
 		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
 }
 
 // mergeMode applies to the local mode what the steps changed, except that it lets no more users read or write. A volume with
 // an fsGroup adds such permissions to every file.
-func mergeMode(base, local, remote *archive.Entry) fs.FileMode {
+func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 	if local == nil || !local.Mode.IsRegular() || !remote.Mode.IsRegular() {
 		return remote.Mode
 	}

@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // shell runs a script in dir. Its function w writes a file, as in "w NAME CONTENT".
@@ -70,7 +70,7 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 	// The file system's clock advances in steps. From here on, it shows that an edit came after the plan.
 	for tick := filepath.Join(f.volumes, "tick"); ; {
 		must(t, os.WriteFile(tick, []byte{0}, 0o644))
-		if entry, _ := archive.Stat(tick); entry.ChangedAfter(plan.created) {
+		if entry, _ := uploads.Stat(tick); entry.ChangedAfter(plan.created) {
 			return tr
 		}
 	}
@@ -96,7 +96,7 @@ var backupPath = regexp.MustCompile(`\.millrace-backup/\d{8}-\d{6}-\d+`)
 // the backup's .gitignore, and shortens the directory of a download's copies to B.
 func describeTree(t *testing.T, dir string) string {
 	t.Helper()
-	tree, err := archive.Scan(dir, nil)
+	tree, err := uploads.Scan(dir, nil)
 	must(t, err)
 	var files []string
 	for _, e := range tree.Entries {
@@ -243,7 +243,7 @@ func TestUnchangedFileIsNotRewritten(t *testing.T) {
 	shell(t, tr.workspace, "w b 1")
 	must(t, tr.Download(t.Context(), tr.run))
 	for _, name := range []string{"a", "b"} {
-		if entry, err := archive.Stat(name); err != nil || entry.ChangedAfter(tr.plan.created) {
+		if entry, err := uploads.Stat(name); err != nil || entry.ChangedAfter(tr.plan.created) {
 			t.Errorf("%s changed (%v)", name, err)
 		}
 	}

@@ -32,7 +32,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 	"millrace/reconcile/rerun"
 )
 
@@ -53,9 +53,9 @@ type source struct {
 	workspace, dir, into, size string
 
 	root     string        // dir as an absolute path without symlinks
-	tree     *archive.Tree // the files when the plan was created
+	tree     *uploads.Tree // the files when the plan was created
 	warnings []string
-	sent     *archive.Tree // the files that were uploaded, with their hashes
+	sent     *uploads.Tree // the files that were uploaded, with their hashes
 }
 
 // An output is the value of --out WORKSPACE:PATH=DIR.

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 func must(t *testing.T, err error) {
@@ -57,7 +57,7 @@ func uploadedFiles(t *testing.T, dir string) string {
 	var stream bytes.Buffer
 	must(t, tree.Write(&stream, nil))
 	to := t.TempDir()
-	_, err = archive.Extract(&stream, to, archive.Trusted)
+	_, err = uploads.Extract(&stream, to, uploads.Trusted)
 	must(t, err)
 	return strings.Join(filesIn(t, to), " ")
 }

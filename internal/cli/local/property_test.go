@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // An editor changes a tree at random. Each content that it writes is unique.
@@ -32,7 +32,7 @@ func (e *editor) edit(root, author string) {
 	for range e.IntN(7) {
 		name := names[e.IntN(len(names))]
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-			if entry, err := archive.Stat(filepath.Join(root, dir)); err == nil && !entry.Mode.IsDir() {
+			if entry, err := uploads.Stat(filepath.Join(root, dir)); err == nil && !entry.Mode.IsDir() {
 				must(e.t, os.Remove(filepath.Join(root, dir)))
 			}
 		}

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // A fakeCluster answers a session's requests. Its pod keeps the workspaces in a directory.
@@ -62,11 +62,11 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand.StreamOptions, args ...string) error {
 	f.requests = append(f.requests, strings.Join(args, " "))
 	if args[0] == "unpack" {
-		extracted, err := archive.Extract(streams.Stdin, filepath.Join(f.volumes, args[1]), archive.Trusted)
+		extracted, err := uploads.Extract(streams.Stdin, filepath.Join(f.volumes, args[1]), uploads.Trusted)
 		_, _ = fmt.Fprint(streams.Stdout, extracted.Files)
 		return err
 	}
-	tree, err := archive.Scan(filepath.Join(f.volumes, args[1]), nil)
+	tree, err := uploads.Scan(filepath.Join(f.volumes, args[1]), nil)
 	if err != nil {
 		_, _ = fmt.Fprint(streams.Stderr, "not found\x1b[2J")
 		return errors.New("exit code 1")

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 const (
@@ -29,7 +29,7 @@ type snapshot struct {
 	// spool holds the compressed stream. It has no name, so it disappears with the process. If it is nil, there was no room
 	// for it, and send reads the directory itself.
 	spool *os.File
-	tree  *archive.Tree
+	tree  *uploads.Tree
 	grown []string
 	err   error
 }
@@ -57,7 +57,7 @@ func (s *snapshot) take(ctx context.Context) error {
 			s.closeSpool()
 			return nil
 		}
-		if _, changed := errors.AsType[*archive.ChangedError](err); !changed {
+		if _, changed := errors.AsType[*uploads.ChangedError](err); !changed {
 			return err
 		} else if attempt == snapshotAttempts {
 			return fmt.Errorf("%w, in each of %d attempts; stop the program that writes it, or add it to .gitignore", err, attempt)
@@ -71,7 +71,7 @@ func (s *snapshot) take(ctx context.Context) error {
 }
 
 func (s *snapshot) read(w io.Writer, allowGrowth bool) (err error) {
-	list := func() (*archive.Tree, error) {
+	list := func() (*uploads.Tree, error) {
 		tree, _, err := scan(s.dir)
 		return tree, err
 	}
@@ -85,7 +85,7 @@ func (s *snapshot) read(w io.Writer, allowGrowth bool) (err error) {
 func (s *snapshot) send(w io.Writer, progress func(bytes int64)) error {
 	if s.spool == nil {
 		err := s.read(w, true)
-		if _, changed := errors.AsType[*archive.ChangedError](err); changed {
+		if _, changed := errors.AsType[*uploads.ChangedError](err); changed {
 			return fmt.Errorf("%w; try again, or make room for a compressed copy in %s", err, cacheDir())
 		}
 		return err

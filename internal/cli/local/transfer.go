@@ -16,7 +16,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
-	"millrace/internal/files/archive"
+	"millrace/internal/files/uploads"
 )
 
 // uploadAll fills the new PVCs. Some storage creates volumes that only root can write to. A helper that runs as root then
@@ -169,7 +169,7 @@ func (s *Session) download(ctx context.Context, c container, o output, history *
 	return nil
 }
 
-func (s *Session) receive(ctx context.Context, c container, o output, m *merge) (archive.Extracted, error) {
+func (s *Session) receive(ctx context.Context, c container, o output, m *merge) (uploads.Extracted, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, sink := io.Pipe()
@@ -179,7 +179,7 @@ func (s *Session) receive(ctx context.Context, c container, o output, m *merge) 
 		_ = sink.CloseWithError(err)
 		sent <- err
 	}()
-	extracted, err := archive.ExtractExcept(stream, m.backup.incoming, archive.Untrusted, m.skip)
+	extracted, err := uploads.ExtractExcept(stream, m.backup.incoming, uploads.Untrusted, m.skip)
 	cancel()
 	_ = stream.Close()
 	return extracted, cmp.Or(err, <-sent)

@@ -2,203 +2,196 @@ package archive
 
 import (
 	"archive/tar"
-	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/klauspost/compress/zstd"
+	"golang.org/x/sys/unix"
 )
 
-// Trust says whether the stream's author may choose any mode and symlink target.
-type Trust bool
+// A Policy says how much an Extractor may change. With the zero value, it adds files to a directory that holds a user's own.
+type Policy struct {
+	// Overwrite lets an entry replace anything that has its name, and sets the attributes of directories that already exist.
+	// Without it, those directories keep their attributes. It is then an error if a directory would replace a file or symlink,
+	// or if anything would replace a directory that is not empty.
+	Overwrite bool
 
-const (
-	Trusted Trust = true
-	// Untrusted omits symlinks that point outside the directory, keeps directories writable by their owner, and makes
-	// nothing writable by other users.
-	Untrusted Trust = false
-)
-
-// Extracted describes what Extract wrote.
-type Extracted struct {
-	Files   int      // regular files and symlinks
-	Bytes   int64    // the size of the regular files
-	Omitted []string // symlinks that point outside the directory
+	// AllAttributes also restores owners, the setuid, setgid and sticky bits, and the times of symlinks. Without it, files and
+	// directories get only their permission bits and modification times.
+	AllAttributes bool
+	// OwnerDenied is required with AllAttributes. It is called if the process may not give a file to its owner, and returns
+	// the error to fail with, or nil to continue. It must be safe for concurrent use.
+	OwnerDenied func(*tar.Header) error
 }
 
-// Extract writes a stream's files into dir, which it creates if necessary. It replaces files of the same name, and
-// deletes nothing else.
-func Extract(r io.Reader, dir string, trust Trust) (Extracted, error) {
-	return ExtractExcept(r, dir, trust, func(string, string) bool { return false })
-}
+// An Extractor creates the entries of one or more streams in a directory. Call Finish after the last entry.
+type Extractor struct {
+	*Dir
 
-// ExtractExcept is Extract without the entries for which skip returns true. skip receives each name, and the target of a
-// symlink. If it skips a directory, it must also skip the contents.
-func ExtractExcept(r io.Reader, dir string, trust Trust, skip func(name, link string) bool) (Extracted, error) {
-	buffered := bufio.NewReader(r)
-	if _, err := buffered.Peek(1); errors.Is(err, io.EOF) { // the decoders would take this for an empty archive
-		return Extracted{}, io.ErrUnexpectedEOF
-	} else if err != nil {
-		return Extracted{}, err
-	}
-	decompressor, err := zstd.NewReader(buffered, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8*windowSize))
-	if err != nil {
-		return Extracted{}, err
-	}
-	defer decompressor.Close()
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return Extracted{}, err
-	}
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return Extracted{}, err
-	}
-	defer root.Close()
-	e := &extractor{root: root, trust: trust, skip: skip, buffer: make([]byte, 128<<10)}
-	defer e.closeParent()
-	if err := e.extractAll(tar.NewReader(decompressor)); err != nil {
-		return e.Extracted, err
-	}
-	_, err = io.Copy(io.Discard, decompressor) // verifies the checksum
-	return e.Extracted, err
-}
-
-type extractor struct {
-	Extracted
-
-	root   *os.Root
-	trust  Trust
-	skip   func(name, link string) bool
+	policy Policy
 	buffer []byte
-	dirs   []*tar.Header // the directories that were created
-
-	// The previous entry's directory stays open, because resolving a path in an os.Root opens each of its components.
-	parent     *os.Root
-	parentName string
+	// dirs holds the attributes that Finish gives each directory. They are set last, because a mode may forbid writing, and
+	// each write changes the directory's time.
+	dirs       map[string]*tar.Header
+	background *background // nil unless CompleteLater was called after the last Wait
 }
 
-func (e *extractor) extractAll(archive *tar.Reader) error {
-	for {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return err
-		}
-		if err := e.extract(header, archive); err != nil {
-			return fmt.Errorf("%s: %w", header.Name, err)
-		}
+// NewExtractor returns an Extractor for an existing directory.
+func NewExtractor(dir string, policy Policy) (*Extractor, error) {
+	root, err := OpenDir(dir)
+	if err != nil {
+		return nil, err
 	}
-	// A directory gets its mode and time last, because the mode may forbid writing, and each write changes the time.
-	for _, header := range slices.Backward(e.dirs) {
-		if err := errors.Join(e.root.Chtimes(header.Name, header.ModTime, header.ModTime), e.root.Chmod(header.Name, e.mode(header))); err != nil {
-			return err
-		}
-	}
-	return nil
+	return &Extractor{Dir: root, policy: policy, buffer: make([]byte, BufferSize), dirs: map[string]*tar.Header{}}, nil
 }
 
-func (e *extractor) extract(header *tar.Header, content io.Reader) error {
-	if header.Name == "." || path.Clean(header.Name) != header.Name || !filepath.IsLocal(header.Name) {
-		return errors.New("the name is not inside the directory")
-	}
-	if e.skip(header.Name, header.Linkname) {
-		return nil
-	}
-	if err := e.openParent(path.Dir(header.Name)); err != nil {
-		return err
-	}
-	name := path.Base(header.Name)
+// Add creates a regular file, directory or symlink. Its parent directory must exist.
+func (e *Extractor) Add(header *tar.Header, content io.Reader) error {
 	switch header.Typeflag {
-	case tar.TypeDir:
-		err := e.parent.Mkdir(name, 0o700)
-		if err == nil {
-			e.dirs = append(e.dirs, header)
-		} else if info, _ := e.parent.Lstat(name); info != nil && info.IsDir() {
-			return nil
-		}
-		return err
 	case tar.TypeReg:
-		e.Files++
-		return e.replace(name, func() error { return e.createFile(name, header, content) })
-	case tar.TypeSymlink:
-		if e.trust == Untrusted && !e.pointsInside(header) {
-			e.Omitted = append(e.Omitted, header.Name)
-			return nil
+		file, err := e.Create(header.Name)
+		if err != nil {
+			return err
 		}
-		e.Files++
-		return e.replace(name, func() error { return e.parent.Symlink(header.Linkname, name) })
+		_, err = io.CopyBuffer(struct{ io.Writer }{file}, content, e.buffer) // the wrapper hides ReadFrom, which would allocate a buffer
+		return cmp.Or(err, e.Complete(file, header))
+	case tar.TypeDir:
+		return e.addDir(header)
+	case tar.TypeSymlink:
+		return e.addSymlink(header)
 	default:
 		return errors.New("only files, directories and symlinks can be copied")
 	}
 }
 
-func (e *extractor) openParent(name string) (err error) {
-	if e.parent == nil || e.parentName != name {
-		e.closeParent()
-		e.parent, err = e.root.OpenRoot(name)
-		e.parentName = name
+// Create creates an empty file, for a caller that writes the content itself. Pass the file to Complete or CompleteLater.
+func (e *Extractor) Create(name string) (*os.File, error) {
+	var fd int
+	if err := e.replace(name, func(at location) (err error) {
+		fd, err = openAt(at.parent, at.name, unix.O_WRONLY|unix.O_CREAT|unix.O_EXCL, 0o600)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(fd), name), nil
+}
+
+// Complete closes a file that Create returned, and gives it the attributes in its header.
+func (e *Extractor) Complete(file *os.File, header *tar.Header) error {
+	return e.policy.completeFile(e.Dir, file, header)
+}
+
+func (e *Extractor) addSymlink(header *tar.Header) error {
+	return e.replace(header.Name, func(at location) error {
+		if err := IgnoringEINTR(func() error { return unix.Symlinkat(header.Linkname, at.parent, at.name) }); err != nil || !e.policy.AllAttributes {
+			return err
+		}
+		return errors.Join(e.policy.setOwner(at, header), setTime(at, header))
+	})
+}
+
+// replace calls create, which must fail if the name exists. In that case, it deletes what has the name, and tries again.
+func (e *Extractor) replace(name string, create func(location) error) error {
+	at, err := e.locate(name)
+	if err != nil {
+		return err
+	}
+	if err := create(at); !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	if err := e.remove(at, name); err != nil {
+		return err
+	}
+	return create(at)
+}
+
+func (e *Extractor) addDir(header *tar.Header) error {
+	at, err := e.locate(header.Name)
+	if err != nil {
+		return err
+	}
+	mkdir := func() error { return unix.Mkdirat(at.parent, at.name, 0o700) }
+	if err = IgnoringEINTR(mkdir); err != nil {
+		var existing unix.Stat_t
+		statErr := IgnoringEINTR(func() error { return unix.Fstatat(at.parent, at.name, &existing, unix.AT_SYMLINK_NOFOLLOW) })
+		isDir := existing.Mode&unix.S_IFMT == unix.S_IFDIR
+		switch {
+		case isDir && !e.policy.Overwrite:
+			return nil
+		case isDir:
+			err = nil
+		case statErr == nil && e.policy.Overwrite:
+			err = cmp.Or(e.remove(at, header.Name), IgnoringEINTR(mkdir))
+		}
+	}
+	if err == nil {
+		e.dirs[header.Name] = &tar.Header{Typeflag: tar.TypeDir, Name: header.Name, Mode: header.Mode, Uid: header.Uid, Gid: header.Gid, ModTime: header.ModTime}
 	}
 	return err
 }
 
-func (e *extractor) closeParent() {
-	if e.parent != nil {
-		_ = e.parent.Close() // a directory has nothing to flush
+// AddedDir returns the attributes that Finish would give a directory. ok is false if it would give it none.
+func (e *Extractor) AddedDir(name string) (header tar.Header, ok bool) {
+	if added := e.dirs[name]; added != nil {
+		return *added, true
 	}
+	return header, false
 }
 
-// replace removes an existing file instead of writing to it, because it may be a link to a file elsewhere.
-func (e *extractor) replace(name string, create func() error) error {
-	if err := create(); !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	if err := e.parent.Remove(name); err != nil {
-		return err
-	}
-	return create()
-}
-
-func (e *extractor) createFile(name string, header *tar.Header, content io.Reader) error {
-	file, err := e.parent.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+// Remove deletes a file, symlink or directory. It deletes the contents of a directory only if the policy has Overwrite.
+func (e *Extractor) Remove(name string) error {
+	at, err := e.locate(name)
 	if err != nil {
 		return err
 	}
-	n, err := io.CopyBuffer(struct{ io.Writer }{file}, content, e.buffer) // the wrapper hides ReadFrom, which would allocate a buffer
-	e.Bytes += n
-	return errors.Join(err, file.Chmod(e.mode(header)), file.Close(), e.parent.Chtimes(name, header.ModTime, header.ModTime))
+	return e.remove(at, name)
 }
 
-func (e *extractor) mode(header *tar.Header) fs.FileMode {
-	mode := fs.FileMode(header.Mode).Perm()
-	switch {
-	case e.trust == Trusted:
-		return mode
-	case header.Typeflag == tar.TypeDir:
-		return mode&0o755 | 0o700
-	default:
-		return mode & 0o755
+func (e *Extractor) remove(at location, name string) error {
+	if name == "." {
+		return errors.New("the root must stay a directory")
 	}
+	if e.policy.Overwrite {
+		return e.removeAll(name)
+	}
+	err := IgnoringEINTR(func() error { return unix.Unlinkat(at.parent, at.name, 0) })
+	if err == nil {
+		return nil
+	}
+	dirErr := IgnoringEINTR(func() error { return unix.Unlinkat(at.parent, at.name, unix.AT_REMOVEDIR) })
+	if errors.Is(dirErr, unix.ENOTDIR) {
+		return err
+	}
+	delete(e.dirs, name)
+	return dirErr
 }
 
-// pointsInside reports whether a symlink's target is inside the directory. A ".." that follows another symlink could
-// lead anywhere, so the target may go up only at its start, and only through real directories.
-func (e *extractor) pointsInside(link *tar.Header) bool {
-	target, dir := strings.TrimSuffix(strings.TrimPrefix(link.Linkname, "./"), "/"), path.Dir(link.Name)
-	if path.IsAbs(link.Linkname) || path.Clean(target) != target || !filepath.IsLocal(path.Join(dir, target)) {
-		return false
+// removeAll can use a path, because locate has just shown that none of its directories is a symlink.
+func (e *Extractor) removeAll(name string) error {
+	top := filepath.Join(e.path, name)
+	if e.dirs[name] != nil {
+		_ = filepath.WalkDir(top, func(file string, _ fs.DirEntry, _ error) error { // RemoveAll reports any error
+			delete(e.dirs, name+strings.TrimPrefix(file, top))
+			return nil
+		})
 	}
-	for ; dir != "."; dir = path.Dir(dir) {
-		if info, err := e.root.Lstat(dir); err != nil || !info.IsDir() {
-			return false
+	return os.RemoveAll(top)
+}
+
+// Finish gives the directories their attributes, children before their parents.
+func (e *Extractor) Finish() error {
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(e.dirs))) {
+		// The root of an emptyDir belongs to root, and everyone can write to it. Another user cannot change that, and need not.
+		if err := e.policy.completeDir(e.Dir, e.dirs[name]); err != nil && (name != "." || !errors.Is(err, unix.EPERM)) {
+			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return true
+	return nil
 }

@@ -1,17 +1,22 @@
 package layers
 
-import "os"
+import (
+	"os"
 
-// maxMarkedFiles limits the disk space and time that marks cost for one layer. Empty files are always marked.
+	"millrace/internal/files/archive"
+)
+
+// maxMarkedFiles is the number of files per layer that markUntruncated marks, because each mark costs time and a disk block.
+// Empty files are marked even beyond this number.
 const maxMarkedFiles = 1000
 
-// wasAppendedTo reports whether a file has grown in place and still starts with what Pull wrote. Two such changes cannot be
-// merged even if they are equal, because a shared volume would hold the lines of both.
-func wasAppendedTo(root *tree, name string, was, is stat, pulled checksum) bool {
+// wasAppendedTo reports whether a file has grown in place and still starts with what Pull wrote. The appends of two parallel
+// tasks conflict even if they are equal, because a shared volume would hold the lines of both.
+func wasAppendedTo(root *archive.Dir, name string, was, is stat, pulled checksum) bool {
 	if !was.isRegular() || !is.isRegular() || is.Inode != was.Inode || is.Size <= was.Size {
 		return false
 	}
-	file, err := root.open(name)
+	file, err := root.Open(name)
 	if err != nil {
 		return false // writeLayer reports it
 	}

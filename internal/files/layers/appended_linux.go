@@ -9,8 +9,9 @@ import (
 
 const markOffset = 1 << 40
 
-// markUntruncated reserves a block far beyond the end of a file. The content cannot show later whether a step wrote the
-// file with > or >>, but the block can: truncation frees it. Without the mark, equal changes are merged with a warning.
+// markUntruncated reserves a disk block far beyond the end of a file. Truncating the file frees that block, so it later shows
+// whether a step wrote the file with > or with >>. If the mark cannot be set, an append counts as a rewrite, and equal
+// appends are merged with a warning.
 func markUntruncated(file *os.File) {
 	_ = unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, markOffset, 1)
 }

@@ -4,7 +4,7 @@ package layers
 
 import "os"
 
-// Pods run on Linux. Elsewhere, these are what a filesystem without the features would answer.
+// Pods run on Linux. On other systems, these functions behave as on a file system that does not support the mark.
 
 func markUntruncated(*os.File) {}
 

@@ -73,7 +73,8 @@ type guard struct {
 	warned    sync.Map // the hosts that were reached over plain HTTP
 }
 
-// errOtherScheme fails the one of two pings whose outcome explains nothing.
+// errOtherScheme fails a ping whose scheme the registry does not serve or may not use. The library pings with both schemes,
+// and the error of the other ping is then the one to report.
 var errOtherScheme = errors.New("not the registry's scheme")
 
 func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -148,7 +149,7 @@ func (g *guard) isRestricted(hostname string) bool {
 	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
 }
 
-// checkRetryAfter returns a retryAfterError for a temporary failure that has the header, which the library drops.
+// checkRetryAfter returns a retryAfterError for a temporary failure with the header Retry-After, which the library ignores.
 func checkRetryAfter(response *http.Response) error {
 	header := response.Header.Get("Retry-After")
 	if header == "" || response.StatusCode < http.StatusBadRequest || isRejection(response.StatusCode) {
@@ -167,8 +168,9 @@ func checkRetryAfter(response *http.Response) error {
 	return retryAfterError{transport.CheckError(response), delay}
 }
 
-// aliasSuffix ends a host name that encodes a scheme and host. The library has no option to accept a token server or
-// object storage at a private IP address. So it sees aliases in their place, and the guard checks the real addresses.
+// aliasSuffix ends an invented host name that encodes a scheme and a host. The library rejects a token server or object
+// storage at a private IP address, and has no option to allow one. So the guard replaces those addresses with aliases in
+// responses, restores them in requests, and checks them itself.
 const aliasSuffix = ".alias.invalid"
 
 var bearerRealm = regexp.MustCompile(`(?i)^bearer\b.*?\brealm="(https?://[^"]+)"`)

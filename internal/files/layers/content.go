@@ -11,6 +11,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"millrace/internal/files/archive"
 )
 
 // This file reads and writes the content of regular files, and keeps their holes.
@@ -53,28 +55,26 @@ func extentsOf(file *os.File, size int64) (extents []extent, length int64) {
 	return extents, length
 }
 
-// writeFile adds a file's header and content to an archive. A file that is still growing, such as a sidecar's log, is
-// copied as it was after the last step.
-func writeFile(archive *tar.Writer, header *tar.Header, file *os.File, buffer []byte) error {
+// writeFile adds a file's header and content to a stream. If the file is still growing, as a sidecar's log may be, it copies
+// only the size that the header states.
+func writeFile(stream *archive.Writer, header *tar.Header, file *os.File) error {
 	entry := *header
 	extents, length := extentsOf(file, header.Size)
 	if length < header.Size {
 		extents = append(extents, extent{Offset: header.Size})
 		entry.Typeflag, entry.Size = typeSparse, length+int64(len(extents))*extentBytes
 	}
-	if err := archive.WriteHeader(&entry); err != nil {
+	if err := stream.WriteHeader(&entry); err != nil {
 		return err
 	}
 	for _, e := range extents {
 		if entry.Typeflag == typeSparse {
-			if err := binary.Write(archive, binary.BigEndian, e); err != nil {
+			if err := binary.Write(stream, binary.BigEndian, e); err != nil {
 				return err
 			}
 		}
-		if n, err := io.CopyBuffer(archive, io.NewSectionReader(file, e.Offset, e.Length), buffer); err != nil {
+		if err := stream.Copy(io.NewSectionReader(file, e.Offset, e.Length), e.Length); err != nil {
 			return err
-		} else if n != e.Length {
-			return errStillChanging
 		}
 	}
 	return nil
@@ -127,16 +127,18 @@ func fileChecksum(file *os.File, size int64) (checksum, error) {
 	return h.sum(size), nil
 }
 
-// A contentHash leaves out the blocks of zeros, so that a hole costs no time and equals zeros that were written.
+// A contentHash hashes a file's content. It skips blocks of zeros and hashes only their position, so that a hole takes no
+// time, and gives the same checksum as zeros that were written.
 type contentHash struct {
 	data hash.Hash
-	end  int64  // of the last block in data
+	end  int64  // the offset after the last block that was hashed
 	gaps []byte // where each run of zeros starts and ends
 }
 
 func newContentHash() *contentHash { return &contentHash{data: sha256.New()} }
 
-// copy reads one extent's data, and writes it to file unless that is nil. buffer holds whole blocks, or the whole extent.
+// copy hashes the data of one extent, and also writes it to file unless that is nil. The length of buffer must be a multiple
+// of blockSize, or enough for the whole extent.
 func (h *contentHash) copy(file *os.File, data io.Reader, e extent, buffer []byte) error {
 	for offset, end := e.Offset, e.Offset+e.Length; offset < end; {
 		chunk := buffer[:min(int64(len(buffer)), end-offset)]

@@ -21,7 +21,7 @@ import (
 	"millrace/internal/network/plainhttp"
 )
 
-// An operation is what the client needs permission for, as it appears before a repository's name.
+// An operation is a pull or a push, worded so that a message can continue with a repository's name.
 type operation string
 
 const (
@@ -38,14 +38,14 @@ type diagnosis struct {
 func (d diagnosis) Error() string { return d.message }
 func (d diagnosis) Unwrap() error { return d.cause }
 
-// A refusal is a request that the guard did not send.
+// A refusal is the error for a request that the guard did not send.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
 func refusedf(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
 
-// refusedByLibrary matches the library's errors for a URL that it does not follow, which have no type.
+// refusedByLibrary matches the errors with which the library declines to follow a URL. They have no type of their own.
 var refusedByLibrary = regexp.MustCompile(`invalid realm|refusing token-server redirect|SSRF protection`)
 
 // A connectionError is a request that got no response from a host.
@@ -83,7 +83,7 @@ func isForContent(request *http.Request) bool {
 }
 
 // diagnose returns an error that names the cause and the remedy. It is a permanentError if no retry can succeed.
-// After two pings, err holds the errors of both.
+// If the library pinged with both schemes, err holds both errors.
 func diagnose(err error, op operation, repository name.Repository) error {
 	var message string
 	var permanent bool
@@ -126,7 +126,7 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 		return fmt.Sprintf("the TLS certificate of %s is not valid (%v); renew it, or use a name that it lists", host, certificate.Err), true
 	case errors.As(err, new(tls.RecordHeaderError)):
 		return fmt.Sprintf("%s serves plain HTTP, but TLS is required; %s", host, allowHTTPRemedy(host)), true
-	case isDNS: // even a name that does not exist can return, as a headless Service's does after a restart
+	case isDNS: // retry even for an unknown name, because that of a headless Service disappears during a restart
 		return fmt.Sprintf("the DNS lookup of %s failed (%s); check the name, and that pods can resolve it", dns.Name, dns.Err), false
 	case isNetwork && network.Op == "proxyconnect":
 		return fmt.Sprintf("cannot connect to the proxy for %s (%v); check HTTPS_PROXY and NO_PROXY in the pod template", host, network.Err), false

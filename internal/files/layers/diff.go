@@ -16,11 +16,12 @@ import (
 	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/klauspost/compress/zstd"
 	"golang.org/x/sys/unix"
+
+	"millrace/internal/files/archive"
 )
 
-// A stat holds what shows that a file has changed. No program can set Changed, which is the inode's ctime.
+// A stat holds the attributes that show whether a file has changed. Changed is the inode's ctime, which no program can set.
 type stat struct {
 	Mode, UID, GID          uint32
 	Inode                   uint64
@@ -77,7 +78,8 @@ func (s snapshot) awaitNextTick() {
 
 const tick = 11 * time.Millisecond
 
-// diff returns the entries of the layer that turns before into after: first the deletions, and then the rest, parents first.
+// diff returns the entries of the layer that turns before into after. Deletions come first. In the rest, each directory
+// precedes its contents.
 func diff(before, after snapshot) (entries []*tar.Header) {
 	for _, name := range slices.Sorted(maps.Keys(before)) {
 		if _, exists := after[name]; !exists {
@@ -94,7 +96,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		}
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
-			// The directory for a subPath or workingDir is created with mode 777, unless a parallel task was first.
+			// A new directory with mode 777 was probably created for a subPath or workingDir. On a shared volume, that would
+			// not have happened if a parallel task had created the directory first.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}
@@ -108,11 +111,13 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 	return entries
 }
 
-// errStillChanging is usually temporary, because a sidecar may stop while the layer is written.
+// errStillChanging means that a file changed while the layer was written. Push retries, because the sidecar that changed it
+// may stop soon.
 var errStillChanging = errors.New("it was deleted or truncated after the last step; stop the sidecar that writes to it")
 
-// exceedsLimit opens the files only if their holes decide.
-func exceedsLimit(root *tree, entries []*tar.Header) bool {
+// exceedsLimit reports whether the entries hold more than maxLayerBytes of data. Holes do not count, but it opens the files
+// to find them only if the sizes add up to more than the limit.
+func exceedsLimit(root *archive.Dir, entries []*tar.Header) bool {
 	var size, data int64
 	for _, header := range entries {
 		size += min(header.Size, maxLayerBytes+1)
@@ -121,7 +126,7 @@ func exceedsLimit(root *tree, entries []*tar.Header) bool {
 		if size <= maxLayerBytes || header.Size == 0 {
 			continue
 		}
-		if file, err := root.open(header.Name); err == nil { // writeEntry reports an error
+		if file, err := root.Open(header.Name); err == nil { // writeEntry reports an error
 			extents, length := extentsOf(file, header.Size)
 			data += length + int64(len(extents)+1)*extentBytes
 			_ = file.Close()
@@ -130,26 +135,24 @@ func exceedsLimit(root *tree, entries []*tar.Header) bool {
 	return data > maxLayerBytes
 }
 
-// writeLayer returns the digest of the layer before compression.
-func writeLayer(w io.Writer, root *tree, entries []*tar.Header) (none v1.Hash, _ error) {
+// writeLayer writes the entries with their content from root, and returns the digest of the layer before compression.
+func writeLayer(w io.Writer, root *archive.Dir, entries []*tar.Header) (none v1.Hash, _ error) {
 	if exceedsLimit(root, entries) {
 		return none, fmt.Errorf("the task changed more than %d GiB; delete or exclude what later tasks do not need, or use a PVC", maxLayerBytes>>30)
 	}
-	compressor, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(windowSize), zstd.WithEncoderConcurrency(2))
-	if err != nil {
-		return none, err
-	}
-	defer compressor.Close()
 	hash := sha256.New()
-	archive, buffer := tar.NewWriter(io.MultiWriter(compressor, hash)), make([]byte, 128<<10)
-	for _, header := range entries {
-		if err := writeEntry(archive, root, header, buffer); errors.Is(err, fs.ErrNotExist) {
-			return none, fmt.Errorf("%s: %w", header.Name, errStillChanging)
-		} else if err != nil {
-			return none, fmt.Errorf("%s: %w", header.Name, err)
+	err := archive.Write(w, archive.Options{Parallel: true, Uncompressed: hash}, func(stream *archive.Writer) error {
+		for _, header := range entries {
+			err := writeEntry(stream, root, header)
+			if errors.Is(err, fs.ErrNotExist) || errors.Is(err, archive.ErrShortContent) {
+				err = errStillChanging
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", header.Name, err)
+			}
 		}
-	}
-	err = errors.Join(archive.Close(), compressor.Close())
+		return nil
+	})
 	return digestOf(hash), err
 }
 
@@ -157,29 +160,26 @@ func digestOf(h hash.Hash) v1.Hash {
 	return v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(h.Sum(nil))}
 }
 
-// writeEntry follows no symlink, because a sidecar could swap a file for a link to the container's credentials.
-func writeEntry(archive *tar.Writer, root *tree, header *tar.Header, buffer []byte) error {
+// writeEntry writes one entry. It follows no symlink, because a sidecar could replace a file with a link to this container's
+// credentials.
+func writeEntry(stream *archive.Writer, root *archive.Dir, header *tar.Header) error {
 	if header.Typeflag == tar.TypeDir || header.PAXRecords[changeRecord] == deleted {
-		return archive.WriteHeader(header)
+		return stream.WriteHeader(header)
 	}
 	if header.Typeflag == tar.TypeSymlink {
-		parent, name, err := root.parentOf(header.Name)
+		target, err := root.Readlink(header.Name)
 		if err != nil {
 			return err
 		}
-		n, err := unix.Readlinkat(parent, name, buffer)
-		if err != nil {
-			return err
-		}
-		header.Linkname = string(buffer[:n])
-		return archive.WriteHeader(header)
+		header.Linkname = target
+		return stream.WriteHeader(header)
 	}
-	file, err := root.open(header.Name)
+	file, err := root.Open(header.Name)
 	if errors.Is(err, syscall.EACCES) {
 		return fmt.Errorf("%w; make it readable, or set runAsUser in the pod template to its owner, %d", err, header.Uid)
 	} else if err != nil {
 		return err
 	}
 	defer file.Close()
-	return writeFile(archive, header, file, buffer)
+	return writeFile(stream, header, file)
 }

@@ -2,8 +2,8 @@
 //
 //	ancestors' manifests ─▶ Pull: merge, extract, take a snapshot ─▶ the task's steps ─▶ Push: diff, upload ─▶ a manifest
 //
-// A layer holds one attempt's changes, as tar compressed with zstd. A manifest lists that layer after those of all its
-// ancestors, so one request describes a whole workspace, and the registry keeps the layers as long as the manifest.
+// A layer holds one attempt's changes, in the format of package archive. A manifest lists that layer after those of all its
+// ancestors. So one request describes a whole workspace, and the registry keeps the layers as long as it keeps the manifest.
 // A list that is too long for one manifest is split over several.
 //
 // # Guarantees
@@ -12,8 +12,8 @@
 //     ancestors would have left on a shared volume, with the pod's FSGroup applied. Hard links become copies, and special
 //     files and extended attributes are lost.
 //  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It warns if they
-//     write the same content. The order of the inputs decides only a time that both set, and the mode and owner of a
-//     directory that one of them created with mode 777.
+//     write the same content. The order of the inputs affects only two things: a modification time that both branches
+//     set, and the mode and owner of a directory that one of them created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
 //  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.
@@ -27,19 +27,16 @@ const (
 	maxLayerBytes = 20 << 30 // before compression
 )
 
-// maxInputs is the number of manifests that a task without changes passes on as they are. It merges more into one, or
-// each task after a large matrix would store all of its digests.
+// maxInputs is the largest number of input manifests that a task without changes passes on as its outputs. With more, it
+// merges them into one manifest. Otherwise every task after a large matrix would store all the matrix's digests.
 const maxInputs = 8
 
-// windowSize limits the memory that zstd uses.
-const windowSize = 1 << 20
-
-// changeRecord is the PAX record that marks a tar entry that is not simply a file's new state.
+// changeRecord is the key of a PAX record. It marks the entries that mean more than "the file now has this state".
 const changeRecord = "MILLRACE.change"
 
 // The values of changeRecord.
 const (
 	deleted  = "deleted"
-	appended = "appended" // the task added to the end of a file that it got
-	touched  = "touched"  // the task did not choose the directory's mode and owner, so a parallel task may
+	appended = "appended" // the task appended to a file that it had pulled
+	touched  = "touched"  // the task did not choose the directory's mode and owner, so a parallel task may set them
 )

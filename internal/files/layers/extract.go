@@ -8,89 +8,79 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 	"syscall"
 
-	"github.com/klauspost/compress/zstd"
-	"golang.org/x/sys/unix"
+	"millrace/internal/files/archive"
 )
 
-// An extractor applies layers to a directory, ancestors first.
+// An extractor applies layers to a directory, ancestors first. To what archive.Extractor does, it adds deletions, sparse
+// files, size limits and the checksums that later show which files have changed.
 type extractor struct {
-	*tree
+	*archive.Extractor
 
-	dir    string
-	group  *FSGroup
-	buffer []byte
-	// dirs holds each directory's last state. It is applied at the end, because a mode may forbid writing, and each
-	// write changes the time.
-	dirs       map[string]*tar.Header
-	checksums  map[string]checksum // of the regular files
-	smallFiles chan<- smallFile    // of the current layer
-	marked     int                 // the files of the current layer that markUntruncated has marked
+	group          *FSGroup
+	takesOwnership bool // gives every file to the current user
 
-	takesOwnership bool
+	buffer    []byte
+	checksums map[string]checksum // of the regular files
+	marked    int                 // the number of files of the current layer that markUntruncated has marked
 }
 
 func newExtractor(w Workspace) (*extractor, error) {
-	root, err := openTree(w.Dir)
+	files, err := archive.NewExtractor(w.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: ownerDenied})
 	return &extractor{
-		tree: root, dir: w.Dir, group: w.Group, buffer: make([]byte, 128<<10), dirs: map[string]*tar.Header{}, checksums: map[string]checksum{},
-		takesOwnership: w.IgnoreOwners && os.Geteuid() != 0,
+		Extractor: files, group: w.Group, takesOwnership: w.IgnoreOwners && os.Geteuid() != 0,
+		buffer: make([]byte, archive.BufferSize), checksums: map[string]checksum{},
 	}, err
+}
+
+// ownerDenied decides whether a user other than root can continue without setting a file's owner. It can if only the group
+// differs, and for a directory of root, because the kubelet creates those for a subPath.
+func ownerDenied(header *tar.Header) error {
+	if header.Uid == os.Geteuid() || header.Uid == 0 && header.Typeflag == tar.TypeDir {
+		return nil
+	}
+	return fmt.Errorf("it belongs to user %d, and this container may not run as root; "+
+		"chown the files to user %d in the task that writes them, or give all tasks one runAsUser", header.Uid, os.Geteuid())
 }
 
 // apply extracts one layer, and passes each change to record. It adds annotationDiffID to the layer's annotations.
 func (e *extractor) apply(layer io.Reader, annotations map[string]string, record func(name string, c change) error) error {
-	decompressor, err := zstd.NewReader(layer, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxWindow(8*windowSize))
+	options, hash := archive.Options{Parallel: true}, sha256.New()
+	lacksDiffID := annotations[annotationDiffID] == ""
+	if lacksDiffID {
+		options.Uncompressed = hash
+	}
+	stream, err := archive.NewReader(layer, options)
 	if err != nil {
 		return err
 	}
-	defer decompressor.Close()
-	if annotations[annotationDiffID] != "" {
-		return e.applyArchive(tar.NewReader(decompressor), record)
-	}
-	hash := sha256.New()
-	err = e.applyArchive(tar.NewReader(io.TeeReader(decompressor, hash)), record)
-	annotations[annotationDiffID] = digestOf(hash).String()
-	return err
-}
-
-func (e *extractor) applyArchive(archive *tar.Reader, record func(name string, c change) error) (err error) {
+	defer stream.Close()
 	e.marked = 0
-	var wait func() error
-	if e.smallFiles, wait, err = completeSmallFiles(e.dir); err != nil {
-		return err
-	}
-	defer func() { err = cmp.Or(wait(), err) }()
-	for entries, size := 0, int64(0); ; entries++ {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
+	var entries, size int64
+	err = stream.Each(func(header *tar.Header, content io.Reader) error {
 		if size += header.Size; header.Size > maxLayerBytes || size > maxLayerBytes || entries > 2*maxFiles {
 			return errors.New("the layer exceeds the size limits")
 		}
+		entries++
 		if e.group.apply(header); e.takesOwnership {
 			header.Uid = os.Geteuid()
 		}
-		c, err := e.changeFor(header, archive)
-		if err == nil {
-			err = record(header.Name, c)
-		}
+		c, err := e.changeFor(header, content)
 		if err != nil {
-			return fmt.Errorf("%s: %w", header.Name, err)
+			return err
 		}
+		return record(header.Name, c)
+	})
+	if lacksDiffID {
+		annotations[annotationDiffID] = digestOf(hash).String()
 	}
+	return cmp.Or(e.Wait(), err)
 }
 
-// changeFor applies an entry and describes it. A missing directory is no error yet, because a parallel layer may have removed it.
+// changeFor applies an entry and describes the change. If the entry's directory is missing, the error goes into the change,
+// because a parallel task may have removed the directory. The merge then reports a conflict instead.
 func (e *extractor) changeFor(header *tar.Header, content io.Reader) (c change, err error) {
 	delete(e.checksums, header.Name)
 	missing := e.applyEntry(header, content)
@@ -114,144 +104,45 @@ func isMissingDir(err error) bool {
 }
 
 func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
-	if header.Name == "." && (header.Typeflag != tar.TypeDir || header.PAXRecords[changeRecord] == deleted) {
-		return errors.New("the root must stay a directory")
-	}
-	parent, name, err := e.parentOf(header.Name)
-	switch {
-	case header.PAXRecords[changeRecord] == deleted && isMissingDir(err):
-		return nil // its directory has been deleted or replaced
-	case err != nil:
-		return err
-	case header.PAXRecords[changeRecord] == deleted:
-		return e.remove(header.Name)
-	}
-	switch header.Typeflag {
-	case tar.TypeDir:
-		return e.createDir(parent, name, header)
-	case tar.TypeReg, typeSparse:
-		return e.replace(header.Name, func() error { return e.createFile(parent, name, header, content) })
-	case tar.TypeSymlink:
-		if err := e.replace(header.Name, func() error { return unix.Symlinkat(header.Linkname, parent, name) }); err != nil {
+	switch record := header.PAXRecords[changeRecord]; {
+	case record == deleted:
+		if err := e.Remove(header.Name); !isMissingDir(err) { // otherwise its directory has already been deleted or replaced
 			return err
 		}
-		return errors.Join(chown(parent, name, header), setTime(parent, name, header))
-	default:
-		return errors.New("it is not a file, directory or symlink")
-	}
-}
-
-// remove deletes a name whose parent has just been opened, so its path contains no symlink.
-func (e *extractor) remove(name string) error {
-	if e.dirs[name] != nil {
-		_ = filepath.WalkDir(filepath.Join(e.dir, name), func(file string, _ fs.DirEntry, _ error) error { // RemoveAll reports an error
-			delete(e.dirs, name+strings.TrimPrefix(file, filepath.Join(e.dir, name)))
-			return nil
-		})
-	}
-	return os.RemoveAll(filepath.Join(e.dir, name))
-}
-
-func (e *extractor) replace(name string, create func() error) error {
-	if err := create(); !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	if err := e.remove(name); err != nil {
-		return err
-	}
-	return create()
-}
-
-func (e *extractor) createDir(parent int, name string, header *tar.Header) error {
-	if known := e.dirs[header.Name]; known != nil && header.PAXRecords[changeRecord] == touched {
-		known.ModTime = header.ModTime
-	} else {
-		e.dirs[header.Name] = &tar.Header{Typeflag: tar.TypeDir, Mode: header.Mode, Uid: header.Uid, Gid: header.Gid, ModTime: header.ModTime}
-	}
-	var s unix.Stat_t
-	if err := unix.Fstatat(parent, name, &s, unix.AT_SYMLINK_NOFOLLOW); err == nil && s.Mode&unix.S_IFMT == unix.S_IFDIR {
 		return nil
-	} else if err == nil {
-		if err := unix.Unlinkat(parent, name, 0); err != nil {
-			return err
+	case isFile(header):
+		return e.createFile(header, content)
+	case header.Typeflag == tar.TypeDir && record == touched:
+		if earlier, ok := e.AddedDir(header.Name); ok { // it keeps its mode and owner
+			earlier.ModTime = header.ModTime
+			header = &earlier
 		}
 	}
-	return unix.Mkdirat(parent, name, 0o700)
+	return e.Add(header, content)
 }
 
-func (e *extractor) createFile(parent int, name string, header *tar.Header, content io.Reader) error {
-	fd, err := unix.Openat(parent, name, unix.O_WRONLY|unix.O_CREAT|unix.O_EXCL|unix.O_CLOEXEC, 0o600)
+// maxSmallFileBytes is the size up to which a file's content is written in the background.
+const maxSmallFileBytes = 64 << 10
+
+func (e *extractor) createFile(header *tar.Header, content io.Reader) error {
+	file, err := e.Create(header.Name)
 	if err != nil {
 		return err
 	}
-	file := os.NewFile(uintptr(fd), name)
 	if header.Size == 0 || e.marked < maxMarkedFiles {
 		markUntruncated(file)
 		e.marked++
 	}
 	if header.Typeflag == tar.TypeReg && header.Size <= maxSmallFileBytes && !isGitIndex(header.Name) {
-		data := make([]byte, header.Size) // readFile leaves the content in a buffer that is large enough
+		data := make([]byte, header.Size) // readFile uses this buffer, so it ends up holding the whole content
 		e.checksums[header.Name], err = readFile(nil, header, content, data)
-		e.smallFiles <- smallFile{file, header, data}
-		return err
+		return cmp.Or(err, e.CompleteLater(file, header, data))
 	}
 	e.checksums[header.Name], err = readFile(file, header, content, e.buffer)
 	if isGitIndex(header.Name) {
-		if sum, err := readChecksum(e.tree, header.Name, header.Size); err == nil {
+		if sum, err := readChecksum(e.Dir, header.Name, header.Size); err == nil {
 			e.checksums[header.Name] = sum
 		}
 	}
-	return cmp.Or(err, closeWithAttributes(e.tree, file, header))
-}
-
-func closeWithAttributes(root *tree, file *os.File, header *tar.Header) error {
-	parent, name, err := root.parentOf(header.Name)
-	if err != nil {
-		return cmp.Or(err, file.Close())
-	}
-	// A change of the owner clears the setuid bit, so the mode comes second.
-	return cmp.Or(chown(parent, name, header), unix.Fchmod(int(file.Fd()), uint32(header.Mode&0o7777)), file.Close(), setTime(parent, name, header))
-}
-
-// finish gives the directories their owners, modes and times, children first.
-func (e *extractor) finish() error {
-	for _, name := range slices.Backward(slices.Sorted(maps.Keys(e.dirs))) {
-		header := e.dirs[name]
-		parent, base, err := e.parentOf(name)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		fd, err := unix.Openat(parent, base, openDirFlags, 0)
-		if err == nil {
-			err = cmp.Or(chown(parent, base, header), setTime(parent, base, header), unix.Fchmod(fd, uint32(header.Mode&0o7777)), unix.Close(fd))
-		}
-		// The root of an emptyDir belongs to root and is open to all. Another user cannot change that, and need not.
-		if err != nil && (name != "." || !errors.Is(err, syscall.EPERM)) {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-	}
-	return nil
-}
-
-// chown sets a file's owner. A user other than root can give a file only to itself. Such a user also keeps a group that it
-// cannot set, and the directories that the kubelet created as root for a subPath.
-func chown(parent int, name string, header *tar.Header) error {
-	err := unix.Fchownat(parent, name, header.Uid, header.Gid, unix.AT_SYMLINK_NOFOLLOW)
-	switch {
-	case !errors.Is(err, syscall.EPERM):
-		return err
-	case header.Uid == os.Geteuid(), header.Uid == 0 && header.Typeflag == tar.TypeDir:
-		return nil
-	default:
-		return fmt.Errorf("it belongs to user %d, and this container may not run as root; "+
-			"chown the files to user %d in the task that writes them, or give all tasks one runAsUser", header.Uid, os.Geteuid())
-	}
-}
-
-func setTime(parent int, name string, header *tar.Header) error {
-	modified, err := unix.TimeToTimespec(header.ModTime)
-	if err != nil {
-		return err
-	}
-	return unix.UtimesNanoAt(parent, name, []unix.Timespec{modified, modified}, unix.AT_SYMLINK_NOFOLLOW)
+	return cmp.Or(err, e.Complete(file, header))
 }

@@ -2,12 +2,12 @@ package layers
 
 import "archive/tar"
 
-// An FSGroup is a pod's securityContext.fsGroup. The kubelet gives that group every file of a PVC before it mounts the PVC.
-// It does the same for an emptyDir, but before the files arrive.
+// An FSGroup is a pod's securityContext.fsGroup. The kubelet gives every file on a PVC to that group before it mounts the PVC.
+// An emptyDir is still empty at that time, so Pull changes the files itself.
 type FSGroup struct {
 	ID int
-	// OnRootMismatch is the fsGroupChangePolicy that skips a PVC if an earlier pod had the same group. Such a pod's files
-	// have inherited the group.
+	// OnRootMismatch is true for that fsGroupChangePolicy, with which the kubelet skips a PVC that an earlier pod with the
+	// same group has used. That pod's files already have the group, so Pull leaves files with the group unchanged.
 	OnRootMismatch bool
 }
 

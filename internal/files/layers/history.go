@@ -18,7 +18,7 @@ const (
 	annotationDiffID  = "dev.millrace.diff-id" // the digest before compression; Pull computes it if it is missing
 )
 
-// sameParents precedes an ID in annotationParents to stand for that layer's parents.
+// sameParents is a prefix in annotationParents. With a layer's ID after it, it means "the same parents as that layer".
 const sameParents = "="
 
 // A history is the union of several manifests.
@@ -61,7 +61,7 @@ func (h *history) add(manifest []v1.Descriptor) error {
 	return nil
 }
 
-// heads returns the IDs of the layers that are no other layer's ancestors.
+// heads returns the IDs of the newest layers, which have no descendants.
 func (h *history) heads() (ids []string) {
 	older := new(big.Int)
 	for _, ancestors := range h.ancestors {

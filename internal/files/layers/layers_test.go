@@ -1,35 +1,28 @@
 package layers
 
 import (
-	"archive/tar"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/klauspost/compress/zstd"
+
+	"millrace/internal/files/archive"
+	"millrace/test/util/filetest"
 )
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
+var must = filetest.Must
 
 // A testRegistry serves a registry in memory. tamper may change each response.
 type testRegistry struct {
@@ -87,39 +80,11 @@ func (r *testRegistry) write(name, file, content string, inputs ...string) []str
 	return outputs
 }
 
-// describe returns the state of each file below dir.
-func describe(tb testing.TB, dir string, dirTimes bool) map[string]string {
-	tb.Helper()
-	files := map[string]string{}
-	must(tb, filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || file == dir {
-			return err
-		}
-		info, err := entry.Info()
-		if err != nil {
-			return err
-		}
-		content, err := os.Readlink(file)
-		if err != nil {
-			text, _ := os.ReadFile(file)
-			content = string(text)
-		}
-		owner := info.Sys().(*syscall.Stat_t)
-		state := fmt.Sprint(info.Mode(), " ", owner.Uid, ":", owner.Gid, " ", content)
-		if dirTimes || !info.IsDir() {
-			state += " " + info.ModTime().UTC().Format(time.RFC3339Nano)
-		}
-		files[strings.TrimPrefix(file, dir+"/")] = state
-		return nil
-	}))
-	return files
-}
-
 func TestUnchangedWorkspaceUploadsNothing(t *testing.T) {
 	r := newTestRegistry(t)
 	inputs := r.write("clone", "file", "text")
 	outputs, err := r.task("lint", func(dir string) {
-		describe(t, dir, true)
+		filetest.Describe(t, dir, true)
 		r.requests = nil
 	}, inputs...)
 	must(t, err)
@@ -163,7 +128,7 @@ func TestFileThatASidecarDeletesOrTruncatesIsWorthARetry(t *testing.T) {
 		dir := t.TempDir()
 		must(t, os.WriteFile(dir+"/lock", []byte("text"), 0o644))
 		files, err := takeSnapshot(dir, nil)
-		root, openErr := openTree(dir)
+		root, openErr := archive.OpenDir(dir)
 		must(t, errors.Join(err, openErr, change(dir+"/lock")))
 		t.Cleanup(func() { _ = root.Close() })
 		if _, err := writeLayer(io.Discard, root, diff(nil, files)); !errors.Is(err, errStillChanging) || !strings.HasPrefix(err.Error(), "lock: ") {
@@ -185,60 +150,18 @@ func TestLayerOverTheSizeLimitIsRejectedBeforeItIsRead(t *testing.T) {
 	}
 }
 
-// forge returns a layer with the given entries: "NAME", "NAME/", "NAME -> TARGET", the hard link "NAME = TARGET", or the deletion "-NAME".
-func forge(tb testing.TB, entries []string) []byte {
-	tb.Helper()
-	var raw bytes.Buffer
-	archive := tar.NewWriter(&raw)
-	for _, entry := range entries {
-		header := &tar.Header{Name: entry, Typeflag: tar.TypeReg, Mode: 0o777, Uid: os.Getuid(), Gid: os.Getgid()}
-		if name, target, ok := strings.Cut(entry, " -> "); ok {
-			header.Name, header.Linkname, header.Typeflag = name, target, tar.TypeSymlink
-		} else if name, target, ok := strings.Cut(entry, " = "); ok {
-			header.Name, header.Linkname, header.Typeflag = name, target, tar.TypeLink
-		} else if name, ok := strings.CutSuffix(entry, "/"); ok {
-			header.Name, header.Typeflag = name, tar.TypeDir
-		} else if name, ok := strings.CutPrefix(entry, "-"); ok {
-			header.Name, header.PAXRecords = name, map[string]string{changeRecord: deleted}
-		}
-		_ = archive.WriteHeader(header) // the fuzzer also finds names that tar cannot encode
-	}
-	_ = archive.Close()
-	compressor, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest))
-	must(tb, err)
-	return compressor.EncodeAll(raw.Bytes(), nil)
-}
-
 func FuzzExtractorStaysInsideTheWorkspace(f *testing.F) {
-	for _, entries := range []string{
-		"../outside/file", "-../outside/file", "-..", "-.", ".", "../", "a/;a/../../outside/file", "hard = ../outside/file",
-		"up -> ../outside;up/file", "up -> ../outside;-up/file", "up -> ../outside;up/", "up/;up -> ../outside", "up -> ../outside/file;up",
-		"d/;d/e/;d -> ../outside", "d/;d/file/;-d;d -> ../outside",
-	} {
+	for _, entries := range filetest.Escapes() {
 		f.Add(entries)
 	}
 	f.Fuzz(func(t *testing.T, entries string) {
-		base := t.TempDir()
-		must(t, errors.Join(os.Mkdir(base+"/workspace", 0o755), os.Mkdir(base+"/outside", 0o755)))
-		must(t, os.WriteFile(base+"/outside/file", []byte("precious"), 0o644))
-		outside := func() map[string]string {
-			files := describe(t, base, true)
-			for name := range files {
-				if name == "workspace" || strings.HasPrefix(name, "workspace/") {
-					delete(files, name)
-				}
+		filetest.Confined(t, func(dir string) {
+			e, err := newExtractor(Workspace{Dir: dir})
+			must(t, err)
+			defer e.Close()
+			if e.apply(bytes.NewReader(filetest.Stream(t, entries)), map[string]string{}, func(string, change) error { return nil }) == nil {
+				_ = e.Finish()
 			}
-			return files
-		}
-		before := outside()
-		e, err := newExtractor(Workspace{Dir: base + "/workspace"})
-		must(t, err)
-		defer e.Close()
-		if e.apply(bytes.NewReader(forge(t, strings.Split(entries, ";"))), map[string]string{}, func(string, change) error { return nil }) == nil {
-			_ = e.finish()
-		}
-		if diff := cmp.Diff(before, outside()); diff != "" {
-			t.Errorf("%q changed files outside the workspace:\n%s", entries, diff)
-		}
+		})
 	})
 }

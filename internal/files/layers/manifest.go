@@ -18,7 +18,7 @@ import (
 
 const layerType = types.OCILayerZStd
 
-// maxManifestLayers and the config fit GitLab's limit of 200 references in a manifest.
+// maxManifestLayers keeps a manifest within GitLab's limit of 200 references. The config is one of them.
 const maxManifestLayers = 199
 
 // The annotations of a manifest.
@@ -28,8 +28,8 @@ const (
 	annotationEarlier = "dev.millrace.earlier"
 )
 
-// upload stores the added layers and manifests that list all of them. It returns the digest of the last manifest.
-// The earlier ones get the same time, so that a retention rule keeps them as long.
+// upload stores the added layers, and then one or more manifests that together list all layers. It returns the digest of the
+// last manifest. All manifests get the same creation time, so that a retention rule keeps them equally long.
 func (r *Repository) upload(ctx context.Context, created time.Time, all []v1.Descriptor, added ...v1.Layer) (string, error) {
 	all, created = shareParents(all), created.UTC()
 	var earlier []string
@@ -43,7 +43,8 @@ func (r *Repository) upload(ctx context.Context, created time.Time, all []v1.Des
 	return r.putManifest(ctx, created, all, earlier, added)
 }
 
-// putManifest stores a valid OCI image, because registries check its config and expire it by the creation time there.
+// putManifest stores a manifest with a valid OCI image config, because registries validate the config, and use its creation
+// time for expiry.
 func (r *Repository) putManifest(ctx context.Context, created time.Time, layers []v1.Descriptor, earlier []string, added []v1.Layer) (string, error) {
 	diffIDs := make([]string, len(layers))
 	for i, layer := range layers {
@@ -74,8 +75,8 @@ func (r *Repository) putManifest(ctx context.Context, created time.Time, layers 
 	return r.put(ctx, manifest, append([]v1.Layer{config}, added...))
 }
 
-// shareParents replaces each long list of parents that an earlier layer also has with a reference to that layer. The lists
-// of one large matrix after another would otherwise exceed a registry's limit on the size of a manifest.
+// shareParents shortens a long list of parents to a reference, if an earlier layer has the same list. When one large matrix
+// follows another, the full lists would exceed a registry's limit on the size of a manifest.
 func shareParents(layers []v1.Descriptor) []v1.Descriptor {
 	layers, first := slices.Clone(layers), map[string]string{}
 	for i, layer := range layers {

@@ -42,14 +42,14 @@ type merge struct {
 	*history
 
 	changes map[string][]change
-	// joined is the last layer that no other is parallel to. Its task has already reported what was merged before it.
+	// joined is the last layer that is not parallel to any other. Its task has already warned about the merges before it.
 	joined int
 }
 
 func newMerge(h *history) *merge { return &merge{history: h, changes: map[string][]change{}} }
 
-// recorder returns the function that receives each change of a layer. It returns the change's error, unless a parallel
-// layer may have removed the directory.
+// recorder returns the function that receives each change of a layer. That function fails for a change whose directory was
+// missing, unless the layer has a parallel layer, which may have removed the directory.
 func (m *merge) recorder(layer int) func(string, change) error {
 	alone := true
 	for other := range m.layers {
@@ -69,8 +69,8 @@ func (m *merge) recorder(layer int) func(string, change) error {
 	}
 }
 
-// check returns a ConflictError for the first path that cannot be merged. The warning names equal changes that were merged,
-// because they may have been appends to a new file.
+// check returns a ConflictError for the first path that cannot be merged. The warning names a path to which parallel tasks
+// wrote the same content. If they both appended to a new file, merging has lost lines.
 func (m *merge) check() (warning string, _ error) {
 	var conflicts, merged []ConflictError
 	var failed error
@@ -109,8 +109,8 @@ func (m *merge) check() (warning string, _ error) {
 	return warning, failed
 }
 
-// removalsOf returns a deletion for each layer that removed dir or a directory above it. That also removes the files that
-// only a parallel task knows of. known caches the results.
+// removalsOf returns a deletion for each layer that removed dir or a directory above it. Such a removal also affects the files
+// that a parallel task created there, although the layer does not list them. known caches the results.
 func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	removals, ok := known[dir]
 	if !ok {
@@ -125,8 +125,8 @@ func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	return removals
 }
 
-// lastChanges returns the changes to one path that no descendant has replaced. A descendant's change that is not complete
-// replaces only a change between directory and file.
+// lastChanges returns the changes to one path that no descendant's change has superseded. A change for which complete returns
+// true supersedes all changes of its ancestors. Another change supersedes them only if it is to a directory and they are not.
 func (m *merge) lastChanges(changes []change, complete func(change) bool) (last []change) {
 	replaced, beforeDir := new(big.Int), new(big.Int)
 	for _, c := range slices.Backward(changes) {
@@ -143,7 +143,7 @@ func (m *merge) lastChanges(changes []change, complete func(change) bool) (last 
 	return last
 }
 
-// parallelAppends finds two appends to the same version of a file, after which no task rewrote it.
+// parallelAppends finds two appends to the same version of a file, unless a later task has rewritten the file.
 func (m *merge) parallelAppends(changes []change) (a, b change, found bool) {
 	if !slices.ContainsFunc(changes, func(c change) bool { return c.appended }) {
 		return a, b, false

@@ -17,6 +17,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
+
+	"millrace/test/util/filetest"
 )
 
 var pipelines = flag.Int("pipelines", 1000, "the number of random pipelines")
@@ -72,7 +74,7 @@ func checkRandomPipeline(t *testing.T, random *rand.Rand, chain bool) (joins, co
 		var err error
 		task.outputs, err = r.task(fmt.Sprint(i), func(dir string) {
 			for _, order := range []int{1, -1} {
-				if diff := cmp.Diff(describe(t, replay(t, tasks, task.ancestors, order), chain), describe(t, dir, chain)); diff != "" {
+				if diff := cmp.Diff(filetest.Describe(t, replay(t, tasks, task.ancestors, order), chain), filetest.Describe(t, dir, chain)); diff != "" {
 					t.Fatalf("task %d, order %d (-volume +registry):\n%s", i, order, diff)
 				}
 			}
@@ -127,10 +129,10 @@ func touch(file string, nanoseconds int64) {
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
 	do := func(name string, op func(file string)) {
-		before := describe(t, dir, false)
+		before := filetest.Describe(t, dir, false)
 		op(filepath.Join(dir, name))
 		// An operation without effect is no change, so it must not undo a parallel task's in a replay.
-		if task.paths = append(task.paths, name); chain || !maps.Equal(before, describe(t, dir, false)) {
+		if task.paths = append(task.paths, name); chain || !maps.Equal(before, filetest.Describe(t, dir, false)) {
 			task.ops = append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
 		}
 	}
@@ -139,7 +141,7 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 		count += 6
 	}
 	for range count {
-		files, parents := describe(t, dir, false), []string{"."}
+		files, parents := filetest.Describe(t, dir, false), []string{"."}
 		for _, name := range slices.Sorted(maps.Keys(files)) {
 			if files[name][0] == 'd' {
 				parents = append(parents, name)

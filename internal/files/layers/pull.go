@@ -14,12 +14,12 @@ import (
 // State is what Push needs to know about an earlier Pull. It can be encoded with gob.
 type State struct {
 	Inputs    int       // the number of manifests
-	Created   time.Time // of the newest one
+	Created   time.Time // the creation time of the newest manifest
 	Layers    []v1.Descriptor
 	Heads     []string
 	Files     snapshot
 	Checksums map[string]checksum
-	// Warning names equal changes of parallel tasks that were merged. Conflict is the error that AllowConflicts suppressed.
+	// Warning names a path to which parallel tasks wrote the same content. Conflict is the error that AllowConflicts suppressed.
 	Warning, Conflict string
 }
 
@@ -32,7 +32,7 @@ type Workspace struct {
 	Exclude Exclusion
 	// AllowConflicts makes Pull keep one of the versions of a path that cannot be merged.
 	AllowConflicts bool
-	// IgnoreOwners makes a user other than root the owner of all that it pulls, instead of failing.
+	// IgnoreOwners lets a user other than root pull the files of other users, and become their owner.
 	IgnoreOwners bool
 }
 
@@ -66,7 +66,7 @@ func (r *Repository) Pull(ctx context.Context, digests []string, w Workspace) (*
 	} else if err != nil {
 		return nil, err
 	}
-	if err := e.finish(); err != nil {
+	if err := e.Finish(); err != nil {
 		return nil, err
 	}
 	state.Files, err = takeSnapshot(w.Dir, w.Exclude)

@@ -15,6 +15,8 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/partial"
 	"github.com/google/go-containerregistry/pkg/v1/types"
+
+	"millrace/internal/files/archive"
 )
 
 // Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. It returns ""
@@ -46,13 +48,14 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 	return digest, err
 }
 
-// pack replaces the content of file with the layer that turns before into the workspace. Its size is 0 if nothing has changed.
+// pack overwrites file with a layer that holds the workspace's changes since the Pull. The descriptor's size is 0 if nothing
+// has changed.
 func pack(before *State, w Workspace, file *os.File) (none v1.Descriptor, _ error) {
 	after, err := takeSnapshot(w.Dir, w.Exclude)
 	if err != nil {
 		return none, err
 	}
-	root, err := openTree(w.Dir)
+	root, err := archive.OpenDir(w.Dir)
 	if err != nil {
 		return none, err
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// attempts is how often a request is sent. The delay starts at a second and doubles, so they span about a minute.
+// attempts is how often a request is sent. The delay starts at one second and doubles, so all attempts take about a minute.
 const attempts = 7
 
 // maxRetryAfter limits the delay that a server can request.
@@ -34,7 +34,8 @@ type Repository struct {
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
-	// The library does not retry a download that breaks, and remembers a failed login. So retry starts over instead.
+	// The library's retries are turned off, because they do not cover a broken download, and it caches a failed login.
+	// The method retry starts over with a new client instead.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
 	return &Repository{name: repository, opts: opts, logf: logf}
 }
@@ -62,7 +63,7 @@ func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, fil
 		return err
 	}
 	defer blob.Close()
-	// The library verifies the digest at the end of the response, so the limit must lie beyond it.
+	// The library verifies the digest only when it reads the end of the response, so the limit is one byte more than the size.
 	n, err := io.Copy(io.NewOffsetWriter(file, 0), io.LimitReader(blob, descriptor.Size+1))
 	if err == nil && n != descriptor.Size {
 		return fmt.Errorf("the response for layer %s does not have its size, %d bytes", descriptor.Digest, descriptor.Size)
@@ -96,7 +97,8 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 		if err = pusher.Put(ctx, tag, rawManifest(manifest)); !isRejection(statusOf(err)) {
 			return err
 		}
-		// An immutable tag cannot be pushed again, as after a lost response. Each registry rejects that with another status.
+		// If an earlier attempt succeeded but its response was lost, a registry with immutable tags rejects this one. The status
+		// differs between registries, so check whether the tag already has the manifest.
 		stored, headErr := r.puller.Head(ctx, tag)
 		switch {
 		case headErr == nil && stored.Digest.String() == digest:

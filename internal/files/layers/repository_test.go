@@ -13,6 +13,8 @@ import (
 	"testing/iotest"
 	"testing/synctest"
 	"time"
+
+	"millrace/test/util/filetest"
 )
 
 func TestRegistryFaults(t *testing.T) {
@@ -29,7 +31,7 @@ func TestRegistryFaults(t *testing.T) {
 	broken := body(func(b []byte) io.Reader {
 		return io.MultiReader(bytes.NewReader(b[:len(b)/2]), iotest.ErrReader(syscall.ECONNRESET))
 	})
-	replaced := body(func([]byte) io.Reader { return bytes.NewReader(forge(t, []string{"stray"})) })
+	replaced := body(func([]byte) io.Reader { return bytes.NewReader(filetest.Stream(t, "stray")) })
 	endless := body(func(b []byte) io.Reader { return io.MultiReader(bytes.NewReader(b), rand.Reader) })
 	for _, c := range []struct {
 		name, request string
@@ -62,8 +64,8 @@ func TestRegistryFaults(t *testing.T) {
 					}
 				}
 				_, err := r.task("build", func(dir string) {
-					if got, _ := os.ReadFile(dir + "/file"); string(got) != "text" || len(describe(t, dir, false)) != 1 {
-						t.Errorf("the steps ran with %q", describe(t, dir, false))
+					if got, _ := os.ReadFile(dir + "/file"); string(got) != "text" || len(filetest.Describe(t, dir, false)) != 1 {
+						t.Errorf("the steps ran with %q", filetest.Describe(t, dir, false))
 					}
 					must(t, os.WriteFile(dir+"/out", nil, 0o644))
 				}, inputs...)

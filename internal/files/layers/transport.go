@@ -24,7 +24,8 @@ func newTransport(dial func(ctx context.Context, network, address string) (net.C
 	}
 }
 
-// A timedConn moves both deadlines with each call, because the read of a response is pending throughout an upload.
+// A timedConn extends both deadlines on each read or write. A write must extend the read deadline too, because the read of
+// the response is already waiting during an upload.
 type timedConn struct{ net.Conn }
 
 func (c timedConn) Read(p []byte) (int, error) {

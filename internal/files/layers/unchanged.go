@@ -9,11 +9,13 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing/format/index"
+
+	"millrace/internal/files/archive"
 )
 
-// restoreUnchanged gives the files that only look changed their earlier stat, so that they are not uploaded and cannot
-// conflict. A new hard link, or a chown to the same owner, changes nothing but the ctime.
-func restoreUnchanged(root *tree, before *State, after snapshot) {
+// restoreUnchanged finds the files whose stat has changed although their content has not, as after a new hard link or a chown
+// to the same owner. It resets their stat in after, so that they are not uploaded and cannot conflict.
+func restoreUnchanged(root *archive.Dir, before *State, after snapshot) {
 	for name, is := range after {
 		was := before.Files[name]
 		if was == is || !is.isRegular() || !was.sameAccess(is) {
@@ -27,15 +29,15 @@ func restoreUnchanged(root *tree, before *State, after snapshot) {
 	}
 }
 
-// isGitIndex also matches the index of a submodule or worktree.
+// isGitIndex reports whether a name is the index of a Git repository, submodule or worktree.
 func isGitIndex(name string) bool {
 	return path.Base(name) == "index" && strings.Contains("/"+name, "/.git/")
 }
 
-// readChecksum leaves out the inode numbers and times that a Git index caches. They differ in each pod, so git status
-// rewrites them, and go build runs git status. Every pair of parallel builds would otherwise conflict.
-func readChecksum(root *tree, name string, size int64) (checksum, error) {
-	file, err := root.open(name)
+// readChecksum returns a file's checksum. For a Git index, it omits the cached inode numbers and times. Those differ in each
+// pod, so git status rewrites them. Since go build runs git status, any two parallel builds would otherwise conflict.
+func readChecksum(root *archive.Dir, name string, size int64) (checksum, error) {
+	file, err := root.Open(name)
 	if err != nil {
 		return checksum{}, err
 	}

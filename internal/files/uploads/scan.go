@@ -1,4 +1,4 @@
-package archive
+package uploads
 
 import (
 	"crypto/sha256"
@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"millrace/internal/files/archive"
 )
 
 // A Tree lists the files to copy.
@@ -35,13 +37,10 @@ type Entry struct {
 	inode             uint64
 }
 
-// Stat describes a file, without following a symlink. Every other type of file is fs.ModeIrregular.
+// Stat describes a file, without following a symlink. A socket, device or named pipe gets the type fs.ModeIrregular.
 func Stat(file string) (e Entry, err error) {
 	var stat unix.Stat_t // unlike syscall.Stat_t, it has the same fields on Linux and macOS
-	for err = unix.EINTR; errors.Is(err, unix.EINTR); {
-		err = unix.Lstat(file, &stat)
-	}
-	if err != nil {
+	if err := archive.IgnoringEINTR(func() error { return unix.Lstat(file, &stat) }); err != nil {
 		return e, &fs.PathError{Op: "lstat", Path: file, Err: err}
 	}
 	e = Entry{Mode: fs.FileMode(stat.Mode).Perm(), modified: stat.Mtim.Nano(), changed: stat.Ctim.Nano(), inode: stat.Ino}

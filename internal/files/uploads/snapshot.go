@@ -1,24 +1,33 @@
-package archive
+package uploads
 
 import (
+	"crypto/sha256"
 	"io"
+	"os"
 	"slices"
 	"time"
+
+	"millrace/internal/files/archive"
 )
 
-// timestampResolution exceeds that of every common file system. FAT has two seconds.
+// timestampResolution is longer than the resolution of file times on any common file system. That of FAT is two seconds.
 const timestampResolution = 3 * time.Second
 
 // WriteSnapshot streams the tree, and sets each file's Sum. After the last file it calls rescan, and returns a
-// *ChangedError unless the result shows that the files still are as they were listed and read.
+// *ChangedError if any file has changed since it was listed.
 //
-// If allowGrowth is true, a file that was only appended to is no error. The stream has the part that was listed, and grown
-// has the file's path.
+// If allowGrowth is true, appending to a file is no error. The stream then holds as much of the file as was listed, and
+// grown includes the file's path.
 func (t *Tree) WriteSnapshot(w io.Writer, rescan func() (*Tree, error), allowGrowth bool) (grown []string, err error) {
-	err = t.write(w, nil, func(content io.Writer, e *Entry, buffer []byte) (err error) {
-		e.Sum, err = t.hashFile(content, e, buffer)
-		return err
-	}, func() error {
+	err = archive.Write(w, archive.Options{}, func(stream *archive.Writer) error {
+		if err := t.writeEntries(stream, func(e *Entry, file *os.File) error {
+			hash := sha256.New()
+			err := stream.Copy(io.TeeReader(file, hash), e.Size)
+			e.Sum = [sha256.Size]byte(hash.Sum(nil))
+			return err
+		}); err != nil {
+			return err
+		}
 		later, err := rescan()
 		if err == nil {
 			grown, err = t.compare(later, allowGrowth)
@@ -29,7 +38,7 @@ func (t *Tree) WriteSnapshot(w io.Writer, rescan func() (*Tree, error), allowGro
 }
 
 func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error) {
-	buffer := make([]byte, 128<<10)
+	buffer := make([]byte, archive.BufferSize)
 	for i := range t.Entries {
 		e := &t.Entries[i]
 		if i == len(later.Entries) || !slices.ContainsFunc(later.Entries[i:], func(l Entry) bool { return l.Name == e.Name }) {
@@ -50,14 +59,24 @@ func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error
 			continue
 		}
 		// Two writes in quick succession can leave the same timestamps, so only the content shows the second.
-		if sum, err := t.hashFile(io.Discard, e, buffer); err != nil {
+		if err := t.checkContent(e, buffer); err != nil {
 			return nil, err
-		} else if sum != e.Sum {
-			return nil, &ChangedError{t.file(e)}
 		}
 	}
 	if len(later.Entries) > len(t.Entries) {
 		return nil, &ChangedError{t.file(&later.Entries[len(t.Entries)])}
 	}
 	return grown, nil
+}
+
+// checkContent returns a *ChangedError unless a file still starts with the bytes that were streamed.
+func (t *Tree) checkContent(e *Entry, buffer []byte) error {
+	return t.read(e, func(e *Entry, file *os.File) error {
+		hash := sha256.New()
+		_, err := io.CopyBuffer(hash, io.LimitReader(file, e.Size), buffer)
+		if err == nil && [sha256.Size]byte(hash.Sum(nil)) != e.Sum {
+			return &ChangedError{t.file(e)}
+		}
+		return err
+	})
 }

@@ -1,10 +1,10 @@
-package archive
+package uploads
 
 import (
-	"archive/tar"
 	"bytes"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,35 +14,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/klauspost/compress/zstd"
+
+	"millrace/test/util/filetest"
 )
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
-
-// list describes each file below dir as "NAME MODE CONTENT", or "NAME -> TARGET".
-func list(tb testing.TB, dir string) (files []string) {
-	tb.Helper()
-	must(tb, filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || file == dir {
-			return err
-		}
-		name := strings.TrimPrefix(file, dir+"/")
-		if target, err := os.Readlink(file); err == nil {
-			files = append(files, name+" -> "+target)
-			return nil
-		}
-		info, err := entry.Info()
-		content, _ := os.ReadFile(file)
-		files = append(files, strings.TrimSpace(fmt.Sprint(name, " ", info.Mode(), " ", string(content))))
-		return err
-	}))
-	return files
-}
+var must = filetest.Must
 
 func writeFile(tb testing.TB, name, content string, mode fs.FileMode) {
 	tb.Helper()
@@ -85,7 +61,7 @@ func TestRoundTripKeepsModesLinksAndTimes(t *testing.T) {
 
 	want := []string{"absolute -> /nowhere", "bin drwxr-xr-x", "bin/run -rwxr-xr-x #!/bin/sh", "empty drwxrwxrwx", "link -> bin",
 		"private drwxr-x---", "private/" + long + " -rw------- key"}
-	if diff := cmp.Diff(want, list(t, to)); diff != "" {
+	if diff := cmp.Diff(want, filetest.List(t, to)); diff != "" {
 		t.Error(diff)
 	}
 	if got := fmt.Sprint(tree.Files, tree.Bytes, tree.Omitted, progress, extracted); got != "4 12 [pipe] 12 {4 12 []}" {
@@ -108,8 +84,18 @@ func TestSingleFileReplacesAHardLinkWithoutWritingThroughIt(t *testing.T) {
 	_, err := Extract(bytes.NewReader(pack(t, from+"/report")), to, Untrusted)
 	must(t, err)
 	want := []string{"kept -rw-r--r-- mine", "report -rw-r--r-- new", "precious -rw-r--r-- old"}
-	if diff := cmp.Diff(want, append(list(t, to), list(t, other)...)); diff != "" {
+	if diff := cmp.Diff(want, append(filetest.List(t, to), filetest.List(t, other)...)); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestDestinationMayBeASymlink(t *testing.T) {
+	from, to, link := t.TempDir(), t.TempDir(), t.TempDir()+"/link"
+	writeFile(t, from+"/a", "content", 0o644)
+	must(t, os.Symlink(to, link))
+	_, err := Extract(bytes.NewReader(pack(t, from)), link, Trusted)
+	if got, want := filetest.List(t, to), []string{"a -rw-r--r-- content"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("extracting to a symlink: its target has %q and the error is %v, want %q", got, err, want)
 	}
 }
 
@@ -141,59 +127,27 @@ func TestFileThatChangesDuringTheCopyFailsBothEnds(t *testing.T) {
 	}
 }
 
-// forge returns a stream with the given entries: "NAME", "NAME/", "NAME -> TARGET" or the hard link "NAME = TARGET".
-func forge(tb testing.TB, entries []string) []byte {
-	tb.Helper()
-	var raw bytes.Buffer
-	archive := tar.NewWriter(&raw)
-	for _, entry := range entries {
-		header := &tar.Header{Name: entry, Typeflag: tar.TypeReg, Mode: 0o4777}
-		if name, target, ok := strings.Cut(entry, " -> "); ok {
-			header.Name, header.Linkname, header.Typeflag = name, target, tar.TypeSymlink
-		} else if name, target, ok := strings.Cut(entry, " = "); ok {
-			header.Name, header.Linkname, header.Typeflag = name, target, tar.TypeLink
-		} else if name, ok := strings.CutSuffix(entry, "/"); ok {
-			header.Name, header.Typeflag, header.Mode = name, tar.TypeDir, 0o555
-		}
-		_ = archive.WriteHeader(header) // the fuzzer also finds names that tar cannot encode
-	}
-	_ = archive.Close()
-	compressor, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest))
-	must(tb, err)
-	return compressor.EncodeAll(raw.Bytes(), nil)
-}
-
-// extractBesideOtherFiles requires that nothing outside the directory changes, and that no new symlink leads there.
-// The directory already holds the user's own symlink "mine", which points outside.
-func extractBesideOtherFiles(t *testing.T, entries []string) (files []string, extracted Extracted, err error) {
+// extractUntrusted requires that nothing outside the directory changes, and that no new symlink leads there.
+func extractUntrusted(t *testing.T, entries string) (files []string, extracted Extracted, err error) {
 	t.Helper()
-	base, _ := filepath.EvalSymlinks(t.TempDir())
-	dir := base + "/parent/out"
-	writeFile(t, base+"/parent/outside/file", "precious", 0o644)
-	must(t, os.Mkdir(dir, 0o755))
-	must(t, os.Symlink("../outside", dir+"/mine"))
-	outside := func() []string {
-		return slices.DeleteFunc(list(t, base), func(file string) bool { return strings.HasPrefix(file, "parent/out/") })
-	}
-	before := outside()
-	extracted, err = Extract(bytes.NewReader(forge(t, entries)), dir, Untrusted)
-	if diff := cmp.Diff(before, outside()); diff != "" {
-		t.Errorf("%q wrote outside the directory:\n%s", entries, diff)
-	}
-	_ = os.Remove(dir + "/mine")
-	files = list(t, dir)
-	for _, file := range files {
-		if name, _, isLink := strings.Cut(file, " -> "); isLink {
-			if target, err := filepath.EvalSymlinks(filepath.Join(dir, name)); err == nil && !strings.HasPrefix(target+"/", dir+"/") {
-				t.Errorf("%q created %s, which leads to %s", entries, file, target)
+	filetest.Confined(t, func(dir string) {
+		extracted, err = Extract(bytes.NewReader(filetest.Stream(t, entries)), dir, Untrusted)
+		_ = os.Remove(dir + "/mine")
+		files = filetest.List(t, dir)
+		for _, file := range files {
+			if name, _, isLink := strings.Cut(file, " -> "); isLink {
+				if target, err := filepath.EvalSymlinks(filepath.Join(dir, name)); err == nil && !strings.HasPrefix(target+"/", dir+"/") {
+					t.Errorf("%q created %s, which leads to %s", entries, file, target)
+				}
 			}
 		}
-	}
+	})
 	return files, extracted, err
 }
 
 var hostileStreams = map[string]string{
 	"../outside/file":                     "error",
+	"./":                                  "error",
 	"/tmp/file":                           "error",
 	"a/;a/../../outside/file":             "error",
 	"mine/file":                           "error",
@@ -201,7 +155,7 @@ var hostileStreams = map[string]string{
 	"hard = ../outside/file":              "error",
 	"up -> ../outside;up/file":            "error",
 	"abs -> /etc;up -> ..":                "[] omitted [abs up]",
-	"here -> .;here/up -> ..":             "[here -> .] omitted [here/up]",
+	"here -> .;here/up -> ..":             "error",
 	"here -> .;up -> here/..":             "[here -> .] omitted [up]",
 	"mine":                                "[] omitted []",
 	"d/;d/f;d/up -> ../d/f;same -> ./d/f": "[d drwxr-xr-x d/f -rwxr-xr-x d/up -> ../d/f same -> ./d/f] omitted []",
@@ -209,7 +163,7 @@ var hostileStreams = map[string]string{
 
 func TestUntrustedStreamStaysInsideItsDirectory(t *testing.T) {
 	for entries, want := range hostileStreams {
-		files, extracted, err := extractBesideOtherFiles(t, strings.Split(entries, ";"))
+		files, extracted, err := extractUntrusted(t, entries)
 		got := fmt.Sprint(files, " omitted ", extracted.Omitted)
 		if err != nil {
 			got = "error"
@@ -221,10 +175,10 @@ func TestUntrustedStreamStaysInsideItsDirectory(t *testing.T) {
 }
 
 func FuzzExtractStaysInsideItsDirectory(f *testing.F) {
-	for entries := range hostileStreams {
+	for _, entries := range slices.AppendSeq(filetest.Escapes(), maps.Keys(hostileStreams)) {
 		f.Add(entries)
 	}
 	f.Fuzz(func(t *testing.T, entries string) {
-		_, _, _ = extractBesideOtherFiles(t, strings.Split(entries, ";"))
+		_, _, _ = extractUntrusted(t, entries)
 	})
 }
