@@ -34,11 +34,18 @@ type testRegistry struct {
 	tamper   func(request string, response *http.Response)
 	options  Workspace // of each task, apart from the directories
 	pulled   *State    // by the last task
+	dir      string    // holds the tasks' workspaces and temporary files
+	dirs     int       // the number of directories that newDir has created
 }
 
 func newTestRegistry(t *testing.T) *testRegistry {
 	t.Helper()
-	r := &testRegistry{t: t, handler: registry.New(registry.Logger(log.New(io.Discard, "", 0))), tamper: func(string, *http.Response) {}}
+	return newTestRegistryIn(t, t.TempDir())
+}
+
+func newTestRegistryIn(t *testing.T, dir string) *testRegistry {
+	t.Helper()
+	r := &testRegistry{t: t, dir: dir, handler: registry.New(registry.Logger(log.New(io.Discard, "", 0))), tamper: func(string, *http.Response) {}}
 	repository, err := name.NewRepository("registry.example/ci")
 	must(t, err)
 	r.Repository = NewRepository(repository, func(string, ...any) {}, remote.WithTransport(r))
@@ -57,10 +64,18 @@ func (r *testRegistry) RoundTrip(request *http.Request) (*http.Response, error) 
 	return response, nil
 }
 
+// newDir returns an empty directory with the mode 755.
+func (r *testRegistry) newDir() string {
+	r.dirs++
+	dir := fmt.Sprint(r.dir, "/", r.dirs)
+	must(r.t, os.Mkdir(dir, 0o755))
+	return dir
+}
+
 // task pulls the inputs, lets change modify the files, and returns the task's outputs.
 func (r *testRegistry) task(name string, change func(dir string), inputs ...string) ([]string, error) {
 	w := r.options
-	w.Dir, w.TempDir = r.t.TempDir(), r.t.TempDir()
+	w.Dir, w.TempDir = r.newDir(), r.dir
 	state, err := r.Pull(r.t.Context(), inputs, w)
 	if r.pulled = state; err != nil {
 		return nil, err

@@ -72,6 +72,7 @@ func TestLayersOfFormatVersion4StayReadable(t *testing.T) {
 }
 
 func TestOneLargeMatrixAfterAnotherFitsTheLimitsOfRegistries(t *testing.T) {
+	t.Parallel()
 	const size = 256
 	r, start := newTestRegistry(t), time.Now()
 	r.tamper = func(request string, response *http.Response) {

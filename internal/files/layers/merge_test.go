@@ -23,6 +23,7 @@ func (r *testRegistry) branches(base string, branches ...string) (heads []string
 }
 
 func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
+	t.Parallel()
 	const (
 		differently = `changed "f" differently`
 		lostLines   = `both appended to "f", so lines would be lost`

@@ -34,14 +34,19 @@ type randomTask struct {
 // Each task must see what a shared volume would hold after its ancestors, in whichever order the parallel ones ran.
 // If a join fails, the two tasks that it names must be parallel and must both have changed the path.
 func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
-	const shards = 8 // most of a pipeline's time is spent in awaitNextTick
+	t.Parallel()
+	const shards = 16 // each task sleeps in awaitNextTick
 	results := make(chan [2]int, shards)
 	for shard := range shards {
 		go func() {
 			var counts [2]int
 			for seed := shard; seed < *pipelines; seed += shards {
 				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-					joins, conflicts := checkRandomPipeline(t, rand.New(rand.NewPCG(uint64(seed), 0)), seed%4 == 0)
+					dir := dirInMemory
+					if seed%10 == 0 { // a disk differs from tmpfs: it reuses inode numbers, and marks files in another way
+						dir = (*testing.T).TempDir
+					}
+					joins, conflicts := checkRandomPipeline(t, dir(t), rand.New(rand.NewPCG(uint64(seed), 0)), seed%4 == 0)
 					counts[0], counts[1] = counts[0]+joins, counts[1]+conflicts
 				})
 			}
@@ -58,9 +63,21 @@ func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 	}
 }
 
-func checkRandomPipeline(t *testing.T, random *rand.Rand, chain bool) (joins, conflicts int) {
+// dirInMemory returns a temporary directory, on tmpfs if possible. Creating and deleting files is much faster there.
+func dirInMemory(t *testing.T) string {
 	t.Helper()
-	r, tasks := newTestRegistry(t), make([]*randomTask, 3+random.IntN(4))
+	dir, err := os.MkdirTemp("/dev/shm", "layers") //nolint:usetesting // t.TempDir cannot choose the file system
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
+	return dir
+}
+
+func checkRandomPipeline(t *testing.T, base string, random *rand.Rand, chain bool) (joins, conflicts int) {
+	t.Helper()
+	r, tasks := newTestRegistryIn(t, base), make([]*randomTask, 3+random.IntN(4))
+	shared := &volumes{registry: r, tasks: tasks, dirTimes: chain, files: map[string]map[string]string{}, dirs: map[string]string{}}
 	for i := range tasks {
 		task := &randomTask{ancestors: map[int]bool{}}
 		var inputs []string
@@ -73,9 +90,11 @@ func checkRandomPipeline(t *testing.T, random *rand.Rand, chain bool) (joins, co
 		random.Shuffle(len(inputs), func(a, b int) { inputs[a], inputs[b] = inputs[b], inputs[a] })
 		var err error
 		task.outputs, err = r.task(fmt.Sprint(i), func(dir string) {
-			for _, order := range []int{1, -1} {
-				if diff := cmp.Diff(filetest.Describe(t, replay(t, tasks, task.ancestors, order), chain), filetest.Describe(t, dir, chain)); diff != "" {
-					t.Fatalf("task %d, order %d (-volume +registry):\n%s", i, order, diff)
+			got := filetest.Describe(t, dir, chain)
+			for _, direction := range []int{1, -1} {
+				order := runOrder(tasks, task.ancestors, direction)
+				if want := shared.after(order); !maps.Equal(want, got) {
+					t.Fatalf("task %d after the tasks %v (-volume +registry):\n%s", i, order, cmp.Diff(want, got))
 				}
 			}
 			task.draw(t, random, dir, i, chain)
@@ -95,20 +114,52 @@ func checkRandomPipeline(t *testing.T, random *rand.Rand, chain bool) (joins, co
 	return joins, 0
 }
 
-// replay runs the given tasks on one directory. Among those that are ready, it takes the first, or the last if order is -1.
-func replay(t *testing.T, tasks []*randomTask, selected map[int]bool, order int) (dir string) {
-	t.Helper()
-	dir, pending := t.TempDir(), slices.SortedFunc(maps.Keys(selected), func(a, b int) int { return order * (a - b) })
+// runOrder returns an order in which the selected tasks could run. Among those that are ready, it takes the first, or the
+// last if direction is -1.
+func runOrder(tasks []*randomTask, selected map[int]bool, direction int) (order []int) {
+	pending := slices.SortedFunc(maps.Keys(selected), func(a, b int) int { return direction * (a - b) })
 	for len(pending) > 0 {
 		next := slices.IndexFunc(pending, func(i int) bool {
 			return !slices.ContainsFunc(pending, func(j int) bool { return tasks[i].ancestors[j] })
 		})
-		for _, op := range tasks[pending[next]].ops {
-			op(dir)
-		}
+		order = append(order, pending[next])
 		pending = slices.Delete(pending, next, next+1)
 	}
-	return dir
+	return order
+}
+
+// volumes replays tasks on directories that stand for a shared volume. The keys of its maps are orders of tasks, as text.
+type volumes struct {
+	registry *testRegistry
+	tasks    []*randomTask
+	dirTimes bool
+
+	files map[string]map[string]string // the result of each order that was replayed
+	dirs  map[string]string            // the directories, by the order that has run on them so far
+}
+
+// after returns the files on a shared volume after the tasks have run in the given order. To save time, it continues in a
+// directory on which the first of those tasks have already run.
+func (v *volumes) after(order []int) map[string]string {
+	key := fmt.Sprint(order)
+	if files, known := v.files[key]; known {
+		return files
+	}
+	done := len(order)
+	for done > 0 && v.dirs[fmt.Sprint(order[:done])] == "" {
+		done--
+	}
+	dir, found := v.dirs[fmt.Sprint(order[:done])]
+	if delete(v.dirs, fmt.Sprint(order[:done])); !found {
+		dir = v.registry.newDir()
+	}
+	for _, i := range order[done:] {
+		for _, op := range v.tasks[i].ops {
+			op(dir)
+		}
+	}
+	v.dirs[key], v.files[key] = dir, filetest.Describe(v.registry.t, dir, v.dirTimes)
+	return v.files[key]
 }
 
 func overlap(a, b string) bool {
@@ -128,11 +179,13 @@ func touch(file string, nanoseconds int64) {
 // Outside a chain, a task does not rename, and does not undo its own operations: parallel tasks would see that on a volume.
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
+	files := filetest.Describe(t, dir, false)
 	do := func(name string, op func(file string)) {
-		before := filetest.Describe(t, dir, false)
+		before := files
 		op(filepath.Join(dir, name))
+		files = filetest.Describe(t, dir, false)
 		// An operation without effect is no change, so it must not undo a parallel task's in a replay.
-		if task.paths = append(task.paths, name); chain || !maps.Equal(before, filetest.Describe(t, dir, false)) {
+		if task.paths = append(task.paths, name); chain || !maps.Equal(before, files) {
 			task.ops = append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
 		}
 	}
@@ -141,7 +194,7 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 		count += 6
 	}
 	for range count {
-		files, parents := filetest.Describe(t, dir, false), []string{"."}
+		parents := []string{"."}
 		for _, name := range slices.Sorted(maps.Keys(files)) {
 			if files[name][0] == 'd' {
 				parents = append(parents, name)

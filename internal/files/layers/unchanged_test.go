@@ -15,7 +15,7 @@ import (
 func (r *testRegistry) script(name, script string, inputs ...string) (outputs []string, printed string, err error) {
 	outputs, err = r.task(name, func(dir string) {
 		command := exec.CommandContext(r.t.Context(), "sh", "-ec", script)
-		command.Dir, command.Env = dir, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + r.t.TempDir()}
+		command.Dir, command.Env = dir, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir}
 		out, err := command.CombinedOutput()
 		if printed = strings.TrimSpace(string(out)); err != nil {
 			r.t.Fatalf("%s: %v\n%s", script, err, out)
@@ -25,6 +25,7 @@ func (r *testRegistry) script(name, script string, inputs ...string) (outputs []
 }
 
 func TestJoinIgnoresWhatATaskDidNotChoose(t *testing.T) {
+	t.Parallel()
 	const clone = "git init -q; echo 0 >file; touch -d @1000 file; git add file; git -c user.name=a -c user.email=a@example.com commit -qm a"
 	for _, test := range []struct{ left, right, join, want string }{
 		{"git status -s; touch a", "git status -s; touch b", "git status -s | xargs", "?? a ?? b"},
