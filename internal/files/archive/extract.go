@@ -132,7 +132,9 @@ func (e *Extractor) addDir(header *tar.Header) error {
 		}
 	}
 	if err == nil {
-		e.dirs[header.Name] = &tar.Header{Typeflag: tar.TypeDir, Name: header.Name, Mode: header.Mode, Uid: header.Uid, Gid: header.Gid, ModTime: header.ModTime}
+		e.dirs[header.Name] = &tar.Header{
+			Typeflag: tar.TypeDir, Name: header.Name, Mode: header.Mode, Uid: header.Uid, Gid: header.Gid, ModTime: header.ModTime,
+		}
 	}
 	return err
 }

@@ -61,6 +61,25 @@ func TestPolicyDecidesWhatAnEntryMayReplace(t *testing.T) {
 	}
 }
 
+// A Reader rejects these names first, but the Extractor must not depend on that.
+func TestExtractorRejectsANameOutsideItsDirectory(t *testing.T) {
+	filetest.Confined(t, func(dir string) {
+		e, err := NewExtractor(dir, Policy{Overwrite: true})
+		filetest.Must(t, err)
+		defer e.Close()
+		const name = "../outside/file"
+		_, openErr := e.Open(name)
+		_, linkErr := e.Readlink(name)
+		for method, err := range map[string]error{
+			"Add": e.Add(&tar.Header{Typeflag: tar.TypeReg, Name: name}, strings.NewReader("")), "Remove": e.Remove(name), "Open": openErr, "Readlink": linkErr,
+		} {
+			if !errors.Is(err, ErrOutside) {
+				t.Errorf("%s of %q returned %v, want %v", method, name, err, ErrOutside)
+			}
+		}
+	})
+}
+
 func TestInterruptedSystemCallIsRepeated(t *testing.T) {
 	results := []error{unix.EINTR, unix.EINTR, unix.ENOSPC}
 	err := IgnoringEINTR(func() (err error) {

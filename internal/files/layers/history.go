@@ -27,9 +27,10 @@ type history struct {
 	index     map[string]int  // by ID
 	ancestors []*big.Int      // for each layer, the set of its ancestors' indexes
 	created   time.Time       // of the newest manifest
+	earlier   map[string]bool // the digests of the manifests in annotationEarlier that have been added
 }
 
-func newHistory() *history { return &history{index: map[string]int{}} }
+func newHistory() *history { return &history{index: map[string]int{}, earlier: map[string]bool{}} }
 
 func (h *history) add(manifest []v1.Descriptor) error {
 	for _, layer := range manifest {

@@ -109,6 +109,10 @@ func (r *Repository) addManifest(ctx context.Context, h *history, digest string)
 		return errors.New("the manifest " + digest + " refers to too many others")
 	}
 	for _, digest := range digests {
+		if h.earlier[digest] { // the combinations of a matrix refer to the same ones
+			continue
+		}
+		h.earlier[digest] = true
 		earlier, err := r.getManifest(ctx, digest)
 		if err != nil {
 			return r.explain(err, "an earlier task", digest)

@@ -86,7 +86,7 @@ func Confined(t *testing.T, extract func(dir string)) {
 func makeRemovable(dir string) {
 	_ = filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
-			_ = os.Chmod(file, 0o700) // if it fails, so does the removal
+			_ = os.Chmod(file, 0o700) //nolint:gosec // nothing else writes to a test's directory
 		}
 		return nil
 	})
@@ -103,7 +103,10 @@ func describe(tb testing.TB, dir string, dirTimes bool, skip string) map[string]
 	tb.Helper()
 	files := map[string]string{}
 	walk(tb, dir, skip, func(name string, info fs.FileInfo, content string) {
-		owner := info.Sys().(*syscall.Stat_t)
+		owner, ok := info.Sys().(*syscall.Stat_t)
+		if !ok {
+			tb.Fatalf("the owner of %s is unknown on this system", name)
+		}
 		files[name] = fmt.Sprint(info.Mode(), " ", owner.Uid, ":", owner.Gid, " ", content)
 		if dirTimes || !info.IsDir() {
 			files[name] += " " + info.ModTime().UTC().Format(time.RFC3339Nano)
@@ -139,12 +142,11 @@ func walk(tb testing.TB, dir, skip string, visit func(name string, info fs.FileI
 			return err
 		}
 		var content string
-		switch entry.Type() {
-		case fs.ModeSymlink:
+		if entry.Type() == fs.ModeSymlink {
 			content, err = os.Readlink(file)
-		case 0:
+		} else if entry.Type().IsRegular() {
 			var text []byte
-			text, err = os.ReadFile(file)
+			text, err = os.ReadFile(file) //nolint:gosec // nothing else writes to a test's directory
 			content = string(text)
 		}
 		visit(strings.TrimPrefix(file, dir+"/"), info, content)
