@@ -293,11 +293,10 @@ acceptance: ## apply YAML files to the cluster in KUBECONFIG and check the outco
 	$(VARIANT)
 
 acceptance-runs: ### acceptance runs: apply each file of DIR (or those that LIST names) and report whether its runs succeed
-	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
+	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel 4 -v ./test/parity -run '^TestFilesEndAsTheyExpect$$' -file-dir "$(DIR)" -file-list "$(LIST)" | grep -v '^=== [RPC]'
 
 acceptance-validation: ### acceptance validation: check that the cluster accepts and rejects the objects in CASES as expected
-	@$(GO) build -o $(BUILD)/bin/acceptance ./test/acceptance
-	@$(BUILD)/bin/acceptance -cases "$(or $(CASES),test/acceptance/testdata/validation.json)"
+	@$(GO) test -count=1 -tags e2e -v ./test/parity -run '^TestAdmissionGivesEachCaseItsVerdict$$' $(if $(CASES),-cases "$(CASES)") | grep -v '^=== [RPC]'
 
 parity: ## compare results, logs and skipped tasks with Tekton's and with earlier releases'
 	$(VARIANT)

@@ -71,22 +71,20 @@ alpha() { kubectl create --dry-run=server -f test/e2e/testdata/pipeline-in-pipel
 
 examples() {
   local tries=300
-  local try=(.build/bin/acceptance -timeout 10m) # long enough for a slow machine
-  go build -o .build/bin/acceptance ./test/acceptance
   kubectl -n tekton-pipelines patch configmap feature-flags -p '{"data":{"enable-api-fields":"alpha"}}'
   until alpha; do # wait for the controller to see the change
     [ $((tries -= 1)) -gt 0 ] || die "enable-api-fields=alpha has no effect"
     sleep 1
   done
-  "${try[@]}" -dir test/e2e/testdata
+  make acceptance DIR=test/e2e/testdata
   kubectl -n tekton-pipelines patch configmap feature-flags -p '{"data":null}'
-  "${try[@]}" -dir examples
-  [ -z "${ACCEPTANCE_DIR:-}" ] || "${try[@]}" -dir "$ACCEPTANCE_DIR" ${ACCEPTANCE_LIST:+-list "$ACCEPTANCE_LIST"}
+  make acceptance DIR=examples
+  [ -z "${ACCEPTANCE_DIR:-}" ] || make acceptance DIR="$ACCEPTANCE_DIR" LIST="${ACCEPTANCE_LIST:-}"
 }
 
 admission_cases() {
-  .build/bin/acceptance -cases test/acceptance/testdata/validation.json
-  [ -z "${ACCEPTANCE_CASES:-}" ] || .build/bin/acceptance -cases "$ACCEPTANCE_CASES"
+  make acceptance WHAT=validation
+  [ -z "${ACCEPTANCE_CASES:-}" ] || make acceptance WHAT=validation CASES="$ACCEPTANCE_CASES"
 }
 
 # start_job NAME NICENESS ARGUMENT... runs make in its own process group, so that clean_up can stop it.

@@ -105,17 +105,17 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 		executions[i] = newExecutionOf(t, side, text)
 		defer executions[i].deleteNamespace(t)
 		if err := executions[i].create(t); err != nil {
-			notes = append(notes, fmt.Sprintf("%s: %v", side.kubeconfig, err))
+			notes = append(notes, fmt.Sprintf("%s: %v", side.Kubeconfig, err))
 		}
 	}
 	for i, e := range executions {
 		if err := e.await(t, e.created); err != nil {
-			notes = append(notes, e.client.kubeconfig+": the run did not complete")
+			notes = append(notes, e.client.Kubeconfig+": the run did not complete")
 		}
 		outcomes[i] = e.outcome(t, nil)
 		for _, r := range e.runs {
-			if r.succeeded() != "True" && len(r.Status.Conditions) > 0 {
-				notes = append(notes, fmt.Sprintf("%s: %s: %s", e.client.kubeconfig, r.Name, r.Status.Conditions[0].Message))
+			if r.Status.Succeeded().Status != "True" && len(r.Status.Conditions) > 0 {
+				notes = append(notes, fmt.Sprintf("%s: %s: %s", e.client.Kubeconfig, r.Name, r.Status.Conditions[0].Message))
 			}
 		}
 	}

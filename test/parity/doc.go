@@ -10,4 +10,7 @@
 //
 // A file that contains "# lax:" is created without strict field validation, as client libraries do.
 // The files in the folder "alpha" run with the feature flags of the generator's alpha profile.
+//
+// The package also holds make acceptance, which checks files and admission cases that state their own expected
+// outcome. README.md describes their formats.
 package parity

@@ -16,60 +16,70 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/crds"
+	"millrace/test/util/testcluster"
 )
 
 var (
 	timeout = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
 
 	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
-	defaultNamespace = regexp.MustCompile(`namespace:\s*default\b`)
+	defaultNamespace = regexp.MustCompile(`namespace:\s*(default\b|"default"|'default')`)
 	createdLine      = regexp.MustCompile(`(?m)^Created (\w+) \S+/(\S+)$`)
 )
 
-// A cluster holds the clients of a cluster on which input files are run.
+// A cluster is where input files are run, with the options for running them.
 type cluster struct {
-	*kubernetes.Clientset
+	*testcluster.Cluster
 
-	dynamic    *dynamic.DynamicClient
-	mapper     meta.RESTMapper
-	kubeconfig string
-	prestart   bool   // annotate every PipelineRun to create its pods early (prestart)
-	cli        string // if set, the millrace binary that starts the run, instead of creating the Tekton objects
+	dynamic *dynamic.DynamicClient
+	mapper  meta.RESTMapper
 
+	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
+	cli             string        // if set, the millrace binary that starts the run, instead of creating the Tekton objects
+	customRuns      bool          // treat CustomRuns as runs, which the recorded outcomes do not
+	firstPoll       time.Duration // the first interval between two lists of a file's runs
 	namespaceLabels map[string]string
 }
 
-// newClient connects to the cluster under test.
+// newClient connects to the cluster under test. KUBECONFIG must name it, because the tests change its feature flags.
 func newClient(t *testing.T) cluster {
 	t.Helper()
-	c := connect(t, os.Getenv("KUBECONFIG"))
+	c := connect(t, testcluster.FromEnv(t).Kubeconfig)
 	c.prestart = *prestart
 	return c
 }
 
+// connect returns the cluster of a kubeconfig file, or kubectl's current cluster if the path is empty.
 func connect(t *testing.T, kubeconfig string) cluster {
 	t.Helper()
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	c, err := testcluster.Connect(kubeconfig, 0)
 	check(t, err)
-	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
-	client, err := kubernetes.NewForConfig(config)
+	resources, err := restmapper.GetAPIGroupResources(c)
 	check(t, err)
-	resources, err := restmapper.GetAPIGroupResources(client)
-	check(t, err)
-	return cluster{Clientset: client, dynamic: dynamic.NewForConfigOrDie(config), mapper: restmapper.NewDiscoveryRESTMapper(resources), kubeconfig: kubeconfig}
+	return cluster{Cluster: c, dynamic: dynamic.NewForConfigOrDie(c.Config), mapper: restmapper.NewDiscoveryRESTMapper(resources), firstPoll: time.Second}
+}
+
+// create creates an object of any kind. It ignores the namespace if the kind has none.
+func (c cluster) create(ctx context.Context, namespace string, o *unstructured.Unstructured, options metav1.CreateOptions) (*unstructured.Unstructured, error) {
+	kind := o.GroupVersionKind()
+	mapping, err := c.mapper.RESTMapping(kind.GroupKind(), kind.Version)
+	if err != nil {
+		return nil, err
+	}
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		namespace = ""
+	}
+	return c.dynamic.Resource(mapping.Resource).Namespace(namespace).Create(ctx, o, options)
 }
 
 // An execution is one run of an input file, in its own namespace.
@@ -88,12 +98,16 @@ type createdRun struct{ path, kind, name string }
 
 func (c createdRun) is(r run) bool { return r.Kind == c.kind && r.Name == c.name }
 
-// newExecution reads the file and creates its namespace.
+func includes(created []createdRun, r run) bool {
+	return slices.ContainsFunc(created, func(c createdRun) bool { return c.is(r) })
+}
+
+// newExecution reads the file and creates its namespace. It removes image digests, which a devcluster's registry does not know.
 func newExecution(t *testing.T, client cluster, file string) *execution {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
-	return newExecutionOf(t, client, text)
+	return newExecutionOf(t, client, imageDigest.ReplaceAll(text, []byte("$1")))
 }
 
 func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
@@ -102,23 +116,16 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	if client.prestart {
 		text = withPrestart(t, text)
 	}
-	core := client.CoreV1()
 	// The expected outcomes were recorded with an 11-character namespace name. Another length would truncate derived names differently.
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity", Labels: client.namespaceLabels}}
-	ns, err := core.Namespaces().Create(t.Context(), ns, metav1.CreateOptions{})
+	namespace, err := client.CreateNamespace(t.Context(), metav1.ObjectMeta{GenerateName: "parity", Labels: client.namespaceLabels})
 	check(t, err)
-	check(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
-		_, err := core.ServiceAccounts(ns.Name).Get(ctx, "default", metav1.GetOptions{})
-		return err == nil, nil
-	}))
-	e.namespace = ns.Name
-	e.text = defaultNamespace.ReplaceAll(imageDigest.ReplaceAll(text, []byte("$1")), []byte("namespace: "+ns.Name))
+	e.namespace, e.text = namespace, defaultNamespace.ReplaceAll(text, []byte("namespace: "+namespace))
 	return e
 }
 
 func (e *execution) deleteNamespace(t *testing.T) {
 	t.Helper()
-	check(t, e.client.CoreV1().Namespaces().Delete(t.Context(), e.namespace, metav1.DeleteOptions{}))
+	check(t, e.client.DeleteNamespace(t.Context(), e.namespace))
 }
 
 // create creates the file's objects, as kubectl create does. It returns an error if one of them is
@@ -126,7 +133,7 @@ func (e *execution) deleteNamespace(t *testing.T) {
 func (e *execution) create(t *testing.T) (err error) {
 	t.Helper()
 	for _, document := range documentSeparator.Split(string(e.text), -1) {
-		err = errors.Join(err, e.createObject(t, document))
+		err = errors.Join(err, e.createDocument(t, document))
 	}
 	if err == nil && e.client.cli != "" {
 		err = e.runWithCLI(t)
@@ -141,7 +148,7 @@ func (e *execution) runWithCLI(t *testing.T) error {
 	ctx, cancel := context.WithTimeout(t.Context(), *timeout)
 	defer cancel()
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, e.client.cli, "run", "-f", "-", "-n", e.namespace, "--kubeconfig", e.client.kubeconfig)
+	cmd := exec.CommandContext(ctx, e.client.cli, "run", "-f", "-", "-n", e.namespace, "--kubeconfig", e.client.Kubeconfig)
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(e.text), &stderr
 	err := cmd.Run() // also an error if the run fails, which the outcome shows
 	created := createdLine.FindStringSubmatch(stderr.String())
@@ -152,29 +159,31 @@ func (e *execution) runWithCLI(t *testing.T) error {
 	return nil
 }
 
-func (e *execution) createObject(t *testing.T, document string) error {
+// createDocument creates the object in a YAML document, or each item of a List.
+func (e *execution) createDocument(t *testing.T, document string) error {
 	t.Helper()
 	var object unstructured.Unstructured
 	if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil || object.Object == nil {
 		return err
 	}
+	if !object.IsList() {
+		return e.createObject(t, &object)
+	}
+	return object.EachListItem(func(item runtime.Object) error { return e.createObject(t, item.(*unstructured.Unstructured)) })
+}
+
+func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured) error {
+	t.Helper()
 	kind := object.GroupVersionKind()
 	if e.client.cli != "" && kind.Group == crds.Group {
 		return nil // millrace run reads it from the file
 	}
-	mapping, err := e.client.mapper.RESTMapping(kind.GroupKind(), kind.Version)
-	if err != nil {
-		return err
-	}
-	options, namespace := metav1.CreateOptions{FieldValidation: metav1.FieldValidationStrict}, e.namespace
+	options := metav1.CreateOptions{FieldValidation: metav1.FieldValidationStrict}
 	if e.lax {
 		options.FieldValidation = metav1.FieldValidationIgnore
 	}
-	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
-		namespace = ""
-	}
-	created, err := e.client.dynamic.Resource(mapping.Resource).Namespace(namespace).Create(t.Context(), &object, options)
-	if err == nil && isRunKind(kind.Kind) {
+	created, err := e.client.create(t.Context(), e.namespace, object, options)
+	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
 		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
 	}
 	return err
@@ -187,8 +196,8 @@ func (e *execution) await(t *testing.T, awaited []createdRun) error {
 		return nil
 	}
 	return e.poll(t, func(r run) bool {
-		ignored := len(r.OwnerReferences) == 0 && !slices.ContainsFunc(awaited, func(c createdRun) bool { return c.is(r) })
-		return ignored || r.succeeded() != "Unknown"
+		ignored := len(r.OwnerReferences) == 0 && !includes(awaited, r)
+		return ignored || r.Status.Done()
 	})
 }
 
@@ -198,9 +207,9 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), *timeout)
 	defer cancel()
-	delays := wait.Backoff{Duration: time.Second, Factor: 1.5, Steps: 4}.DelayFunc()
+	delays := wait.Backoff{Duration: e.client.firstPoll, Factor: 1.5, Steps: 4}.DelayFunc()
 	return delays.Until(ctx, false, true, func(context.Context) (bool, error) {
-		e.runs = listRuns(t, e.client, e.namespace)
+		e.runs = e.listRuns(t)
 		return !slices.ContainsFunc(e.runs, func(r run) bool { return !ready(r) }), nil
 	})
 }
@@ -224,10 +233,14 @@ func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 }
 
 // listRuns lists PipelineRuns before TaskRuns, so that the result includes every TaskRun of a completed PipelineRun.
-func listRuns(t *testing.T, client cluster, namespace string) (runs []run) {
+func (e *execution) listRuns(t *testing.T) (runs []run) {
 	t.Helper()
-	for _, resource := range []string{"pipelineruns", "taskruns"} {
-		raw, err := client.RESTClient().Get().AbsPath("/apis/tekton.dev/v1/namespaces", namespace, resource).DoRaw(t.Context())
+	collections := [][2]string{{"v1", "pipelineruns"}, {"v1", "taskruns"}}
+	if slices.ContainsFunc(e.created, func(c createdRun) bool { return c.kind == crds.KindCustomRun }) {
+		collections = append(collections, [2]string{"v1beta1", "customruns"})
+	}
+	for _, c := range collections {
+		raw, err := e.client.Tekton.Get().AbsPath("/apis/tekton.dev", c[0], "namespaces", e.namespace, c[1]).DoRaw(t.Context())
 		check(t, err)
 		var list struct{ Items []run }
 		check(t, json.Unmarshal(raw, &list))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
@@ -74,4 +75,52 @@ func kindsIn(t *testing.T, file string) (kinds []string) {
 		}
 	}
 	return kinds
+}
+
+// listedFiles returns the paths in a list that has one per line. A "#" starts a comment.
+func listedFiles(t *testing.T, list string) (files []string) {
+	t.Helper()
+	text, err := os.ReadFile(list)
+	check(t, err)
+	for line := range strings.Lines(string(text)) {
+		if file, _, _ := strings.Cut(line, "#"); strings.TrimSpace(file) != "" {
+			files = append(files, strings.TrimSpace(file))
+		}
+	}
+	return files
+}
+
+var pageComment = regexp.MustCompile(`(?m)^# page: \S+\.md$`)
+
+// runnableFiles returns the YAML files below a folder. It skips subfolders with Go source, and files that need the commands of a page.
+func runnableFiles(t *testing.T, dir fs.FS) (files []string) {
+	t.Helper()
+	check(t, fs.WalkDir(dir, ".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && path != ".":
+			if source, _ := fs.Glob(dir, path+"/*.go"); len(source) > 0 {
+				return fs.SkipDir
+			}
+		case filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml":
+			text, err := fs.ReadFile(dir, path)
+			if !pageComment.Match(text) {
+				files = append(files, path)
+			}
+			return err
+		}
+		return nil
+	}))
+	return files
+}
+
+func TestYAMLOfProgramsAndPagesIsNotRun(t *testing.T) {
+	dir := fstest.MapFS{
+		"a.yaml": {}, "b.txt": {}, "runs/c.yml": {}, "program/main.go": {}, "program/d.yaml": {}, "program/config/e.yaml": {},
+		"f.yaml": {Data: []byte("# page: docs/use/prestart.md\n")},
+	}
+	if got, want := runnableFiles(t, dir), []string{"a.yaml", "runs/c.yml"}; !slices.Equal(got, want) {
+		t.Errorf("got the files %v, want %v", got, want)
+	}
 }

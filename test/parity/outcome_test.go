@@ -19,39 +19,15 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
+	"millrace/test/util/testcluster"
 )
 
 var entrypointLogLine = regexp.MustCompile(`(?m)^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d |entrypoint: ).*\n?`)
 
-// run holds the fields of a TaskRun or PipelineRun that are compared with the expected outcome.
-type run struct {
-	metav1.PartialObjectMetadata
-
-	Spec   struct{ Params []json.RawMessage }
-	Status struct {
-		Conditions    []struct{ Status, Reason, Message string }
-		PodName       string
-		Steps         []crds.StepState
-		Sidecars      []struct{}
-		RetriesStatus []struct{}
-		SkippedTasks  []struct{ Name, Reason string }
-		Artifacts     json.RawMessage
-		Results       []struct {
-			Name  string
-			Value json.RawMessage
-		}
-	}
-}
-
-func (r run) succeeded() string {
-	if len(r.Status.Conditions) == 0 {
-		return "Unknown"
-	}
-	return r.Status.Conditions[0].Status
-}
+type run = testcluster.Run
 
 // sortKey returns a run's params, which give the TaskRuns of a matrix a stable order.
-func (r run) sortKey() (params []string) {
+func sortKey(r run) (params []string) {
 	for _, p := range r.Spec.Params {
 		params = append(params, string(p))
 	}
@@ -78,7 +54,7 @@ func (o *outcome) add(r run, path string) {
 		order = append(order, result.Name)
 		results[result.Name] = result.Value
 	}
-	o.values[path+" succeeded"], o.values[path+" results"] = r.succeeded(), results
+	o.values[path+" succeeded"], o.values[path+" results"] = r.Status.Succeeded().Status, results
 	if len(r.Status.Conditions) > 0 {
 		o.values[path+" reason"] = r.Status.Conditions[0].Reason
 	}
@@ -94,7 +70,7 @@ func (o *outcome) add(r run, path string) {
 			o.values[path+" result order"] = order
 		}
 		// Waiting for the pod to complete after its TaskRun takes time, so wait only if the expected outcome includes the pod's phase.
-		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.succeeded() == "True" {
+		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.Status.Succeeded().Status == "True" {
 			o.values[key] = o.finalPhase(r.Status.PodName)
 		}
 		for _, step := range r.Status.Steps {
@@ -108,7 +84,7 @@ func (o *outcome) add(r run, path string) {
 		o.values[path+"/"+task.Name+" skip reason"] = task.Reason
 	}
 	slices.Sort(skipped)
-	for _, child := range slices.SortedStableFunc(slices.Values(o.runs), func(a, b run) int { return slices.Compare(a.sortKey(), b.sortKey()) }) {
+	for _, child := range slices.SortedStableFunc(slices.Values(o.runs), func(a, b run) int { return slices.Compare(sortKey(a), sortKey(b)) }) {
 		if metav1.IsControlledBy(&child, &r) {
 			task := child.Labels["tekton.dev/pipelineTask"]
 			counts[task]++

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"millrace/test/differential"
+	"millrace/test/util/testcluster"
 )
 
 var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default, alpha or mounts")
@@ -37,7 +38,7 @@ func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 	if len(flags) == 0 {
 		return
 	}
-	configMaps := c.CoreV1().ConfigMaps("tekton-pipelines")
+	configMaps := c.CoreV1().ConfigMaps(testcluster.SystemNamespace)
 	before, err := configMaps.Get(t.Context(), "feature-flags", metav1.GetOptions{})
 	check(t, err)
 	acceptsProbe := func(ctx context.Context) bool {

@@ -110,7 +110,7 @@ func (p *pausedInput) pause(t *testing.T) {
 	}))
 	check(t, p.create(t))
 	check(t, p.poll(t, func(r run) bool {
-		return r.succeeded() != "Unknown" || len(r.Status.Conditions) > 0 && strings.Contains(r.Status.Conditions[0].Message, "exceeded quota: "+pauseQuota)
+		return r.Status.Done() || strings.Contains(r.Status.Succeeded().Message, "exceeded quota: "+pauseQuota)
 	}))
 	p.pods = p.taskRunPods(t)
 }
@@ -123,7 +123,7 @@ func (p *pausedInput) resume(t *testing.T) {
 	for _, r := range p.runs {
 		if r.Kind == crds.KindTaskRun {
 			taskRuns, attempts = taskRuns+1, attempts+1+len(r.Status.RetriesStatus)
-		} else if len(r.OwnerReferences) == 0 && r.succeeded() != "True" {
+		} else if len(r.OwnerReferences) == 0 && r.Status.Succeeded().Status != "True" {
 			t.Errorf("PipelineRun %s failed: %+v", r.Name, r.Status.Conditions)
 		}
 	}

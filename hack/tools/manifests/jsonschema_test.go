@@ -139,7 +139,7 @@ func TestSchemasAcceptExamplesAndTestInputs(t *testing.T) {
 }
 
 func TestSchemasAcceptWhatAdmissionAccepts(t *testing.T) {
-	text, err := os.ReadFile("../../../test/acceptance/testdata/validation.json")
+	text, err := os.ReadFile("../../../test/parity/testdata/validation.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -101,7 +101,7 @@ func TestLintAppliesTheConfiguredDefaultResolver(t *testing.T) {
 
 // The acceptance tests submit the same cases to a real cluster, so lint and admission must agree on them.
 func TestLintAgreesWithClusterAdmission(t *testing.T) {
-	for _, name := range []string{"test/acceptance/testdata/validation.json", os.Getenv("ACCEPTANCE_CASES")} {
+	for _, name := range []string{"test/parity/testdata/validation.json", os.Getenv("ACCEPTANCE_CASES")} {
 		if name == "" {
 			continue
 		} else if !filepath.IsAbs(name) {

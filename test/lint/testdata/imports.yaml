@@ -212,7 +212,6 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, workqueue]
 hack/site: []
-test/acceptance: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [test/util/audit, test/util/benchreport]
@@ -220,7 +219,7 @@ test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, ref
 test/lint: [crds, test/util/released]
 test/operate: [crds, test/util/audit, test/util/cgroup]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, transform, wire, workqueue]
-test/parity: [crds, test/differential]
+test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []
 test/scale: [test/util/audit, test/util/benchreport]
 
