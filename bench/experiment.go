@@ -3,6 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/pprof"
+	"slices"
+	"strings"
+
+	"millrace/test/util/benchmark"
 )
 
 // A metric defines one row of the results table.
@@ -20,8 +27,6 @@ type metric struct {
 
 // noTarget is the target of a ratio that is only reported.
 const noTarget = 0
-
-func (m metric) hasTarget() bool { return m.absolute || m.target != noTarget }
 
 // An experiment measures one or more metrics for both Millrace and client-go.
 type experiment struct {
@@ -45,22 +50,55 @@ func (b *bench) close() {
 	}
 }
 
-// measure collects garbage, then runs the experiment once for either Millrace or client-go.
-func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, error) {
-	freeMemory()
-	numbers, err := b.run(ctx, s)
+// run measures Millrace and client-go, or only Millrace if client-go lacks the measured feature.
+// If profiles names a directory, it writes a CPU profile of each side's first round there.
+func (e experiment) run(ctx context.Context, rounds int, profiles string) (benchmark.Results, error) {
+	b, err := e.prepare(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("%s, %s: %w", e.name, s, err)
+		return nil, fmt.Errorf("prepare %s: %w", e.name, err)
 	}
-	return numbers, nil
+	defer b.close()
+	sides := []side{us}
+	if slices.ContainsFunc(e.metrics, func(m metric) bool { return m.peerOf == "" }) {
+		sides = append(sides, them)
+	}
+	w := benchmark.Workload{Name: e.name, Rounds: rounds, Mirrored: true}
+	for _, s := range sides {
+		w.Sides = append(w.Sides, benchmark.Side{Name: string(s), Measure: func(ctx context.Context, round int) (benchmark.Sample, error) {
+			if profiles != "" && round == 0 {
+				stop, err := startProfile(profiles, strings.ReplaceAll(e.name, " ", "-")+"."+string(s)+".prof")
+				if err != nil {
+					return nil, err
+				}
+				defer stop()
+			}
+			return e.measure(ctx, b, s)
+		}})
+	}
+	return w.Run(ctx)
 }
 
-// sides returns the implementations to benchmark: Millrace and client-go, or only Millrace if client-go lacks the measured feature.
-func (e experiment) sides() []side {
-	for _, m := range e.metrics {
-		if m.peerOf == "" {
-			return []side{us, them}
-		}
+// measure collects garbage, and then takes one sample.
+func (e experiment) measure(ctx context.Context, b *bench, s side) (benchmark.Sample, error) {
+	freeMemory()
+	numbers, err := b.run(ctx, s)
+	sample := benchmark.Sample{}
+	for i, n := range numbers {
+		sample[e.metrics[i].id] = n
 	}
-	return []side{us}
+	return sample, err
+}
+
+func startProfile(dir, name string) (stop func(), err error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	f, err := os.Create(filepath.Join(dir, name))
+	if err != nil {
+		return nil, err
+	}
+	return func() {
+		pprof.StopCPUProfile()
+		_ = f.Close()
+	}, pprof.StartCPUProfile(f)
 }

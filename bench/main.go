@@ -3,49 +3,34 @@
 //
 //	go run -C bench .                       all rows, in several minutes
 //	go run -C bench . -only 'event|queue'   the matching rows
-//	go test -C bench -bench . -count 5      the same as Go benchmarks, for benchstat
 //
-// Each benchmark measures Millrace and client-go alternately, five times, and collects garbage before each measurement.
+// Each experiment measures Millrace and client-go alternately, five times, and collects garbage before each measurement.
 // It reports the lowest timing, because background load can only add time, and the median of other values and of paced replays.
-// The results are also written to results.json and bench/README.md.
+// The samples are also written to results.json.
 //
 // Bench is a separate module, so that the product does not depend on controller-runtime.
 package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
 	"regexp"
 	"slices"
-	"syscall"
-	"time"
 
-	"golang.org/x/term"
 	"k8s.io/klog/v2"
 
 	"millrace/bench/peer"
 	"millrace/bench/server"
-	"millrace/test/util/benchreport"
+	"millrace/test/util/benchmark"
 	"millrace/wire"
 )
-
-// publishedRounds is the minimum number of samples per side in a published row.
-const publishedRounds = 5
 
 func main() {
 	server.Main()
 	quiet()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx, os.Args[1:]); err != nil && !errors.Is(err, flag.ErrHelp) {
-		fmt.Fprintln(os.Stderr, "bench:", err)
-		os.Exit(1) //nolint:gocritic // An exiting process need not unregister its signal handler.
-	}
+	benchmark.Main(run)
 }
 
 // quiet discards log output, because some experiments cause errors on purpose.
@@ -60,45 +45,26 @@ func quiet() {
 
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
-	only := flags.String("only", "", "measure only the rows whose id matches this pattern")
-	rounds := flags.Int("rounds", publishedRounds, "number of rounds per experiment")
-	results := flags.String("results", "results.json", "JSON file to write the results to; empty disables it")
-	docs := flags.String("write-docs", "", "Markdown file whose results table to update; rows that -only excludes are kept")
 	profiles := flags.String("profiles", "", "directory for CPU profiles, one per experiment and implementation")
-	if err := flags.Parse(args); err != nil {
+	o := benchmark.Options{ResultsFile: "results.json"}
+	if err := o.Parse(flags, args); err != nil {
 		return err
 	}
-	if *rounds <= 0 {
-		*rounds = publishedRounds
+	selected := chosen(experiments(), o.Only)
+	if len(selected) == 0 {
+		return fmt.Errorf("-only=%s matches no row; README.md lists them", o.Only)
 	}
-	if *docs != "" && *rounds < publishedRounds {
-		return fmt.Errorf("-write-docs needs at least %d rounds", publishedRounds)
-	}
-	pattern, err := regexp.Compile(*only)
-	if err != nil {
-		return fmt.Errorf("-only=%s: %w", *only, err)
-	}
-	if *profiles != "" {
-		if err := os.MkdirAll(*profiles, 0o755); err != nil {
+	var measured benchmark.Results
+	for _, e := range selected {
+		results, err := e.run(ctx, o.Rounds, *profiles)
+		if err != nil {
 			return err
 		}
+		measured = append(measured, results...)
 	}
-	m := runner{began: time.Now(), progress: os.Stderr, profiles: *profiles, rounds: *rounds}
-	all, err := m.all(ctx, chosen(experiments(), pattern))
-	if err != nil {
-		return err
-	}
-	table(os.Stdout, all, isTerminal(os.Stdout))
-	if *results != "" {
-		if err := writeResults(*results, all); err != nil {
-			return err
-		}
-	}
-	if *docs != "" {
-		all = slices.DeleteFunc(all, func(r row) bool { return !pattern.MatchString(r.id) })
-		return benchreport.UpdatePage(*docs, func(page []byte) ([]byte, error) { return withTable(page, all) })
-	}
-	return nil
+	rows := summarize(selected, measured)
+	fmt.Printf("%s\n%s", table(rows), verdicts(rows))
+	return o.Save(measured, section(slices.DeleteFunc(rows, func(r row) bool { return !o.Only.MatchString(r.id) })))
 }
 
 // experiments returns all experiments, in the order of the results table.
@@ -138,8 +104,4 @@ func chosen(all []experiment, pattern *regexp.Regexp) (some []experiment) {
 		}
 	}
 	return some
-}
-
-func isTerminal(f *os.File) bool {
-	return term.IsTerminal(int(f.Fd()))
 }

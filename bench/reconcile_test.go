@@ -9,6 +9,12 @@ import (
 	"millrace/bench/server"
 )
 
+func TestMain(m *testing.M) {
+	server.Main()
+	quiet()
+	m.Run()
+}
+
 func shortReplay() server.Spec {
 	return server.Spec{Objects: 1, Seed: 1, Replay: server.Replay{Runs: 5, Window: 2 * time.Second}}
 }

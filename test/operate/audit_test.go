@@ -54,7 +54,7 @@ func (w *auditRecorder) record(r audit.Request) {
 	if r.User != controller && r.User != tekton || (r.Code < 200 || r.Code > 299) && r.Code != unanswered {
 		return
 	}
-	switch writes := slices.Contains([]string{"create", "update", "patch", "delete"}, r.Verb); {
+	switch writes := r.IsWrite(); {
 	case writes && r.Resource == "leases" && r.Namespace == system && r.Name == leaderLease:
 		w.renewals = append(w.renewals, r)
 	case !writes || !slices.Contains(w.namespaces, r.Namespace) || r.Resource == "events":
@@ -137,11 +137,11 @@ func (w *auditRecorder) checkOnlyLeaderWrote(t *testing.T) {
 }
 
 // ownersSince returns the replicas that have written in each namespace since the given time.
-func (w *auditRecorder) ownersSince(from time.Time) ownerHistory {
+func (w *auditRecorder) ownersSince(from time.Time) audit.Owners {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	before := func(r audit.Request) bool { return r.Received.Before(from) }
-	return ownersOf(slices.DeleteFunc(slices.Clone(w.writes), before))
+	return audit.OwnersOf(slices.DeleteFunc(slices.Clone(w.writes), before), func(r audit.Request) string { return r.Pod })
 }
 
 // proxiedSince returns the targets of the pods/proxy requests since the given time, in order, as http:POD:PORT.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/test/util/testcluster"
 )
 
 // standIn has the names of Tekton's controllers and the permissions of its ServiceAccount, but reconciles nothing.
@@ -63,7 +64,7 @@ func (b besideTest) untouched(ns, name string) {
 // namespaces in the background.
 func (b besideTest) awaitEngine(ns, engine string) {
 	b.t.Helper()
-	within(b.t, patience, "new runs in "+ns+" to get the engine "+engine, func() bool {
+	testcluster.Eventually(b.t, patience, "new runs in "+ns+" to get the engine "+engine, func() bool {
 		text := strings.ReplaceAll(b.teams[0].taskRun, "NAME", "probe")
 		probe := b.create(ns, `--dry-run=server -o jsonpath='{.metadata.labels.millrace\.dev/engine}'`, text)
 		return probe.err == nil && probe.out == engine &&
@@ -151,7 +152,7 @@ func (b besideTest) checkTektonsWrites() {
 			"{apiVersion: v1, kind: Event, metadata: {name: x}, involvedObject: " + owner + ", namespace: team-a}}",
 		} {
 			// The webhook allows a request that it does not answer in time, as on a busy machine.
-			within(b.t, time.Minute, fmt.Sprintf("rejected to be %t for %s", rejected, text), func() bool {
+			testcluster.Eventually(b.t, time.Minute, fmt.Sprintf("rejected to be %t for %s", rejected, text), func() bool {
 				r := b.create("team-a", as, text)
 				return rejected && strings.Contains(r.stderr, "Millrace runs the PipelineRun labelled") || !rejected && r.err == nil
 			})

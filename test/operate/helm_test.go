@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/testcluster"
 )
 
 const helmPage = "docs/operate/helm.md"
@@ -156,7 +158,7 @@ func (h *helmTest) besideTekton() {
 	before := sh(h.t, h.new.dir, tektonsVersions)
 
 	h.new.run(h.new.take(helmPage, section, "helm install"))
-	within(h.t, time.Minute, "the webhook to label runs", func() bool {
+	testcluster.Eventually(h.t, time.Minute, "the webhook to label runs", func() bool {
 		return strings.Contains(h.dryRun("v1", "{.metadata.labels}").out, "millrace.dev/engine")
 	})
 	h.during("controller-only", h.new.take(helmPage, section, "helm upgrade"))
@@ -205,7 +207,7 @@ func (h *helmTest) during(run, commands string) {
 func (h *helmTest) start(run string) {
 	h.t.Helper()
 	sh(h.t, h.new.dir, "kubectl -n team create -f - <<'END'"+strings.ReplaceAll(heldRun, "NAME", run)+"END")
-	within(h.t, 3*time.Minute, "the first task of "+run, func() bool {
+	testcluster.Eventually(h.t, 3*time.Minute, "the first task of "+run, func() bool {
 		_, err := os.Stat(filepath.Join(h.c.disk, run))
 		return err == nil
 	})
@@ -214,7 +216,7 @@ func (h *helmTest) start(run string) {
 func (h *helmTest) finish(run string) {
 	h.t.Helper()
 	// The replaced replicas must not be the ones that complete the run.
-	within(h.t, 2*time.Minute, "the old replicas to exit", func() bool {
+	testcluster.Eventually(h.t, 2*time.Minute, "the old replicas to exit", func() bool {
 		return sh(h.t, h.new.dir, "kubectl get pods -A -l app.kubernetes.io/name=millrace -o jsonpath={..deletionTimestamp}") == ""
 	})
 	must(h.t, os.WriteFile(filepath.Join(h.c.disk, run+".go"), nil, 0o644))
@@ -227,7 +229,7 @@ func (h *helmTest) finish(run string) {
 // checkWebhooks waits until conversion and defaulting work, which shows that each caBundle is valid and that the settings apply.
 func (h *helmTest) checkWebhooks(timeout string) {
 	h.t.Helper()
-	within(h.t, time.Minute, "a v1beta1 run to get the timeout "+timeout, func() bool {
+	testcluster.Eventually(h.t, time.Minute, "a v1beta1 run to get the timeout "+timeout, func() bool {
 		return h.dryRun("v1beta1", "{.spec.timeout}").out == timeout
 	})
 }

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/registry"
+
+	"millrace/test/util/testcluster"
 )
 
 // An installTest holds the state of a test that follows the documentation from install to uninstall.
@@ -134,7 +136,7 @@ func (p *installTest) checkInstalled(what string, replicas int) {
 	p.t.Helper()
 	sh(p.t, p.new.dir, "kubectl -n tekton-pipelines rollout status deployment/millrace-controller --timeout=180s")
 	// A controller that has just started may not have written the caBundles yet.
-	within(p.t, time.Minute, "ready replicas and all caBundles", func() bool {
+	testcluster.Eventually(p.t, time.Minute, "ready replicas and all caBundles", func() bool {
 		ready := shell(p.t, p.new.dir, "kubectl -n tekton-pipelines get deployment/millrace-controller -o jsonpath='{.status.readyReplicas}'").out
 		bundles := shell(p.t, p.new.dir,
 			`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations,crds -o json | grep -c '"caBundle": "[^"]'`).out
@@ -241,7 +243,7 @@ func (p *installTest) reinstallController() {
 	audited := newAuditRecorder(p.t, p.c, "remove")
 	w := newWorkload(p.t, p.c, "remove", 4)
 	drain := begin(p.t, w)
-	within(p.t, patience, "the first runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= 2 })
+	testcluster.Eventually(p.t, patience, "the first runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= 2 })
 	p.new.run(p.new.take(upgradePage, "Uninstall", "kubectl -n tekton-pipelines delete deployment"))
 	p.new.run(p.new.take(upgradePage, "Uninstall", "kubectl -n tekton-pipelines delete podmonitor"))
 	for _, left := range p.labelledObjects() {
@@ -273,11 +275,11 @@ kind: TaskRun
 metadata: {name: long}
 spec: {taskSpec: {steps: [{name: s, image: busybox, script: sleep 600}]}}
 Y`)
-	within(p.t, 3*time.Minute, "the run's pod to start", func() bool {
+	testcluster.Eventually(p.t, 3*time.Minute, "the run's pod to start", func() bool {
 		return shell(p.t, p.new.dir, "kubectl -n try get pod long-pod -o jsonpath={.status.phase}").out == "Running"
 	})
 	p.new.run(p.new.take(upgradePage, "Uninstall", "kubectl delete -k"))
-	within(p.t, 2*time.Minute, "the deleted run's pod to be garbage collected", func() bool {
+	testcluster.Eventually(p.t, 2*time.Minute, "the deleted run's pod to be garbage collected", func() bool {
 		return shell(p.t, p.new.dir, "kubectl -n try get pods -o name").out == ""
 	})
 	sh(p.t, p.new.dir, "kubectl delete namespace try remove && kubectl delete -f "+os.Getenv("OPERATOR_CRDS"))
@@ -313,7 +315,7 @@ func (p *installTest) list(which string) (found []string) {
 func (p *installTest) checkNoLeftovers(when string) {
 	p.t.Helper()
 	var more []string
-	within(p.t, 3*time.Minute, "leftover objects to be deleted: "+when, func() bool {
+	testcluster.Eventually(p.t, 3*time.Minute, "leftover objects to be deleted: "+when, func() bool {
 		more = nil
 		for _, each := range p.allObjects() {
 			if _, known := slices.BinarySearch(p.before, each); !known {

@@ -3,10 +3,10 @@
 package operate
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"runtime"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/test/util/cgroup"
+	"millrace/test/util/testcluster"
 )
 
 // extraRounds is the number of failovers to measure for each secondary way of stopping the leader, such as SIGTERM or pod deletion.
@@ -68,7 +69,7 @@ func killAndDelete(t *testing.T, c *cluster, leader *corev1.Pod) {
 func (c *cluster) forceDelete(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
 	now := int64(0)
-	must(t, c.core.Pods(system).Delete(t.Context(), pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &now}))
+	must(t, c.CoreV1().Pods(system).Delete(t.Context(), pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &now}))
 }
 
 // terminate sends SIGTERM to the leader. After the process exits, it deletes the pod so that the same pod cannot
@@ -77,25 +78,25 @@ func terminate(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
 	pid := process(t, leader)
 	must(t, syscall.Kill(pid, syscall.SIGTERM))
-	within(t, time.Minute, leader.Name+" to end", func() bool { return syscall.Kill(pid, 0) != nil })
+	testcluster.Eventually(t, time.Minute, leader.Name+" to end", func() bool { return syscall.Kill(pid, 0) != nil })
 	c.forceDelete(t, leader)
 }
 
 func remove(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
-	must(t, c.core.Pods(system).Delete(t.Context(), leader.Name, metav1.DeleteOptions{}))
+	must(t, c.CoreV1().Pods(system).Delete(t.Context(), leader.Name, metav1.DeleteOptions{}))
 }
 
 // leader waits until the Lease holder has a running process, and returns its pod. With allReady, it also waits for
 // two ready replicas.
 func (c *cluster) leader(t *testing.T, allReady bool) (leader *corev1.Pod) {
 	t.Helper()
-	within(t, 3*time.Minute, "a running leader", func() bool {
-		lease, err := c.leases.Get(t.Context(), leaderLease, metav1.GetOptions{})
+	testcluster.Eventually(t, 3*time.Minute, "a running leader", func() bool {
+		lease, err := c.CoordinationV1().Leases(system).Get(t.Context(), leaderLease, metav1.GetOptions{})
 		if err != nil || lease.Spec.HolderIdentity == nil {
 			return false
 		}
-		pods, err := c.core.Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
+		pods, err := c.CoreV1().Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
 		if err != nil {
 			return false
 		}
@@ -137,7 +138,7 @@ func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h f
 		at = time.Now()
 	}
 	eligible := func(pod string) bool { return how.back || pod != leader.Name }
-	within(t, 2*time.Minute, "another leader's first write, after "+leader.Name+" was "+how.name, func() bool {
+	testcluster.Eventually(t, 2*time.Minute, "another leader's first write, after "+leader.Name+" was "+how.name, func() bool {
 		renewal, write, both := w.next(at.Add(underway), eligible)
 		if !both {
 			return false
@@ -157,13 +158,13 @@ func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h f
 // tries the other failure modes. Each failover must meet its time limit.
 func TestRunsExecuteExactlyOnceAcrossLeaderFailovers(t *testing.T) {
 	c := newCluster(t)
-	every, err := time.ParseDuration(orElse(os.Getenv("EVERY"), "20s"))
+	every, err := time.ParseDuration(cmp.Or(os.Getenv("EVERY"), "20s"))
 	must(t, err)
 	minutes, runs := envInt(t, "MINUTES", 10), envInt(t, "RUNS", 50)
 	audited := newAuditRecorder(t, c, "kill")
 	w := newWorkload(t, c, "kill", runs)
 	drain := begin(t, w)
-	within(t, patience, "the first runs to end", func() bool { return w.ended() >= 3 })
+	testcluster.Eventually(t, patience, "the first runs to end", func() bool { return w.ended() >= 3 })
 
 	var all []failover
 	n := 0
@@ -196,11 +197,4 @@ func TestRunsExecuteExactlyOnceAcrossLeaderFailovers(t *testing.T) {
 			t.Errorf("%s: the next leader wrote after %s, bound %s", h.how, seconds(h.write), seconds(h.bound))
 		}
 	}
-}
-
-func orElse(text, otherwise string) string {
-	if strings.TrimSpace(text) == "" {
-		return otherwise
-	}
-	return text
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/test/util/testcluster"
 )
 
 const (
@@ -83,7 +84,7 @@ func (m *migration) expect(signed bool, engines ...string) {
 		names[i] = w.nextPipelineRun()
 	}
 	for i, w := range m.teams {
-		within(m.t, patience, w.ns+"/"+names[i]+" to complete", func() bool {
+		testcluster.Eventually(m.t, patience, w.ns+"/"+names[i]+" to complete", func() bool {
 			must(m.t, w.failed())
 			return w.hasCompleted(crds.ResourcePipelineRuns, names[i])
 		})

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/testcluster"
 )
 
 // The test runs the commands in the release's README from a directory outside the repository. It installs a release built without
@@ -71,7 +73,7 @@ func (p *installTest) installRelease(commands, version string) {
 		p.new.expand("REGISTRY/millrace:TAG TAG"))
 	p.wantOutput(`skopeo inspect --format '{{index .Labels "org.opencontainers.image.version"}}' oci-archive:image.tar:`+p.new.tag, version)
 	p.wantOutput("tar -xzf millrace_"+p.new.tag+"_linux_*.tar.gz && ./millrace --version | cut -d' ' -f2", version)
-	within(p.t, time.Minute, "pipelines-info to show "+version, func() bool {
+	testcluster.Eventually(p.t, time.Minute, "pipelines-info to show "+version, func() bool {
 		return strings.HasSuffix(sh(p.t, p.new.dir, get+"configmap/pipelines-info -o jsonpath={.data.version}"), "-millrace."+version)
 	})
 }

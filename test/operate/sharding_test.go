@@ -3,14 +3,17 @@
 package operate
 
 import (
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/audit"
+	"millrace/test/util/testcluster"
 )
 
 const sharing = "Enable or disable sharding"
@@ -23,7 +26,7 @@ type shardingTest struct {
 	*installTest
 	audited *auditRecorder
 	work    []*workload
-	worker  ownerHistory // the replicas that wrote in each namespace since the last resharding completed
+	worker  audit.Owners // the replicas that wrote in each namespace since the last resharding completed
 }
 
 // scaleShards goes from one replica to four shards, then two, then four, and back to one replica.
@@ -67,11 +70,11 @@ func (c *shardingTest) scaleTo(kustomization, apply string, replicas int) {
 	c.t.Helper()
 	from := time.Now()
 	c.rollOut(kustomization, apply, replicas)
-	within(c.t, 2*time.Minute, "the shards to cover all namespaces", func() bool { return c.c.shardsAssigned(c.t, replicas) })
+	testcluster.Eventually(c.t, 2*time.Minute, "the shards to cover all namespaces", func() bool { return c.c.shardsAssigned(c.t, replicas) })
 	c.checkOwnership(from)
-	working := c.worker.replicas()
+	working := c.worker.Replicas()
 	for _, pod := range working {
-		if n := c.c.metric(c.t, pod, "controller_runtime_reconcile_total"); n == 0 {
+		if n := c.c.metrics(c.t, pod).Sum("controller_runtime_reconcile_total"); n == 0 {
 			c.t.Errorf("%s wrote for runs, but its reconcile counter is 0", pod)
 		}
 	}
@@ -87,7 +90,7 @@ func (c *shardingTest) disableSharding(kustomization, apply string) {
 	c.rollOut(kustomization, apply, 1)
 	c.checkOwnership(from)
 	leader := c.c.leader(c.t, false).Name
-	if working := c.worker.replicas(); !slices.Equal(working, []string{leader}) {
+	if working := c.worker.Replicas(); !slices.Equal(working, []string{leader}) {
 		c.t.Errorf("the leader is %s, but the writers are %q", leader, working)
 	}
 }
@@ -98,7 +101,7 @@ func (c *shardingTest) rollOut(kustomization, apply string, replicas int) {
 	c.writeKustomization(c.new, kustomization)
 	c.new.run(apply)
 	sh(c.t, c.new.dir, "kubectl -n tekton-pipelines rollout status deployment/millrace-controller --timeout=300s")
-	within(c.t, time.Minute, "the old replicas to terminate", func() bool {
+	testcluster.Eventually(c.t, time.Minute, "the old replicas to terminate", func() bool {
 		pods := c.c.replicas(c.t)
 		return len(pods) == replicas && !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return !isReady(p) })
 	})
@@ -112,7 +115,7 @@ func (c *shardingTest) checkOwnership(from time.Time) {
 	c.awaitNewRuns()
 	during := c.audited.ownersSince(from)
 	c.worker = c.audited.ownersSince(over)
-	for _, wrong := range slices.Concat(during.problems(teams), c.worker.steadyStateProblems(teams)) {
+	for _, wrong := range slices.Concat(during.Problems(teams, math.MaxInt), c.worker.Problems(teams, 0)) {
 		c.t.Error(wrong)
 	}
 	running := 0
@@ -120,7 +123,7 @@ func (c *shardingTest) checkOwnership(from time.Time) {
 		running += w.inFlight()
 	}
 	logf("rebalanced in %s: %d replicas write in %d namespaces, after %d namespace moves; %d runs in flight",
-		seconds(over.Sub(from)), len(c.worker.replicas()), len(c.worker), during.moves(), running)
+		seconds(over.Sub(from)), len(c.worker.Replicas()), len(c.worker), during.Moves(), running)
 }
 
 // awaitNewRuns waits until a new run has started and completed in every namespace.
@@ -130,7 +133,7 @@ func (c *shardingTest) awaitNewRuns() {
 	for _, w := range c.work {
 		until[w] = w.ended() + 2 // wait for two completions, because the first may be a run that was already in flight
 	}
-	within(c.t, patience, "a new run to complete in each namespace", func() bool {
+	testcluster.Eventually(c.t, patience, "a new run to complete in each namespace", func() bool {
 		for _, w := range c.work {
 			must(c.t, w.failed())
 			if w.ended() < until[w] {
@@ -161,14 +164,14 @@ func (c *shardingTest) checkWhyQueriesOwner() {
 	c.t.Helper()
 	for _, w := range c.work {
 		var run string
-		within(c.t, patience, "a completed run that still exists", func() bool { run = w.last(); return run != "" })
+		testcluster.Eventually(c.t, patience, "a completed run that still exists", func() bool { run = w.last(); return run != "" })
 		from := time.Now()
 		history := sh(c.t, c.new.dir, ".build/bin/millrace why "+run)
 		if !strings.Contains(history, " "+run+",") || !strings.Contains(history, "success in ") {
 			c.t.Errorf("millrace why %s does not show a successful reconcile of the run:\n%s", run, history)
 		}
 		var proxied []string
-		within(c.t, 10*time.Second, "the pods/proxy request in the audit log", func() bool {
+		testcluster.Eventually(c.t, 10*time.Second, "the pods/proxy request in the audit log", func() bool {
 			proxied = slices.Compact(c.audited.proxiedSince(from)) // the command queries the same replica once per kind of run
 			return len(proxied) > 0
 		})
@@ -200,7 +203,7 @@ func (w *workload) last() string {
 // replicas returns the controller's pods, including terminating ones.
 func (c *cluster) replicas(t *testing.T) []corev1.Pod {
 	t.Helper()
-	pods, err := c.core.Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
+	pods, err := c.CoreV1().Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
 	must(t, err)
 	return pods.Items
 }
@@ -210,8 +213,9 @@ func (c *cluster) shardsAssigned(t *testing.T, replicas int) bool {
 	t.Helper()
 	pods, all := c.replicas(t), 0.0
 	for _, pod := range pods {
-		part := c.metric(t, pod.Name, "sharding_share_ratio")
-		if part == 0 || c.metric(t, pod.Name, "sharding_members") != float64(replicas) {
+		m := c.metrics(t, pod.Name)
+		part := m.Sum("sharding_share_ratio")
+		if part == 0 || m.Sum("sharding_members") != float64(replicas) {
 			return false
 		}
 		all += part
@@ -219,18 +223,12 @@ func (c *cluster) shardsAssigned(t *testing.T, replicas int) bool {
 	return len(pods) == replicas && all > 0.999 && all < 1.001
 }
 
-// metric returns the sum of all series of a metric on one replica, or 0 if there are none.
-func (c *cluster) metric(t *testing.T, pod, name string) (sum float64) {
+// metrics scrapes one replica.
+func (c *cluster) metrics(t *testing.T, pod string) testcluster.Metrics {
 	t.Helper()
-	text, err := c.core.RESTClient().Get().Namespace(system).Resource("pods").Name("http:" + pod + ":9090").
-		SubResource("proxy").Suffix("metrics").DoRaw(t.Context())
+	text, err := c.CoreV1().Pods(system).ProxyGet("http", pod, "9090", "metrics", nil).DoRaw(t.Context())
 	must(t, err)
-	for line := range strings.Lines(string(text)) {
-		if rest, is := strings.CutPrefix(line, name); is && (rest[0] == ' ' || rest[0] == '{') {
-			n, err := strconv.ParseFloat(strings.TrimSpace(line[strings.LastIndex(line, " "):]), 64)
-			must(t, err)
-			sum += n
-		}
-	}
-	return sum
+	m, err := testcluster.ParseMetrics(text)
+	must(t, err)
+	return m
 }

@@ -3,9 +3,10 @@ package operate
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/benchmark"
 )
 
 // A failover holds timings that are measured from the moment the leader was stopped.
@@ -16,56 +17,29 @@ type failover struct {
 	write time.Duration // time until the next leader's first write for a run
 }
 
-// bounds are the upper bounds of the failover histogram's buckets.
-var bounds = []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 20 * time.Second}
-
 // table formats the failover times, with one row per failure mode in order of first occurrence.
 func table(all []failover) string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "%-28s %5s   %-15s   %-15s   %s\n", "", "", "has the Lease", "first write", "first writes after")
-	fmt.Fprintf(&text, "%-28s %5s   %7s %7s   %7s %7s ", "the leader", "times", "p50", "max", "p50", "max")
-	for _, b := range bounds {
-		fmt.Fprintf(&text, " %5s", fmt.Sprintf("≤%.0fs", b.Seconds()))
-	}
-	fmt.Fprintf(&text, " %5s   %s\n", "more", "bound")
-	var hows []string
-	for _, h := range all {
-		if !slices.Contains(hows, h.how) {
-			hows = append(hows, h.how)
-			text.WriteString(row(h, all))
-		}
-	}
-	return text.String()
-}
-
-// row summarizes the failovers that have the same failure mode as kind.
-func row(kind failover, all []failover) string {
-	var leases, writes []time.Duration
-	counts := make([]int, len(bounds)+1)
-	for _, h := range all {
-		if h.how != kind.how {
+	t := benchmark.Table{Rows: [][]string{{"the leader", "times", "Lease, p50", "max", "first write, p50", "max", "bound"}}, NumberColumns: 6}
+	for i, kind := range all {
+		if slices.ContainsFunc(all[:i], func(f failover) bool { return f.how == kind.how }) {
 			continue
 		}
-		leases, writes = append(leases, h.lease), append(writes, h.write)
-		column, _ := slices.BinarySearch(bounds, h.write)
-		counts[column]++
-	}
-	var text strings.Builder
-	fmt.Fprintf(&text, "%-28s %5d   %7s %7s   %7s %7s ", kind.how, len(leases),
-		seconds(median(leases)), seconds(slices.Max(leases)), seconds(median(writes)), seconds(slices.Max(writes)))
-	for _, n := range counts {
-		cell := "."
-		if n > 0 {
-			cell = fmt.Sprint(n)
+		var leases, writes []time.Duration
+		for _, f := range all {
+			if f.how == kind.how {
+				leases, writes = append(leases, f.lease), append(writes, f.write)
+			}
 		}
-		fmt.Fprintf(&text, " %5s", cell)
+		bound := "none"
+		if kind.bound > 0 {
+			bound = seconds(kind.bound)
+		}
+		t.Rows = append(t.Rows, []string{
+			kind.how, fmt.Sprint(len(leases)), seconds(median(leases)), seconds(slices.Max(leases)),
+			seconds(median(writes)), seconds(slices.Max(writes)), bound,
+		})
 	}
-	bound := "none"
-	if kind.bound > 0 {
-		bound = seconds(kind.bound)
-	}
-	fmt.Fprintf(&text, "   %s\n", bound)
-	return text.String()
+	return t.String()
 }
 
 func median(of []time.Duration) time.Duration {
@@ -74,16 +48,15 @@ func median(of []time.Duration) time.Duration {
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.2fs", d.Seconds()) }
 
-func TestFailoverTableShowsMedianMaximumAndHistogram(t *testing.T) {
+func TestFailoverTableShowsMedianAndMaximum(t *testing.T) {
 	const s = time.Second
 	got := table([]failover{
 		{"killed", 20 * s, 3 * s, 4 * s}, {"killed", 20 * s, 1 * s, 1 * s}, {"killed", 20 * s, 2 * s, 21 * s},
 		{"deleted", 0, s / 2, s * 3 / 4},
 	})
-	want := `                                     has the Lease     first write       first writes after
-the leader                   times       p50     max       p50     max    ≤1s   ≤2s   ≤5s  ≤10s  ≤20s  more   bound
-killed                           3     2.00s   3.00s     4.00s  21.00s      1     .     1     .     .     1   20.00s
-deleted                          1     0.50s   0.50s     0.75s   0.75s      1     .     .     .     .     .   none
+	want := `the leader  times  Lease, p50    max  first write, p50     max   bound
+killed          3       2.00s  3.00s             4.00s  21.00s  20.00s
+deleted         1       0.50s  0.50s             0.75s   0.75s    none
 `
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)

@@ -7,6 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/testcluster"
 )
 
 const (
@@ -25,7 +29,7 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	logf("%s is installed; starting runs", old.tag)
 	audited := newAuditRecorder(p.t, p.c, ns)
 	w := newWorkload(p.t, p.c, ns, 8)
-	p.c.namespace(p.t, heldNamespace)
+	p.c.Namespace(p.t, metav1.ObjectMeta{Name: heldNamespace})
 	checks := []func(){p.holdParamRun(old)}
 	if old.tag != firstRelease {
 		checks = append(checks, p.holdQueuedRun(), p.holdRerun(old))
@@ -37,12 +41,12 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	more := func() {
 		p.t.Helper()
 		n := w.ended() + 8
-		within(p.t, patience, "runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= n })
+		testcluster.Eventually(p.t, patience, "runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= n })
 	}
 	more()
 	logf("upgrade, with %d runs in flight", w.inFlight())
 	p.new.run(upgrade)
-	within(p.t, patience, "the old controller's pod to be gone", func() bool {
+	testcluster.Eventually(p.t, patience, "the old controller's pod to be gone", func() bool {
 		return !strings.Contains(sh(p.t, p.new.dir, "kubectl -n tekton-pipelines get pods -o jsonpath={..image}"), ":"+old.tag)
 	})
 	more()
@@ -138,13 +142,12 @@ func (p *installTest) createHeld(file string) {
 	p.t.Helper()
 	dir, err := os.Getwd()
 	must(p.t, err)
-	p.held("wait --for=create serviceaccount/default --timeout=" + patience.String())
 	p.held("create -f " + filepath.Join(dir, "testdata", file))
 }
 
 func (p *installTest) awaitLog(taskRun, text string) {
 	p.t.Helper()
-	within(p.t, patience, taskRun+" to log "+text, func() bool {
+	testcluster.Eventually(p.t, patience, taskRun+" to log "+text, func() bool {
 		time.Sleep(time.Second)
 		return strings.Contains(shell(p.t, p.new.dir, "kubectl -n "+heldNamespace+" logs "+taskRun+"-pod -c step-s").out, text)
 	})

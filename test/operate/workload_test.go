@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/test/util/testcluster"
 )
 
 var (
@@ -79,16 +80,12 @@ func newWorkload(t *testing.T, c *cluster, ns string, want int) *workload {
 
 func newWorkloadOf(t *testing.T, c *cluster, ns string, want int, texts templates) *workload {
 	t.Helper()
-	c.namespace(t, ns)
+	c.Namespace(t, metav1.ObjectMeta{Name: ns})
 	w := &workload{templates: texts, c: c, ns: ns, want: want, ledger: filepath.Join(c.disk, "ledger", ns),
 		running: map[string]*job{}, finalStatus: map[string]string{}, uids: map[string]string{}}
 	must(t, os.MkdirAll(filepath.Dir(w.ledger), 0o755))
 	must(t, os.WriteFile(w.ledger, nil, 0o644))
 	must(t, w.post(t.Context(), crds.ResourceTasks, w.task))
-	within(t, time.Minute, "the namespace's default ServiceAccount", func() bool {
-		_, err := c.core.ServiceAccounts(ns).Get(t.Context(), "default", metav1.GetOptions{})
-		return err == nil
-	})
 	return w
 }
 
@@ -163,7 +160,7 @@ func (w *workload) post(ctx context.Context, resource, text string) error {
 	if err != nil {
 		return err
 	}
-	return w.c.tekton.Post().Namespace(w.ns).Resource(resource).Body(body).Do(ctx).Error()
+	return w.c.Tekton.Post().Namespace(w.ns).Resource(resource).Body(body).Do(ctx).Error()
 }
 
 // start creates the next run.
@@ -194,31 +191,21 @@ type observedRun struct {
 	Status   json.RawMessage
 }
 
-type status struct {
-	Conditions    []struct{ Type, Status, Reason, Message string }
-	Results       []struct{ Name, Value string }
-	RetriesStatus []json.RawMessage
-}
-
 // checkRuns lists and checks the namespace's runs and pods, and returns how many exist.
 func (w *workload) checkRuns(ctx context.Context) (there int, err error) {
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
-		raw, err := w.c.tekton.Get().Namespace(w.ns).Resource(resource).Do(ctx).Raw()
+		runs, err := testcluster.List[observedRun](ctx, w.c.Tekton, w.ns, resource)
 		if err != nil {
-			return 0, fmt.Errorf("list %s: %w", resource, err)
-		}
-		var list struct{ Items []observedRun }
-		if err := json.Unmarshal(raw, &list); err != nil {
 			return 0, err
 		}
-		there += len(list.Items)
-		for _, each := range list.Items {
+		there += len(runs)
+		for _, each := range runs {
 			if err := w.see(resource, each); err != nil {
 				return 0, err
 			}
 		}
 	}
-	pods, err := w.c.core.Pods(w.ns).List(ctx, metav1.ListOptions{})
+	pods, err := w.c.CoreV1().Pods(w.ns).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return 0, err
 	}
@@ -255,7 +242,7 @@ func (w *workload) see(resource string, run observedRun) error {
 		}
 		return nil
 	}
-	var s status
+	var s testcluster.RunStatus
 	if len(run.Status) > 0 {
 		if err := json.Unmarshal(run.Status, &s); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -272,8 +259,8 @@ func (w *workload) see(resource string, run observedRun) error {
 	if j == nil {
 		return nil // a child TaskRun, whose result is checked through its PipelineRun
 	}
-	if len(s.Results) != 1 || s.Results[0].Value != j.result {
-		return fmt.Errorf("%s: want the result %s, got %v", name, j.result, s.Results)
+	if len(s.Results) != 1 || s.Result(s.Results[0].Name) != j.result {
+		return fmt.Errorf("%s: want the result %s, got %s", name, j.result, s.Results)
 	}
 	j.ended = time.Now()
 	delete(w.running, j.name)
@@ -292,7 +279,7 @@ func (w *workload) clear(ctx context.Context) error {
 		j := w.completed[0]
 		w.completed = w.completed[1:]
 		w.mu.Unlock()
-		err := w.c.tekton.Delete().Namespace(w.ns).Resource(j.resource).Name(j.name).Do(ctx).Error()
+		err := w.c.Tekton.Delete().Namespace(w.ns).Resource(j.resource).Name(j.name).Do(ctx).Error()
 		if apierrors.IsNotFound(err) {
 			return fmt.Errorf("%s was deleted unexpectedly", j.name)
 		} else if err != nil {

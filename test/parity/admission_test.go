@@ -99,7 +99,8 @@ func isWithin(path, above string) bool {
 }
 
 func TestAdmissionCaseChecksTheVerdictAndTheRejectedField(t *testing.T) {
-	bySchema := apierrors.NewInvalid(schema.GroupKind{Kind: "Task"}, "x", field.ErrorList{field.Required(field.NewPath("spec", "steps").Index(0).Child("image"), "x")})
+	noImage := field.Required(field.NewPath("spec", "steps").Index(0).Child("image"), "x")
+	bySchema := apierrors.NewInvalid(schema.GroupKind{Kind: "Task"}, "x", field.ErrorList{noImage})
 	byWebhook := func(code int32, fields ...string) error {
 		status := metav1.Status{Code: code, Message: "admission webhook denied the request", Details: &metav1.StatusDetails{}}
 		for _, f := range fields {
@@ -117,7 +118,7 @@ func TestAdmissionCaseChecksTheVerdictAndTheRejectedField(t *testing.T) {
 		"webhook rejects the expected field":  {refuse("spec.tasks"), byWebhook(http.StatusForbidden, "spec.tasks"), true},
 		"parent field rejected":               {refuse("spec.steps[0].image"), byWebhook(http.StatusUnprocessableEntity, "spec.steps[0]"), true},
 		"child field rejected":                {refuse("spec.tasks"), byWebhook(http.StatusBadRequest, "spec.tasks[1].runAfter[0]"), true},
-		"either field rejected":               {refuse("spec.taskRef", "spec.taskSpec"), byWebhook(http.StatusForbidden, "metadata.name", "spec.taskSpec"), true},
+		"either field rejected":               {refuse("spec.taskRef", "spec.taskSpec"), byWebhook(http.StatusForbidden, "metadata", "spec.taskSpec"), true},
 		"no field expected":                   {refuse(), byWebhook(http.StatusForbidden), true},
 		"accepted":                            {accept, nil, true},
 		"sibling field rejected":              {refuse("spec.taskSpec"), byWebhook(http.StatusForbidden, "spec.taskRef"), false},

@@ -14,6 +14,7 @@
 // webhook. Each scenario in scenarios.go has its own Millrace process, configured as in the
 // manifests. Completed runs are copies of a run from a real node (testdata).
 //
-// A scenario is measured only if all its runs succeed. A test checks that the table in
+// A scenario is measured only if all its runs succeed. To add one, add it to
+// scenarios.go, and any new rows and targets to table.go. A test checks that the table in
 // bench/README.md matches results.json.
 package main

@@ -4,140 +4,137 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"sync/atomic"
 	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
+)
+
+const (
+	apiRequests  = "rest_client_requests_total"
+	webhookCalls = "controller_runtime_webhook_requests_total"
+	// stalled is how long the benchmark waits for the next run to complete before it fails.
+	stalled = 2 * time.Minute
 )
 
 // load creates a batch of runs at once, and measures throughput until the last one completes. The measured CPU time also
 // covers the Event writes and webhook conversions that continue after that.
-func load(ctx context.Context, s benchEnv, w workload) (n numbers, err error) {
-	if err := s.namespaces(ctx, w.namespaces()); err != nil {
+func (s benchEnv) load(ctx context.Context, b batch) (benchmark.Sample, error) {
+	where := spread(b.name)
+	if err := s.createNamespaces(ctx, where); err != nil {
 		return nil, err
 	}
-	p, err := s.startShipped(ctx, w.name)
+	c, err := s.startShipped(ctx, b.name)
 	if err != nil {
 		return nil, err
 	}
-	defer p.end(syscall.SIGTERM)
-	before, serverBefore, err := s.whenIdle(ctx, p)
+	defer c.stop(syscall.SIGTERM)
+	before, serverBefore, err := s.readWhenIdle(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	began := time.Now()
-	if err := w.execute(ctx, s, p); err != nil {
+	start := time.Now()
+	both, running := errgroup.WithContext(ctx)
+	both.Go(func() error { return s.create(running, b, where) })
+	both.Go(func() error { return s.awaitCompleted(running, c, b) })
+	if err := both.Wait(); err != nil {
 		return nil, err
 	}
-	took := time.Since(began)
-	after, serverAfter, err := s.whenIdle(ctx, p)
+	took := time.Since(start)
+	after, serverAfter, err := s.readWhenIdle(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	if err := w.verify(ctx, s.tekton); err != nil {
+	if err := s.verify(ctx, b, where); err != nil {
 		return nil, err
 	}
-	n = difference(w, before, after, took)
-	n["api-cpu-each"] = millisecondsEach(serverAfter.cpu-serverBefore.cpu, w.taskRuns)
-	if err := s.countEvents(ctx, w, n); err != nil {
+	missing, err := s.missingFinalEvents(ctx, b, where)
+	if err != nil {
 		return nil, err
 	}
-	s.progress.done(w.name, fmt.Sprintf("all %s succeeded, %.1f a second, %.1f ms of API server CPU each", thousands(w.taskRuns), n["rate"], n["api-cpu-each"]))
-	return n, s.clear(ctx, w.namespaces())
+	n := float64(b.taskRuns())
+	return benchmark.Sample{
+		"rate":                 n / took.Seconds(),
+		"cpu":                  after.CPU - before.CPU,
+		"cpu-each":             (after.CPU - before.CPU) * 1000 / n,
+		"api-cpu-each":         (serverAfter.CPU - serverBefore.CPU) * 1000 / n,
+		"rss-peak":             after.PeakRSS / mebibyte,
+		"requests-each":        (after.Sum(apiRequests) - before.Sum(apiRequests)) / n,
+		"webhook-each":         (after.Sum(webhookCalls) - before.Sum(webhookCalls)) / n,
+		"events-final-missing": float64(missing),
+	}, s.clear(ctx, where)
 }
 
-// whenIdle samples the resource usage of the controller and the API server after their background work is done.
-func (s benchEnv) whenIdle(ctx context.Context, p *process) (controller reading, server usage, err error) {
-	if err := errors.Join(p.drained(ctx), s.converted(ctx)); err != nil {
-		return controller, server, err
+// readWhenIdle reads the usage of the controller and the API server after their background work is done.
+func (s benchEnv) readWhenIdle(ctx context.Context, c *controller) (ours reading, server testcluster.Usage, err error) {
+	last, since := 0.0, time.Now()
+	err = c.untilMetrics(ctx, "send its events", func(m testcluster.Metrics) (bool, error) {
+		// PUT requests are Lease renewals, which never stop.
+		if writes := m.Sum(apiRequests, "method", "POST") + m.Sum(apiRequests, "method", "PATCH"); writes != last {
+			last, since = writes, time.Now()
+		}
+		return time.Since(since) > time.Second/2, nil
+	})
+	if err := errors.Join(err, s.awaitConverted(ctx)); err != nil {
+		return ours, server, err
 	}
-	if controller, err = p.reading(ctx); err == nil {
+	if ours, err = c.reading(ctx); err == nil {
 		server, err = s.apiServerUsage()
 	}
-	return controller, server, err
+	return ours, server, err
 }
 
-// A reading is a snapshot of the controller's resource usage and metrics.
-type reading struct {
-	usage
-
-	metrics samples
-}
-
-func (p *process) reading(ctx context.Context) (r reading, err error) {
-	if r.usage, err = p.usage(); err == nil {
-		r.metrics, err = p.scrape(ctx)
-	}
-	return r, err
-}
-
-// execute creates the workload's runs and waits until all have completed.
-func (w workload) execute(ctx context.Context, s benchEnv, p *process) error {
-	var created atomic.Int64
-	both, ctx := errgroup.WithContext(ctx)
-	both.Go(func() error { return w.createAll(ctx, s.tekton, &created) })
-	both.Go(func() error {
-		began, lastProgress, last := time.Now(), time.Now(), 0
-		return p.until(ctx, "complete all runs", func() (bool, error) {
-			all, err := p.scrape(ctx)
-			if err != nil {
-				return false, err
-			}
-			ended := int(all.sum("tekton_pipelines_controller_taskrun_total"))
-			if ended > last {
-				lastProgress, last = time.Now(), ended
-			}
-			if time.Since(lastProgress) > stalled {
-				return false, fmt.Errorf("no run completed for %s: %d runs created, %d of %d TaskRuns completed", stalled, created.Load(), ended, w.taskRuns)
-			}
-			s.progress.at(w.name, ended, w.taskRuns, fmt.Sprintf("TaskRuns, %.1f per second, %s created",
-				float64(ended)/time.Since(began).Seconds(), thousands(int(created.Load()))))
-			over := ended >= w.taskRuns
-			if w.pipelines {
-				over = over && int(all.sum("tekton_pipelines_controller_pipelinerun_total")) >= w.runs
-			}
-			if over {
-				return true, nil
-			}
-			// Scraping metrics costs the controller more than executing a run, so scrape often only when few runs remain.
-			// The pause outlasts the remaining runs, and so lowers the measured rate, only if over 250 complete per second.
-			return false, pause(ctx, min(5*time.Second, time.Duration(w.taskRuns-ended)*4*time.Millisecond))
-		})
+// awaitCompleted waits until the controller's metrics show that all runs of a batch have completed.
+func (s benchEnv) awaitCompleted(ctx context.Context, c *controller, b batch) error {
+	last, since := 0, time.Now()
+	return c.untilMetrics(ctx, "complete all runs", func(m testcluster.Metrics) (bool, error) {
+		done := int(m.Sum("tekton_pipelines_controller_taskrun_total"))
+		if done > last {
+			last, since = done, time.Now()
+		}
+		if time.Since(since) > stalled {
+			return false, fmt.Errorf("no run completed for %s, after %d of %d TaskRuns", stalled, done, b.taskRuns())
+		}
+		s.progress(b.name+": completed TaskRuns", done, b.taskRuns())
+		if done >= b.taskRuns() && (!b.pipelines || int(m.Sum("tekton_pipelines_controller_pipelinerun_total")) >= b.runs) {
+			return true, nil
+		}
+		// Scraping metrics costs the controller more than executing a run, so scrape often only when few runs remain.
+		// The pause outlasts the remaining runs, and so lowers the measured rate, only if over 250 complete per second.
+		return false, testcluster.Sleep(ctx, min(5*time.Second, time.Duration(b.taskRuns()-done)*4*time.Millisecond))
 	})
-	return both.Wait()
 }
 
-const webhookCalls = "controller_runtime_webhook_requests_total"
+// verify checks that the namespaces hold exactly the batch's runs, and that all have succeeded.
+func (s benchEnv) verify(ctx context.Context, b batch, where []string) error {
+	for resource, want := range map[string]int{b.resource(): b.runs, "taskruns": b.taskRuns()} {
+		succeeded, all, err := countSucceeded(ctx, s.Tekton, resource, where)
+		if err != nil {
+			return err
+		}
+		if succeeded != want || all != want {
+			return fmt.Errorf("%d of %d %s have succeeded, want %d", succeeded, all, resource, want)
+		}
+	}
+	return nil
+}
 
-// difference computes a workload's throughput and cost from the readings before and after it.
-func difference(w workload, before, after reading, took time.Duration) numbers {
-	n := numbers{
-		"rate":     float64(w.taskRuns) / took.Seconds(),
-		"cpu":      (after.cpu - before.cpu).Seconds(),
-		"cpu-each": (after.cpu - before.cpu).Seconds() * 1000 / float64(w.taskRuns),
-		"rss-peak": after.peak,
+// missingFinalEvents counts the batch's runs whose success got no Event.
+func (s benchEnv) missingFinalEvents(ctx context.Context, b batch, where []string) (int, error) {
+	missing := b.taskRuns()
+	if b.pipelines {
+		missing += b.runs
 	}
-	sent := after.metrics.by("rest_client_requests_total", "method")
-	for method, before := range before.metrics.by("rest_client_requests_total", "method") {
-		sent[method] -= before
+	for _, namespace := range where {
+		events, err := s.CoreV1().Events(namespace).List(ctx, metav1.ListOptions{FieldSelector: "source=millrace,reason=Succeeded"})
+		if err != nil {
+			return 0, err
+		}
+		missing -= len(events.Items)
 	}
-	all := 0.0
-	for method, count := range sent {
-		n["requests-"+strings.ToLower(method)] = count
-		all += count
-	}
-	n["requests-each"] = all / float64(w.taskRuns)
-	n["webhook-each"] = (after.metrics.sum(webhookCalls) - before.metrics.sum(webhookCalls)) / float64(w.taskRuns)
-	if dropped := after.metrics.by("kubernetes_events_dropped_total", "priority"); len(dropped) > 0 {
-		n["events-progress-dropped"] = dropped["progress"]
-	}
-	const waited = "workqueue_queue_duration_seconds"
-	n["wait-p50"], n["wait-p99"] = after.metrics.within(0.5, waited, "name", "taskrun"), after.metrics.within(0.99, waited, "name", "taskrun")
-	if w.pipelines {
-		n["pipelines-wait-p50"] = after.metrics.within(0.5, waited, "name", "pipelinerun")
-		n["pipelines-wait-p99"] = after.metrics.within(0.99, waited, "name", "pipelinerun")
-	}
-	return n
+	return missing, nil
 }

@@ -5,92 +5,72 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log"
 	"os"
-	"os/signal"
-	"regexp"
-	"syscall"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
 )
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx, os.Args[1:]); err != nil && !errors.Is(err, flag.ErrHelp) {
-		fmt.Fprintln(os.Stderr, "scale:", err)
-		os.Exit(1) //nolint:gocritic // skipping the deferred stop is harmless on exit
-	}
+func main() { benchmark.Main(run) }
+
+// A benchEnv holds the cluster and options that the scenarios share.
+type benchEnv struct {
+	*testcluster.Cluster
+	benchmark.Options
+
+	runs              int
+	program, baseline string // controller binaries
+	logs              string
+	account           string
+	occasionally      *rate.Sometimes // limits the progress lines
 }
 
-type options struct {
-	only    *regexp.Regexp
-	runs    int
-	program string
-	image   string
-	logs    string
-	results string
-	page    string
-	shards  bool
-
-	baseline       string
-	rounds         int
-	state, account string
-}
-
-func parse(args []string) (options, error) {
-	var o options
+func run(ctx context.Context, args []string) (err error) {
+	s := benchEnv{occasionally: &rate.Sometimes{Interval: 15 * time.Second}}
 	flags := flag.NewFlagSet("scale", flag.ContinueOnError)
-	only := flags.String("only", "", "run only the scenarios whose names match this regular expression")
-	flags.IntVar(&o.runs, "runs", 0, "override the number of runs in each scenario, for a quick trial")
-	flags.StringVar(&o.program, "program", ".build/bin/millrace", "path of the controller binary")
-	flags.StringVar(&o.baseline, "baseline", "", "path of an earlier release's controller binary, to alternate with taskruns-few")
-	flags.StringVar(&o.image, "entrypoint-image", "localhost/millrace:scale", "entrypoint image name; kwok nodes never pull it")
-	flags.StringVar(&o.logs, "logs", ".build/scale", "folder for the controller's logs and heap profiles")
-	flags.StringVar(&o.results, "results", "", "JSON file to merge the results into; other scenarios keep their results")
-	flags.StringVar(&o.page, "write-docs", "", "page to write the table into, between its markers")
-	flags.BoolVar(&o.shards, "shards", false, "run only the sharding benchmark; set AUDIT_LOG to the API server's audit log")
-	flags.IntVar(&o.rounds, "rounds", minSamples, "number of alternating rounds of the taskruns-few and floor scenarios")
-	flags.StringVar(&o.state, "state", "devcluster/.state/scale", "the devcluster's state folder")
-	flags.StringVar(&o.account, "account", ".build/scale/controller.kubeconfig", "kubeconfig of the controller's ServiceAccount")
-	if err := flags.Parse(args); err != nil {
-		return o, err
-	}
-	if o.rounds < 1 {
-		return o, fmt.Errorf("-rounds=%d must be at least 1", o.rounds)
-	}
-	var err error
-	if o.only, err = regexp.Compile(*only); err != nil {
-		return o, fmt.Errorf("-only=%s: %w", *only, err)
-	}
-	return o, nil
-}
-
-func run(ctx context.Context, args []string) error {
-	o, err := parse(args)
-	if err != nil {
+	flags.IntVar(&s.runs, "runs", 0, "override the number of runs in each scenario, for a quick trial")
+	flags.StringVar(&s.program, "program", ".build/bin/millrace", "path of the controller binary")
+	flags.StringVar(&s.baseline, "baseline", "", "path of an earlier release's controller binary, to alternate with taskruns-few")
+	flags.StringVar(&s.logs, "logs", ".build/scale", "folder for the controller's logs")
+	flags.StringVar(&s.account, "account", ".build/scale/controller.kubeconfig", "kubeconfig of the controller's ServiceAccount")
+	kubeconfig := flags.String("kubeconfig", "", "an admin's kubeconfig, in the devcluster's state folder")
+	shards := flags.Bool("shards", false, "run only the sharding benchmark; set AUDIT_LOG to the API server's audit log")
+	if err := s.Parse(flags, args); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(o.logs, 0o755); err != nil {
+	if *kubeconfig == "" {
+		return errors.New("-kubeconfig is required; make bench WHAT=scale starts its cluster")
+	}
+	if s.Cluster, err = testcluster.Connect(*kubeconfig, 0); err != nil {
 		return err
 	}
-	cluster, err := connect()
-	if err != nil {
+	if err := os.MkdirAll(s.logs, 0o755); err != nil {
 		return err
 	}
-	s := benchEnv{cluster: cluster, options: o, progress: newProgress(os.Stderr)}
-	if o.shards {
-		return benchmarkSharding(ctx, s, os.Getenv("AUDIT_LOG"))
+	if *shards {
+		return s.compareShards(ctx, os.Getenv("AUDIT_LOG"))
 	}
-	var measured []result
-	for _, group := range groups(parts(o.runs), o.only) {
-		results, err := alternate(ctx, s, withBaseline(group, o.baseline))
-		if err != nil {
-			addRatios(measured) // still report the scenarios that finished
-			return errors.Join(err, report(os.Stdout, o, measured))
+	selected := s.selectedWorkloads()
+	if len(selected) == 0 {
+		return fmt.Errorf("-only=%s matches no scenario; scale.sh lists them", s.Only)
+	}
+	var measured benchmark.Results
+	for _, w := range selected {
+		var results benchmark.Results
+		if results, err = w.Run(ctx); err != nil {
+			break // report the scenarios that completed
 		}
 		measured = append(measured, results...)
 	}
-	if len(measured) == 0 {
-		return fmt.Errorf("-only=%s matches none of %v", o.only, names(parts(0)))
-	}
-	addRatios(measured)
-	return report(os.Stdout, o, measured)
+	fmt.Printf("%s\n%s", table(measured), benchmark.Verdicts(targets(measured)))
+	return errors.Join(err, s.Save(measured, section()))
+}
+
+// progress logs how far a phase has come, unless a progress line was logged recently.
+func (s benchEnv) progress(phase string, done, all int) {
+	s.occasionally.Do(func() { log.Printf("%s: %d of %d", phase, done, all) })
 }

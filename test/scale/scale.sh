@@ -8,7 +8,7 @@
 #   RUNS=200       the number of runs in each part, for a quick trial
 #   SHARDS=1       only measure one, two and four shards with 200 namespaces (make bench WHAT=shards);
 #                  FEATURE_GATES=ShardedListAndWatch=false turns off the API server's filtering by shard
-#   WRITE=1        update test/scale/results.json and bench/README.md
+#   WRITE=1        update test/scale/results.json and bench/README.md; needs at least 5 rounds
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
@@ -69,7 +69,7 @@ clean_up() {
 install_shipped() {
   kubectl apply -k manifests/overlays/single >/dev/null
   kubectl -n tekton-pipelines scale deployment millrace-controller --replicas=0 >/dev/null
-  cp $dir/admin.kubeconfig $dir/controller.kubeconfig
+  (umask 077 && cp "$admin" $dir/controller.kubeconfig)
   local config=(kubectl --kubeconfig "$dir/controller.kubeconfig" config)
   "${config[@]}" set-credentials controller --token="$(kubectl -n tekton-pipelines create token millrace-controller --duration=24h)" >/dev/null
   "${config[@]}" set-context --current --user=controller >/dev/null
@@ -93,8 +93,9 @@ cluster() {
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
   state=$(dirname "$KUBECONFIG")
-  (umask 077 && kubectl config view --flatten | sed "s/127.0.0.1:$PORT/127.0.0.1:6443/" >$dir/admin.kubeconfig)
-  in_node=(nsenter --net="/proc/$(cut -d' ' -f1 "$state/pid/node")/ns/net" env "KUBECONFIG=$dir/admin.kubeconfig")
+  admin=$state/in-node.kubeconfig
+  (umask 077 && kubectl config view --flatten | sed "s/127.0.0.1:$PORT/127.0.0.1:6443/" >"$admin")
+  in_node=(nsenter --net="/proc/$(cut -d' ' -f1 "$state/pid/node")/ns/net" env "KUBECONFIG=$admin")
   kubectl cordon localhost >/dev/null
   if [ -n "${SHARDS:-}" ]; then install_crds; else install_shipped; fi
   kubectl apply -f test/scale/nodes.yaml >/dev/null
@@ -104,7 +105,7 @@ cluster() {
   # 40 seconds for them to expire, and the pending pods would distort the measurement.
   # shellcheck disable=SC2086 # split on spaces
   kubectl -n kube-node-lease delete lease $nodes --ignore-not-found >/dev/null
-  "${in_node[@]}" .build/bin/kwok --kubeconfig $dir/admin.kubeconfig --config test/scale/kwok.yaml -v WARN >>.build/scale/kwok.log 2>&1 &
+  "${in_node[@]}" .build/bin/kwok --kubeconfig "$admin" --config test/scale/kwok.yaml -v WARN >>.build/scale/kwok.log 2>&1 &
   kwok=$!
   for node in $nodes; do # with several missing names, kubectl fails instead of waiting
     kubectl -n kube-node-lease wait --for=create lease "$node" --timeout=60s >/dev/null
@@ -112,7 +113,7 @@ cluster() {
   kubectl wait --for=condition=Ready node -l type=kwok --timeout=60s >/dev/null
 }
 
-scale() { "${in_node[@]}" .build/bin/scale -program $dir/millrace -state "$state" ${RUNS:+-runs "$RUNS"} ${ROUNDS:+-rounds "$ROUNDS"} "$@"; }
+scale() { "${in_node[@]}" .build/bin/scale -program $dir/millrace -kubeconfig "$admin" ${RUNS:+-runs "$RUNS"} ${ROUNDS:+-rounds "$ROUNDS"} "$@"; }
 
 build
 trap clean_up EXIT

@@ -15,25 +15,21 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"millrace/test/util/testcluster"
 )
 
-// etcdPut is an endpoint of the devcluster's etcd, inside the node's network namespace.
-const etcdPut = "http://127.0.0.1:2379/v3/kv/put"
-
 // seed stores completed runs and their pods directly in etcd, which saves four API writes
-// for each run. The pods are on a node without a kubelet.
-func seed(ctx context.Context, s benchEnv, n int, where []string) error {
-	o, err := newOriginal()
-	if err != nil {
-		return err
-	}
+// for each run. The pods are on a node without a kubelet. After every 1,000 runs, it calls catchUp to wait for the API server.
+func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(context.Context) error) error {
+	original := newCopier()
 	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: writers}}
 	defer client.CloseIdleConnections()
-	const batch = 1000
-	for from := 0; from < n; from += batch {
-		s.progress.at("completed: writing", from, n, "runs and pods")
-		err := inParallel(ctx, min(batch, n-from), func(ctx context.Context, i int) error {
-			run, pod, err := o.entries(from+i, where[i%len(where)])
+	const perBatch = 1000
+	for from := 0; from < n; from += perBatch {
+		s.progress("stored runs", from, n)
+		err := inParallel(ctx, min(perBatch, n-from), func(ctx context.Context, i int) error {
+			run, pod, err := original.entries(from+i, where[i%len(where)])
 			if err != nil {
 				return err
 			}
@@ -45,7 +41,7 @@ func seed(ctx context.Context, s benchEnv, n int, where []string) error {
 		if err != nil {
 			return err
 		}
-		if err := s.converted(ctx); err != nil {
+		if err := catchUp(ctx); err != nil {
 			return err
 		}
 	}
@@ -59,20 +55,21 @@ type entry struct {
 }
 
 // entries encodes copy i of the run as JSON and its pod as protobuf, like the API server.
-func (o *original) entries(i int, namespace string) (runEntry, podEntry entry, err error) {
-	t, err := o.copyOf(i, namespace)
+func (c copier) entries(i int, namespace string) (runEntry, podEntry entry, err error) {
+	uid := uuid.NewUUID()
+	runJSON, podJSON, err := c.copyOf(i, namespace, string(uid))
 	if err != nil {
 		return runEntry, podEntry, err
 	}
 	var run unstructured.Unstructured
-	if err := run.UnmarshalJSON([]byte(t.taskRun)); err != nil {
+	if err := run.UnmarshalJSON([]byte(runJSON)); err != nil {
 		return runEntry, podEntry, err
 	}
-	run.SetUID(uuid.NewUUID())
+	run.SetUID(uid)
 	run.SetGeneration(1)
 	run.SetCreationTimestamp(metav1.Now())
 	var pod corev1.Pod
-	if err := json.Unmarshal(t.podOf(string(run.GetUID())), &pod); err != nil {
+	if err := json.Unmarshal([]byte(podJSON), &pod); err != nil {
 		return runEntry, podEntry, err
 	}
 	pod.UID, pod.CreationTimestamp = uuid.NewUUID(), metav1.Now()
@@ -95,7 +92,7 @@ func (e entry) put(ctx context.Context, client *http.Client) error {
 	if err != nil {
 		return err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, etcdPut, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, testcluster.EtcdURL+"kv/put", bytes.NewReader(body))
 	if err != nil {
 		return err
 	}

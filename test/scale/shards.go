@@ -1,138 +1,134 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"millrace/test/util/audit"
+	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
 )
 
-// Parameters of the sharding benchmark.
 const (
-	sharedNamespaces = 200
-	mostReplicas     = 4
-	installNamespace = "tekton-pipelines"
-	// steady is how long shard assignments must stay unchanged before measuring. It exceeds the time that the replicas
-	// need to measure their load and rebalance.
-	steady = 45 * time.Second
+	shardedNamespaces = 200
+	mostReplicas      = 4
 )
 
-// A replicaGroup is a set of sharded controllers. Each uses its own ServiceAccount, so that the audit log can tell
-// them apart.
-type replicaGroup []*process
+// A shardingBenchmark measures groups of replicas with the same completed runs and the same new runs.
+type shardingBenchmark struct {
+	benchEnv
 
-// benchmarkSharding measures one, two and four replicas with the same completed runs and the same new runs. It
-// then kills one of the four while runs are in flight.
-func benchmarkSharding(ctx context.Context, s benchEnv, auditLog string) error {
+	where    []string
+	auditLog string
+	whole    float64 // the bytes that a single replica caches
+}
+
+// compareShards measures one, two and four replicas. It then kills one of the four while runs are in flight.
+func (s benchEnv) compareShards(ctx context.Context, auditLog string) error {
 	if auditLog == "" {
 		return errors.New("AUDIT_LOG is not set; set it to the path of the API server's audit log")
 	}
-	where := make([]string, sharedNamespaces)
-	for i := range where {
-		where[i] = fmt.Sprintf("shared-%03d", i)
+	b := &shardingBenchmark{benchEnv: s, auditLog: auditLog}
+	for i := range shardedNamespaces {
+		b.where = append(b.where, fmt.Sprintf("shared-%03d", i))
 	}
-	completed := max(s.runs, sharedNamespaces)
-	if s.runs == 0 {
-		completed = 2000
-	}
-	if err := prepare(ctx, s, completed, where); err != nil {
+	// This cluster does not serve v1beta1 TaskRuns, so there are no conversions to wait for.
+	if err := s.fill(ctx, max(cmp.Or(s.runs, 2000), shardedNamespaces), b.where, func(context.Context) error { return nil }); err != nil {
 		return err
 	}
-	fmt.Println("| replicas | of them | namespaces it wrote in | cached, MB | … of one replica's | " +
-		"CPU at start, s | CPU for the new runs, s | memory, MiB | objects dropped |")
-	fmt.Println("| --- | --- | --- | --- | --- | --- | --- | --- | --- |")
-	whole := 0.0
 	for _, n := range []int{1, 2, mostReplicas} {
-		var err error
-		if whole, err = s.measureReplicas(ctx, n, where, auditLog, whole); err != nil {
+		if err := b.measure(ctx, n); err != nil {
 			return fmt.Errorf("%d replicas: %w", n, err)
 		}
 	}
 	return nil
 }
 
-// measureReplicas benchmarks n controller replicas and prints a table row for each. It returns the cache size measured
-// with n=1, which the caller passes to later calls as the baseline.
-func (s benchEnv) measureReplicas(ctx context.Context, n int, where []string, auditLog string, whole float64) (float64, error) {
-	all, err := s.startReplicas(ctx, n)
+// measure prints a table with a row for each of n replicas.
+func (b *shardingBenchmark) measure(ctx context.Context, n int) error {
+	all, err := b.startReplicas(ctx, n)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	defer all.end()
-	if err := all.settle(ctx, s); err != nil {
-		return 0, err
+	defer all.stop()
+	if err := b.awaitStableShards(ctx, all); err != nil {
+		return err
 	}
 	before, err := all.readings(ctx)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	var after []reading
-	w := newWriteTracker()
-	err = w.during(ctx, auditLog, where, func(ctx context.Context) error {
-		return s.runAmong(ctx, fmt.Sprintf("of-%d-%d", n, time.Now().Unix()), where, func() (err error) {
+	owners, err := ownersDuring(ctx, b.auditLog, func() error {
+		return b.runEverywhere(ctx, fmt.Sprint("of-", n), func() (err error) {
 			after, err = all.readings(ctx)
 			return err
 		})
 	})
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if n == 1 {
-		whole = cached(before[0])
-	}
+	problems := owners.Problems(b.where, 0)
+	table := benchmark.Table{NumberColumns: 5, Rows: [][]string{
+		{"Replica", "Cached, MB", "… of one replica's", "CPU at start, s", "CPU for the new runs, s", "Memory, MiB"},
+	}}
 	for i := range all {
-		if cached(before[i]) == 0 {
-			return 0, fmt.Errorf("replica %d reports an empty cache", i)
+		cached := before[i].Sum("informer_store_bytes")
+		if n == 1 {
+			b.whole = cached
 		}
-		fmt.Printf("| %d | %d | %d | %.2f | %.2f | %.1f | %.1f | %.0f | %.0f |\n", n, i, len(w.writers[account(i)]),
-			cached(before[i])/1e6, cached(before[i])/whole, before[i].cpu.Seconds(), (after[i].cpu - before[i].cpu).Seconds(),
-			after[i].now/(1<<20), after[i].metrics.sum("informer_foreign_objects_total"))
-		if n == mostReplicas && cached(before[i]) > 0.35*whole {
-			return 0, fmt.Errorf("replica %d caches %.2f of the single-replica baseline, want at most 0.35", i, cached(before[i])/whole)
+		if cached == 0 || n == mostReplicas && cached > 0.35*b.whole {
+			problems = append(problems, fmt.Sprintf("replica %d caches %.0f of %.0f bytes; want some, and at most 0.35 with four", i+1, cached, b.whole))
 		}
+		row := []string{fmt.Sprintf("%d of %d", i+1, n)}
+		for _, value := range []float64{cached / 1e6, cached / b.whole, before[i].CPU, after[i].CPU - before[i].CPU, after[i].RSS / mebibyte} {
+			row = append(row, benchmark.Number(value))
+		}
+		table.Rows = append(table.Rows, row)
 	}
-	if len(w.ownerChanges) > 0 {
-		return 0, fmt.Errorf("several replicas wrote in the same namespace: %v", w.ownerChanges)
+	fmt.Print(table)
+	if len(problems) > 0 {
+		return errors.New(strings.Join(problems, "\n"))
 	}
-	fmt.Printf("\nNo namespace of %d was written in by two of the %d replicas: %d writes.\n\n", len(w.by), n, w.n)
+	fmt.Printf("Each of %d namespaces had one writer.\n\n", len(b.where))
 	if n == mostReplicas {
-		return whole, s.killOne(ctx, all, where, auditLog)
+		return b.killOne(ctx, all[0])
 	}
-	return whole, nil
+	return nil
 }
 
 // killOne kills a replica while runs are in flight. The other replicas must complete its runs, and each namespace
 // may change owner at most once.
-func (s benchEnv) killOne(ctx context.Context, all replicaGroup, where []string, auditLog string) error {
-	w := newWriteTracker()
-	kill := make(chan time.Time, 1) // receives the time of the kill
+func (b *shardingBenchmark) killOne(ctx context.Context, victim *controller) error {
+	killed := make(chan time.Time, 1)
 	var took time.Duration
-	err := w.during(ctx, auditLog, where, func(ctx context.Context) error {
+	owners, err := ownersDuring(ctx, b.auditLog, func() error {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error {
-			return s.runAmong(ctx, fmt.Sprintf("killed-%d", time.Now().Unix()), where, func() error {
-				select {
-				case at := <-kill:
-					took = time.Since(at)
-					return nil
-				default:
+			return b.runEverywhere(ctx, "killed", func() error {
+				if len(killed) == 0 {
 					return errors.New("all runs completed before the replica was killed")
 				}
+				took = time.Since(<-killed)
+				return nil
 			})
 		})
 		both.Go(func() error {
-			err := all[0].awaitNextReconcile(ctx)
-			kill <- time.Now()
-			all[0].end(syscall.SIGKILL)
+			var counts []int
+			err := victim.untilMetrics(ctx, "reconcile a new run", func(m testcluster.Metrics) (bool, error) {
+				counts = append(counts, taskRunReconciles(m))
+				return slices.Max(counts) > counts[0], nil
+			})
+			killed <- time.Now()
+			victim.stop(syscall.SIGKILL)
 			return err
 		})
 		return both.Wait()
@@ -140,211 +136,61 @@ func (s benchEnv) killOne(ctx context.Context, all replicaGroup, where []string,
 	if err != nil {
 		return err
 	}
-	if err := w.passedOnce(); err != nil {
-		return err
+	if problems := owners.Problems(b.where, 1); len(problems) > 0 || owners.Moves() == 0 {
+		return fmt.Errorf("%d namespaces moved to another replica, want at least one; problems: %q", owners.Moves(), problems)
 	}
-	fmt.Printf("One of %d killed: all runs had ended %.0f s later; %d namespaces passed to another replica, each once.\n",
-		len(all), took.Seconds(), len(w.ownerChanges))
+	fmt.Printf("One of %d killed: all runs had completed %.0f s later; %d namespaces moved, each once.\n", mostReplicas, took.Seconds(), owners.Moves())
 	return nil
 }
 
-// awaitNextReconcile waits until the controller's TaskRun reconcile count increases.
-func (p *process) awaitNextReconcile(ctx context.Context) error {
-	before := -1.0
-	return p.until(ctx, "reconcile a new run", func() (bool, error) {
-		all, err := p.scrape(ctx)
-		if err != nil {
-			return false, err
-		}
-		now := all.sum("controller_runtime_reconcile_total", "controller", "taskrun")
-		if before < 0 {
-			before = now
-		}
-		return now > before, nil
-	})
-}
-
-// runAmong creates one TaskRun in each namespace and waits until all have succeeded. It then invokes the callback
-// and deletes the runs.
-func (s benchEnv) runAmong(ctx context.Context, name string, where []string, ended func() error) (err error) {
-	body, err := workload{name: name}.bodies()
-	if err != nil {
+// runEverywhere creates one TaskRun in each namespace, and calls succeeded when all have succeeded. It then
+// deletes the runs, so that every measurement starts with the same objects.
+func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, succeeded func() error) (err error) {
+	runs := batch{name: fmt.Sprintf("%s-%d", prefix, time.Now().Unix()), runs: len(b.where)}
+	if err := b.create(ctx, runs, b.where); err != nil {
 		return err
 	}
-	names := make([]string, len(where))
-	err = inParallel(ctx, len(where), func(ctx context.Context, i int) error {
-		h, err := create(ctx, s.tekton, "taskruns", where[i], body(i))
-		names[i] = h.Metadata.Name
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	defer func() { // delete the runs, so that every measurement starts with the same objects
-		err = errors.Join(err, inParallel(ctx, len(where), func(ctx context.Context, i int) error {
-			return s.tekton.Delete().Namespace(where[i]).Resource("taskruns").Name(names[i]).Do(ctx).Error()
+	defer func() {
+		err = errors.Join(err, inParallel(ctx, runs.runs, func(ctx context.Context, i int) error {
+			return b.Tekton.Delete().Namespace(b.where[i]).Resource("taskruns").Name(runs.runName(i)).Do(ctx).Error()
 		}))
 	}()
-	n := 0
-	err = poll(ctx, "the new runs to succeed", func() (bool, error) {
-		for ; n < len(where); n++ {
-			if over, err := s.over(ctx, where[n], names[n]); !over || err != nil {
-				s.progress.at(name, n, len(where), "runs")
-				return false, err
+	for i, namespace := range b.where {
+		err := testcluster.Poll(ctx, "the run in "+namespace, func() (bool, error) {
+			b.progress("new runs", i, runs.runs)
+			run, err := testcluster.Get[testcluster.Run](ctx, b.Tekton, namespace, "taskruns", runs.runName(i))
+			if condition := run.Status.Succeeded(); condition.Status == "False" {
+				return false, fmt.Errorf("run %s in %s has %s", run.Name, namespace, condition)
 			}
-		}
-		return true, nil
-	})
-	if err != nil {
-		return err
-	}
-	return ended()
-}
-
-// over reports whether a run has succeeded, and returns an error if it has failed.
-func (s benchEnv) over(ctx context.Context, namespace, run string) (bool, error) {
-	response, err := s.tekton.Get().Namespace(namespace).Resource("taskruns").Name(run).Do(ctx).Raw()
-	if err != nil {
-		return false, err
-	}
-	var h head
-	if err := json.Unmarshal(response, &h); err != nil {
-		return false, err
-	}
-	if h.succeeded() == "False" {
-		return false, fmt.Errorf("run %s in %s has failed", run, namespace)
-	}
-	return h.succeeded() == "True", nil
-}
-
-// pause sleeps for d, or until ctx is cancelled.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
-// cached returns the total size of a replica's informer caches in bytes.
-func cached(r reading) float64 { return r.metrics.sum("informer_store_bytes") }
-
-func account(i int) string { return fmt.Sprintf("millrace-replica-%d", i) }
-
-// startReplicas starts n replicas. If one fails to start, it stops the others.
-func (s benchEnv) startReplicas(ctx context.Context, n int) (all replicaGroup, err error) {
-	for i := range n {
-		p, err := s.startReplica(ctx, i)
+			return run.Status.Done(), err
+		})
 		if err != nil {
-			all.end()
-			return nil, err
+			return err
 		}
-		all = append(all, p)
 	}
-	return all, nil
+	return succeeded()
 }
 
-func (s benchEnv) startReplica(ctx context.Context, i int) (*process, error) {
-	config, err := s.kubeconfigOf(ctx, account(i))
+// ownersDuring calls do, and returns the replicas that meanwhile wrote in each namespace according to the audit log.
+func ownersDuring(ctx context.Context, auditLog string, do func() error) (audit.Owners, error) {
+	tail, err := audit.FromNow(auditLog)
 	if err != nil {
 		return nil, err
 	}
-	return s.start(ctx, account(i), "--kubeconfig="+config, "--pod-name=", fmt.Sprintf("--shards=%d", mostReplicas),
-		"--pack-after=0") // disable cache compression, so that cache sizes are comparable
-}
-
-func (all replicaGroup) end() {
-	for _, p := range all {
-		p.end(syscall.SIGTERM)
-	}
-}
-
-func (all replicaGroup) readings(ctx context.Context) ([]reading, error) {
-	readings := make([]reading, len(all))
-	for i, p := range all {
-		var err error
-		if readings[i], err = p.reading(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return readings, nil
-}
-
-// settle waits until the shards cover all namespaces and their assignments have stopped changing.
-func (all replicaGroup) settle(ctx context.Context, s benchEnv) error {
-	since, last := time.Now(), ""
-	return poll(ctx, "stable shard assignments", func() (bool, error) {
-		sum, now := 0.0, ""
-		for _, p := range all {
-			if err := p.ready(ctx); err != nil {
-				return false, err
+	var writes []audit.Request
+	following, stop := context.WithCancel(ctx)
+	followed := make(chan error, 1)
+	go func() {
+		followed <- tail.Follow(following, func(r audit.Request) {
+			byReplica := strings.HasPrefix(r.User, "system:serviceaccount:"+testcluster.SystemNamespace+":")
+			if byReplica && r.IsWrite() && r.Code < 300 && r.Resource != "events" && r.Namespace != "" && r.Namespace != testcluster.SystemNamespace {
+				writes = append(writes, r)
 			}
-			m, err := p.scrape(ctx)
-			if err != nil {
-				return false, err
-			}
-			share := m.sum("sharding_share_ratio")
-			sum += share
-			now += fmt.Sprintf(" %.4f/%.0f", share, m.sum("sharding_division_version"))
-			if m.sum("sharding_members") != float64(len(all)) || share == 0 {
-				since = time.Now()
-			}
-		}
-		if now != last || sum < 0.999 || sum > 1.001 {
-			since, last = time.Now(), now
-		}
-		s.progress.at("settling", int(time.Since(since).Seconds()), int(steady.Seconds()), "s without a change; hash share/assignment version:"+now)
-		return time.Since(since) >= steady, nil
-	})
-}
-
-// kubeconfigOf creates a cluster-admin ServiceAccount, and returns the path of a kubeconfig with its token.
-func (s benchEnv) kubeconfigOf(ctx context.Context, name string) (string, error) {
-	post := func(path string, body any) ([]byte, error) {
-		text, err := json.Marshal(body)
-		if err != nil {
-			return nil, err
-		}
-		response, err := s.core.Post().AbsPath(path).Body(text).Do(ctx).Raw()
-		if apierrors.IsAlreadyExists(err) {
-			err = nil
-		}
-		return response, err
-	}
-	accounts := "/api/v1/namespaces/" + installNamespace + "/serviceaccounts"
-	if _, err := post(accounts, map[string]any{"metadata": map[string]any{"name": name}}); err != nil {
-		return "", fmt.Errorf("ServiceAccount %s: %w", name, err)
-	}
-	if _, err := post("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", map[string]any{
-		"metadata": map[string]any{"name": name},
-		"roleRef":  map[string]any{"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "cluster-admin"},
-		"subjects": []any{map[string]any{"kind": "ServiceAccount", "name": name, "namespace": installNamespace}},
-	}); err != nil {
-		return "", fmt.Errorf("ClusterRoleBinding %s: %w", name, err)
-	}
-	response, err := post(accounts+"/"+name+"/token", map[string]any{"spec": map[string]any{"expirationSeconds": 24 * 60 * 60}})
-	if err != nil {
-		return "", fmt.Errorf("token of %s: %w", name, err)
-	}
-	var request struct {
-		Status struct {
-			Token string `json:"token"`
-		} `json:"status"`
-	}
-	if err := json.Unmarshal(response, &request); err != nil {
-		return "", err
-	}
-	config, err := clientcmd.LoadFromFile(s.kubeconfig)
-	if err != nil {
-		return "", err
-	}
-	for user := range config.AuthInfos {
-		config.AuthInfos[user] = &clientcmdapi.AuthInfo{Token: request.Status.Token}
-	}
-	path := filepath.Join(s.logs, name+".kubeconfig")
-	if err := clientcmd.WriteToFile(*config, path); err != nil {
-		return "", err
-	}
-	return path, os.Chmod(path, 0o600)
+		})
+	}()
+	err = do()
+	err = errors.Join(err, testcluster.Sleep(ctx, 2*time.Second)) // the audit log lags behind the requests
+	stop()
+	err = errors.Join(err, <-followed)
+	return audit.OwnersOf(writes, func(r audit.Request) string { return r.User }), err
 }

@@ -108,7 +108,7 @@ reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, in
 
 # Test support.
 test/util/audit: []
-test/util/benchreport: []
+test/util/benchmark: []
 test/util/cgroup: []
 test/util/cputime: []
 test/util/fakeapi: [crds, reconcile/call]
@@ -214,14 +214,13 @@ hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, ref
 hack/site: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
-test/latency: [test/util/audit, test/util/benchreport]
+test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
 test/lint: [crds, test/util/released]
-test/operate: [crds, test/util/audit, test/util/cgroup]
+test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []
-test/scale: [test/util/audit, test/util/benchreport]
+test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [crds/validation, webhook]
-test/latency/pipeline: [test/util/benchreport]

@@ -10,7 +10,7 @@
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
 #   WRITE=1             update results.json and bench/README.md for this Kubernetes version
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 unset KUBECONFIG # never use the developer's cluster
 export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
@@ -34,7 +34,7 @@ esac
 build() {
   local platform
   platform=linux/$(go env GOARCH)
-  go build -o .build/bin/pipeline ./test/latency/pipeline
+  go build -o .build/bin/latency ./test/latency
   make image PLATFORM="$platform"
   if [ -n "$released" ] && ! [ -e $dir/$release/.build/image/index.json ]; then
     mkdir -p $dir/$release
@@ -85,6 +85,6 @@ sleep 1
 flock -s 6
 exec 6>&-
 
-.build/bin/pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} -variant "$variant" \
+.build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} -variant "$variant" \
   ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
-  ${WRITE:+-results test/latency/pipeline/results.json -write-docs bench/README.md}
+  ${WRITE:+-results test/latency/results.json -write-docs bench/README.md}

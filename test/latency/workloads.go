@@ -7,33 +7,37 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
 )
 
-// A sample is one measurement, stored under the key "total". A measurement of etcd writes also has the kilobytes per resource.
-type sample map[string]float64
-
+// total names the main value of a workload's samples.
 const total = "total"
 
+// A workload is a job that each side does once per round.
 type workload struct {
 	name    string
-	turns   int
 	timed   bool   // the result is a duration, so nothing else may run meanwhile
-	without string // the name of a setup, such as bare pods, on which this workload is skipped
-	// measure runs the workload once, and uses name as the name prefix of the objects that it creates.
-	measure func(ctx context.Context, s side, name string) (sample, error)
+	without string // the side that skips this workload, if any
+	// measure runs the workload once. The names of the objects that it creates start with name.
+	measure func(ctx context.Context, s side, name string) (benchmark.Sample, error)
+	rows    []row
 }
 
-func workloads(rounds int) []workload {
+// workloads returns all workloads, in the order of the results table. Their targets are in table.go.
+func workloads() []workload {
 	return []workload{
-		{"noop", rounds, true, prestart, noop},
-		{"chain", rounds, true, "", func(ctx context.Context, s side, name string) (sample, error) {
-			return chain(ctx, s, name, func(int) string { return busybox })
+		{name: "noop", timed: true, without: prestart, measure: noop, rows: []row{{total, "s", "%.2f"}}},
+		{name: "chain", timed: true, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "pull", timed: true, without: bare, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "etcd", without: bare, measure: etcdWrites, rows: []row{
+			{total, "KB", "%.0f"},
+			{"pods", "KB for pods", "%.0f"},
+			{"taskruns", "KB for TaskRuns", "%.0f"},
+			{"pipelineruns", "KB for the PipelineRun", "%.0f"},
+			{"other", "KB for other objects", "%.0f"},
 		}},
-		{"pull", rounds, true, bare, func(ctx context.Context, s side, name string) (sample, error) {
-			// A unique image name forces a pull. The test cluster delays pulls of slow-pull/ images by 3 s.
-			return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
-		}},
-		{"etcd", rounds, false, bare, etcdWrites},
 	}
 }
 
@@ -45,14 +49,14 @@ const (
 )
 
 // noop measures the seconds from creation to success of a TaskRun, or a bare pod, that only runs echo.
-func noop(ctx context.Context, s side, name string) (sample, error) {
+func noop(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	kind, spec := "TaskRun", object{"taskSpec": object{"steps": steps(busybox, "echo hi")}}
 	if s.name == bare {
 		kind, spec = "Pod", podSpec(busybox, "echo hi")
 	}
 	start := time.Now()
 	_, err := s.run(ctx, kind, name, spec)
-	return sample{total: time.Since(start).Seconds()}, err
+	return benchmark.Sample{total: time.Since(start).Seconds()}, err
 }
 
 // work returns how many seconds task i sleeps. The durations differ so that container exits do not line up with
@@ -61,8 +65,17 @@ func work(i int) float64 { return 2.1 + 0.2*float64(i) }
 
 func sleepScript(i int) string { return fmt.Sprintf("sleep %.1f", work(i)) }
 
+func chainWithoutPulls(ctx context.Context, s side, name string) (benchmark.Sample, error) {
+	return chain(ctx, s, name, func(int) string { return busybox })
+}
+
+// chainWithPulls gives each task an image with a new name. A devcluster delays each pull from slow-pull/ by 3 s.
+func chainWithPulls(ctx context.Context, s side, name string) (benchmark.Sample, error) {
+	return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
+}
+
 // chain runs five sequential tasks and returns the overhead in seconds: the elapsed time minus the time that the tasks sleep.
-func chain(ctx context.Context, s side, name string, image func(task int) string) (sample, error) {
+func chain(ctx context.Context, s side, name string, image func(task int) string) (benchmark.Sample, error) {
 	start := time.Now()
 	var err error
 	if s.name == bare {
@@ -77,7 +90,7 @@ func chain(ctx context.Context, s side, name string, image func(task int) string
 	if err == nil && s.name != bare {
 		err = s.checkResult(ctx, name)
 	}
-	return sample{total: overhead}, err
+	return benchmark.Sample{total: overhead}, err
 }
 
 // chainPods imitates a pipeline with bare pods. It runs them in sequence, passing each pod's termination message to the next.
@@ -89,18 +102,20 @@ func chainPods(ctx context.Context, s side, name string, image func(task int) st
 		if err != nil {
 			return err
 		}
-		value = status.result()
+		if state := status.terminated(); state != nil {
+			value = state.Message
+		}
 	}
 	return checkValue(value)
 }
 
 // checkResult returns an error unless the PipelineRun's last task produced the expected result value.
 func (c *cluster) checkResult(ctx context.Context, run string) error {
-	status, err := c.await(ctx, "TaskRun", fmt.Sprintf("%s-t%d", run, tasks-1))
+	last, err := c.await(ctx, "TaskRun", fmt.Sprintf("%s-t%d", run, tasks-1), status.succeeded)
 	if err != nil {
 		return err
 	}
-	return checkValue(status.result())
+	return checkValue(last.Result("out"))
 }
 
 func checkValue(value string) error {
@@ -111,29 +126,38 @@ func checkValue(value string) error {
 }
 
 // etcdWrites measures the kilobytes written to etcd during a PipelineRun of five Tasks whose size is typical for CI.
-func etcdWrites(ctx context.Context, s side, name string) (sample, error) {
+func etcdWrites(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	if err := s.createCI(ctx); err != nil {
 		return nil, err
 	}
 	name = strings.Replace(name, "etcd-", "ci", 1) // keep the run's name short, because its length affects the measured bytes
-	before, err := s.revision(ctx)
+	before, err := s.EtcdRevision(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := s.run(ctx, "PipelineRun", name, object{"pipelineRef": object{"name": "ci"}}); err != nil {
 		return nil, err
 	}
-	if err := pause(ctx, 5*time.Second); err != nil { // wait for the kubelet's final pod updates, so that they are counted
+	if err := testcluster.Sleep(ctx, 5*time.Second); err != nil { // wait for the kubelet's final pod updates, so that they are counted
 		return nil, err
 	}
-	after, err := s.revision(ctx)
+	after, err := s.EtcdRevision(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.checkResult(ctx, name); err != nil {
 		return nil, err
 	}
-	return s.writes(ctx, before, after)
+	written, err := s.EtcdWrites(ctx, before, after)
+	sample := benchmark.Sample{}
+	for resource, size := range written {
+		if resource != "pods" && resource != "taskruns" && resource != "pipelineruns" {
+			resource = "other"
+		}
+		sample[resource] += float64(size) / 1000
+		sample[total] += float64(size) / 1000
+	}
+	return sample, err
 }
 
 // createCI creates the Pipeline and Tasks that are used to measure etcd writes, unless the cluster already has them.

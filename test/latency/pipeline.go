@@ -1,0 +1,142 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
+)
+
+// These constants name the sides, and are the column titles of the results table.
+const (
+	bare     = "Bare pods"
+	tekton   = "Tekton"
+	released = "0.2.0"
+	current  = "Millrace"
+	prestart = "With prestart"
+)
+
+// A comparison runs workloads on several sides. Each controller has its own devcluster.
+type comparison struct {
+	benchmark.Options
+
+	sides  []side
+	titles map[string]string // the column titles that differ from the side's name
+	kind   string            // describes the clusters, such as "Kubernetes 1.37"
+}
+
+func comparePipelines(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
+	ours := flags.String("current", "", "kubeconfig of a devcluster that runs this checkout")
+	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs "+released+" (optional)")
+	theirs := flags.String("tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
+	variant := flags.String("variant", "", "text to add to the Kubernetes version in the title")
+	c := comparison{titles: map[string]string{}}
+	if err := c.Parse(flags, args); err != nil {
+		return err
+	}
+	selected := slices.DeleteFunc(workloads(), func(w workload) bool { return !c.Only.MatchString(w.name) })
+	if len(selected) == 0 {
+		return fmt.Errorf("-only=%s matches no workload; pipeline.sh lists them", c.Only)
+	}
+	if *ours == "" {
+		return errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
+	}
+	// This order avoids using one cluster twice in a row.
+	clusters := map[string]*cluster{}
+	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
+		if each.kubeconfig == "" {
+			continue
+		}
+		if clusters[each.kubeconfig] == nil {
+			connected, err := connect(ctx, each.kubeconfig)
+			if err != nil {
+				return fmt.Errorf("%s: %w", each.kubeconfig, err)
+			}
+			defer connected.close(ctx)
+			clusters[each.kubeconfig] = connected
+		}
+		c.sides = append(c.sides, side{clusters[each.kubeconfig], each.name})
+	}
+	c.kind = "Kubernetes " + c.sides[0].version + *variant
+	if err := c.prepare(ctx); err != nil {
+		return err
+	}
+	measured, err := c.runAll(ctx, selected)
+	fmt.Print(report(measured))
+	return errors.Join(err, c.Save(measured, section()))
+}
+
+// prepare checks the clusters' versions, and pulls the images with a run that is not timed.
+func (c *comparison) prepare(ctx context.Context) error {
+	for _, s := range c.sides {
+		if want := c.sides[0].version; s.version != want {
+			return fmt.Errorf("%s runs on Kubernetes %s and %s on %s; use the same version", s.name, s.version, current, want)
+		}
+		if s.name == tekton {
+			version, err := s.tektonVersion(ctx)
+			if err != nil {
+				return err
+			}
+			c.titles[tekton] = tekton + " " + version
+		}
+		if s.name == bare || s.name == prestart {
+			continue // they share Millrace's cluster
+		}
+		if _, err := noop(ctx, s, "warm-up"); err != nil {
+			return fmt.Errorf("%s, warm-up: %w", s.name, err)
+		}
+	}
+	return nil
+}
+
+// runAll measures the workloads in order. On error, it also returns the results of those that completed.
+func (c *comparison) runAll(ctx context.Context, selected []workload) (measured benchmark.Results, err error) {
+	for _, w := range selected {
+		groups := c.groups(w)
+		results := make([]benchmark.Results, len(groups))
+		running, ctx := errgroup.WithContext(ctx)
+		for i, sides := range groups {
+			running.Go(func() (err error) {
+				results[i], err = benchmark.Workload{Name: w.name, Cluster: c.kind, Sides: sides, Rounds: c.Rounds}.Run(ctx)
+				return err
+			})
+		}
+		if err := running.Wait(); err != nil {
+			return measured, err
+		}
+		measured = append(measured, slices.Concat(results...)...)
+	}
+	return measured, nil
+}
+
+// groups returns the sides of a workload. The sides of a group take turns, and the groups run at the same time.
+// A timed workload has one group, and another workload has one for each cluster.
+func (c *comparison) groups(w workload) [][]benchmark.Side {
+	groups := make([][]benchmark.Side, len(c.sides))
+	for i, s := range c.sides {
+		if s.name == w.without {
+			continue
+		}
+		group := slices.IndexFunc(c.sides, func(other side) bool { return w.timed || other.cluster == s.cluster })
+		groups[group] = append(groups[group], benchmark.Side{
+			Name: s.name, Title: c.titles[s.name],
+			Measure: func(ctx context.Context, round int) (benchmark.Sample, error) {
+				// The kubelet polls containers once a second. A random wait keeps the samples from lining up with that.
+				if err := testcluster.Sleep(ctx, rand.N(time.Second)); err != nil {
+					return nil, err
+				}
+				return w.measure(ctx, s, fmt.Sprintf("%s-%d%c", w.name, round, 'a'+i))
+			},
+		})
+	}
+	return slices.DeleteFunc(groups, func(sides []benchmark.Side) bool { return sides == nil })
+}

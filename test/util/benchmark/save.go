@@ -1,0 +1,104 @@
+package benchmark
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// A Section is the part of a Markdown page that a benchmark writes, between two marker comments.
+type Section struct {
+	Variant string // selects the benchmark in make bench WHAT=…
+	// Render returns the new text for all stored results. Its second argument is the current text.
+	Render func(stored Results, current string) string
+}
+
+// Markers returns the comments that start and end the section.
+func (s Section) Markers() (begin, end string) {
+	return "<!-- written by `make bench WHAT=" + s.Variant + "`, do not edit -->\n\n", "<!-- end of the " + s.Variant + " results -->"
+}
+
+// Save merges results into the file of -results, and writes the section in the file of -write-docs. It skips a flag that is not set.
+//
+// A workload's results replace those of all its sides, so that the two values of a ratio always come from the same run.
+func (o Options) Save(measured Results, section Section) error {
+	if o.ResultsFile == "" || len(measured) == 0 {
+		return nil
+	}
+	// Benchmarks on two Kubernetes versions may save their results at the same time.
+	lock, err := os.Open(filepath.Dir(o.ResultsFile))
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return err
+	}
+	stored, err := Load(o.ResultsFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	// An entry without samples is in another format.
+	stored = slices.DeleteFunc(stored, func(old Result) bool {
+		return len(old.Samples) == 0 || slices.ContainsFunc(measured, func(r Result) bool { return r.Cluster == old.Cluster && r.Workload == old.Workload })
+	})
+	stored = append(stored, measured...)
+	raw, err := json.MarshalIndent(stored, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(o.ResultsFile, append(raw, '\n'), 0o644); err != nil || o.Page == "" {
+		return err
+	}
+	_, updated, err := section.apply(o.Page, stored)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(o.Page, []byte(updated), 0o644)
+}
+
+// Load reads the results that [Options.Save] stored.
+func Load(path string) (stored Results, err error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(raw, &stored); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return stored, nil
+}
+
+// Check returns an error unless the section in a page shows the stored results.
+func (s Section) Check(page, resultsFile string) error {
+	stored, err := Load(resultsFile)
+	if err != nil {
+		return err
+	}
+	current, updated, err := s.apply(page, stored)
+	if err == nil && current != updated {
+		return fmt.Errorf("%s differs from %s; make bench WHAT=%s WRITE=1 writes both. Want:\n%s", page, resultsFile, s.Variant, s.Render(stored, ""))
+	}
+	return err
+}
+
+// apply reads a page, and returns its text before and after rendering the section.
+func (s Section) apply(page string, stored Results) (current, updated string, err error) {
+	raw, err := os.ReadFile(page)
+	if err != nil {
+		return "", "", err
+	}
+	begin, end := s.Markers()
+	before, rest, hasBegin := strings.Cut(string(raw), begin)
+	inside, after, hasEnd := strings.Cut(rest, end)
+	if !hasBegin || !hasEnd {
+		return "", "", fmt.Errorf("%s lacks the marker %q or %q", page, begin, end)
+	}
+	return string(raw), before + begin + s.Render(stored, inside) + end + after, nil
+}
