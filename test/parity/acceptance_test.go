@@ -57,8 +57,10 @@ func checkExpectation(t *testing.T, client cluster, text []byte) {
 	defer e.deleteNamespace(t)
 	err = e.create(t)
 	if want.refused {
-		if err == nil || !strings.Contains(err.Error(), want.message) {
-			t.Errorf("creating the objects returned %v, want a rejection with %q", err, want.message)
+		if err == nil {
+			t.Errorf("every object was accepted, want %s", want)
+		} else if !strings.Contains(err.Error(), want.message) {
+			t.Errorf("got the rejection %q, want %s", err, want)
 		}
 		return
 	}
@@ -73,7 +75,7 @@ func checkExpectation(t *testing.T, client cluster, text []byte) {
 		if i := slices.IndexFunc(e.runs, c.is); i < 0 {
 			t.Errorf("%s %s was deleted", c.kind, c.name)
 		} else if status := e.runs[i].Status; !want.met(status) {
-			t.Errorf("%s %s has %s, want %+v", c.kind, c.name, status.Succeeded(), want)
+			t.Errorf("%s %s has %s, want %s", c.kind, c.name, status.Succeeded(), want)
 		}
 	}
 }

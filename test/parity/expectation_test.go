@@ -19,6 +19,17 @@ type expectation struct {
 	message string // a part of the condition's or the rejection's message
 }
 
+func (e expectation) String() string {
+	text := strings.TrimSpace("Succeeded=" + e.status + " " + e.reason)
+	if e.refused {
+		text = "a rejection"
+	}
+	if e.message != "" {
+		text += fmt.Sprintf(" with %q in the message", e.message)
+	}
+	return text
+}
+
 var (
 	expectLine  = regexp.MustCompile(`(?m)^#\s*expect:\s*(\S+)((?:\s+\w+=(?:"(?:[^"\\]|\\.)*"|\S+))*)\s*$`)
 	expectField = regexp.MustCompile(`(\w+)=(?:("(?:[^"\\]|\\.)*")|(\S+))`)
@@ -75,12 +86,12 @@ func TestExpectedOutcomeIsReadFromYAMLCommentAndDefaultsToSuccess(t *testing.T) 
 		"# about it\n# expect: Succeeded=False message=\"a \\\"b\\\" c\"\n": {status: "False", message: `a "b" c`},
 	} {
 		if got, err := parseExpectation(text); err != nil || got != want {
-			t.Errorf("%q: got %+v, %v; want %+v", text, got, err, want)
+			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"# expect: Success=True\n", "# expect: Succeeded=True because=x\n", "# expect:\n", "x # expect: Succeeded=True\n"} {
 		if got, err := parseExpectation(text); err == nil {
-			t.Errorf("%q: got %+v, want an error", text, got)
+			t.Errorf("%q: got %s, want an error", text, got)
 		}
 	}
 }
@@ -103,7 +114,7 @@ func TestRunMissesItsExpectationOnlyAfterItCompletes(t *testing.T) {
 			s.Conditions = []testcluster.Condition{{Type: "Succeeded", Status: test.status, Message: test.message}}
 		}
 		if met, decided := test.want.met(s), test.want.decided(s); met != test.met || decided != test.decided {
-			t.Errorf("%+v with %s: got met=%t decided=%t, want %t and %t", test.want, s.Succeeded(), met, decided, test.met, test.decided)
+			t.Errorf("expecting %s, with %s: got met=%t decided=%t, want %t and %t", test.want, s.Succeeded(), met, decided, test.met, test.decided)
 		}
 	}
 }
