@@ -114,7 +114,7 @@ func (c *cluster) await(ctx context.Context, kind, name string, done func(status
 				Status status `json:"status"`
 			} `json:"object"`
 		}
-		if err := events.Decode(&event); err != nil {
+		if err := events.Decode(&event); err != nil { //nolint:musttag // RunStatus is only decoded, which ignores the case of field names
 			return status{}, fmt.Errorf("watch %s %s: %w", kind, name, err)
 		}
 		if ok, err := done(event.Object.Status); ok || err != nil {

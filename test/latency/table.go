@@ -11,7 +11,7 @@ import (
 
 // medians returns the table of one kind of cluster, with a column for each of the given sides.
 func medians(results benchmark.Results, sides ...string) benchmark.Table {
-	header := []string{results[0].Cluster}
+	header := append(make([]string, 0, 1+len(sides)), results[0].Cluster)
 	for _, side := range sides {
 		header = append(header, title(results, side))
 	}
@@ -21,7 +21,7 @@ func medians(results benchmark.Results, sides ...string) benchmark.Table {
 			continue
 		}
 		for _, row := range w.rows {
-			cells := []string{"`" + w.name + "`, " + row.unit}
+			cells := append(make([]string, 0, 1+len(sides)), "`"+w.name+"`, "+row.unit)
 			for _, side := range sides {
 				cells = append(cells, row.cell(results.Of(w.name, side)))
 			}

@@ -62,7 +62,14 @@ func onlyIf(shown bool, value float64) float64 {
 func targets(all benchmark.Results) []benchmark.Target {
 	small, large, pods, earlier := all.Of(few, few), all.Of(many, many), all.Of(few, floor), all.Of(few, baseline)
 	finished := all.Of(completed, completed)
-	targets := []benchmark.Target{
+	ofBatch := func(r benchmark.Result) []benchmark.Target {
+		return []benchmark.Target{
+			benchmark.AtLeast(r.Side+": TaskRuns per second", r.Median("rate"), 30),
+			benchmark.AtMost(r.Side+": webhook calls per TaskRun", r.Median("webhook-each"), 3),
+			benchmark.AtMost(r.Side+": final events missing", r.Max("events-final-missing"), 0),
+		}
+	}
+	return slices.Concat([]benchmark.Target{
 		benchmark.AtLeast("Rate relative to bare pods", small.Ratio(pods, "rate"), 0.65),
 		benchmark.AtLeast("Rate of PipelineRuns relative to plain TaskRuns", all.Of(pipelines, pipelines).Ratio(small, "rate"), 0.8),
 		benchmark.AtMost("API server CPU relative to bare pods", small.Ratio(pods, "api-cpu-each"), 2),
@@ -74,14 +81,7 @@ func targets(all benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("Cold restart after SIGTERM, s", finished.Median("after-stop"), 5),
 		benchmark.AtMost("Failover after SIGKILL, s", finished.Median("standby-crash"), 20),
 		benchmark.AtMost("Failover after SIGTERM, s", finished.Median("standby-stop"), 5),
-	}
-	for _, r := range []benchmark.Result{small, large} {
-		targets = append(targets,
-			benchmark.AtLeast(r.Side+": TaskRuns per second", r.Median("rate"), 30),
-			benchmark.AtMost(r.Side+": webhook calls per TaskRun", r.Median("webhook-each"), 3),
-			benchmark.AtMost(r.Side+": final events missing", r.Max("events-final-missing"), 0))
-	}
-	return targets
+	}, ofBatch(small), ofBatch(large))
 }
 
 // table returns a column for each result. It leaves out empty rows.
@@ -91,7 +91,7 @@ func table(all benchmark.Results) benchmark.Table {
 		t.Rows[0] = append(t.Rows[0], r.Title)
 	}
 	for _, row := range rows(all) {
-		var cells []string
+		cells := make([]string, 0, len(all))
 		for _, r := range all {
 			cells = append(cells, cell(row.value(r), row.unit))
 		}

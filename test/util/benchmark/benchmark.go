@@ -69,7 +69,7 @@ func (o *Options) Parse(flags *flag.FlagSet, args []string) (err error) {
 type Sample map[string]float64
 
 func (s Sample) String() string {
-	var parts []string
+	parts := make([]string, 0, len(s))
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		parts = append(parts, name+"="+Number(s[name]))
 	}

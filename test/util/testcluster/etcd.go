@@ -25,8 +25,9 @@ func (c *Cluster) EtcdCommand(ctx context.Context, path string, request any, n i
 	if err != nil {
 		return nil, err
 	}
-	args := []string{fmt.Sprintf("--net=/proc/%d/ns/net", node), "curl", "--silent", "--fail", "--no-buffer", "--noproxy", "*", "--data", string(body)}
-	return exec.CommandContext(ctx, "nsenter", append(args, slices.Repeat([]string{EtcdURL + path}, n)...)...), nil
+	curl := []string{"curl", "--silent", "--fail", "--no-buffer", "--noproxy", "*", "--data", string(body)}
+	args := slices.Concat([]string{fmt.Sprintf("--net=/proc/%d/ns/net", node)}, curl, slices.Repeat([]string{EtcdURL + path}, n))
+	return exec.CommandContext(ctx, "nsenter", args...), nil
 }
 
 // Etcd posts one request to a devcluster's etcd, and decodes the response.
