@@ -22,7 +22,8 @@ const (
 // workloads returns all scenarios in the order in which they run. Those that take turns are sides of one workload.
 // The scenario completed is last, because it leaves its runs in the cluster.
 func (s benchEnv) workloads() []benchmark.Workload {
-	small, large, finished := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000), cmp.Or(s.runs, 50_000)
+	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)
+	finished := max(200, cmp.Or(s.runs, 50_000)) // with too few runs, the wait for a compressed cache would never end
 	pipelineRuns := max(1, cmp.Or(s.runs, 5000)/pipelineTasks)
 	earlier := s
 	earlier.program = s.baseline
