@@ -447,7 +447,9 @@ func TestConflictBackoffIsCapped(t *testing.T) {
 				r.q.Add(keyA, because("create"))
 				time.Sleep(11 * time.Minute)
 				synctest.Wait() // synchronizes with the worker for the race detector
-				if late := ended.Sub(conflictsEnd); ended.IsZero() || late > 5*time.Second {
+				if ended.IsZero() {
+					t.Error("the key was not reconciled in the minute after the conflicts ended, want it reconciled within 5s")
+				} else if late := ended.Sub(conflictsEnd); late > 5*time.Second {
 					t.Errorf("reconciled %s after the conflicts ended, want at most 5s", late)
 				}
 				if runs > 150 {
