@@ -168,9 +168,9 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 				t.Errorf("%s: %s", p, v.Message)
 			}
 		}
-		for uid, run := range r.Facts.Runs {
+		for _, run := range r.Facts.TaskRuns {
 			switch done := !run.Completed.IsZero(); {
-			case run.Key.Namespace != watchedNamespace && (done || r.Facts.PodsCreated[uid] > 0):
+			case run.Key.Namespace != watchedNamespace && (done || len(run.Pods) > 0):
 				t.Errorf("%s: %s was reconciled outside the watched namespace", p, run.Key)
 			case run.Key.Namespace != watchedNamespace:
 				left++

@@ -33,19 +33,15 @@ type summary struct {
 	Lasted     time.Duration
 	Requests   int
 	Faults     map[string]int
+	Counts     map[string]int
 	Fired      []string
-	Prestart   simulation.PrestartCounts
-	Controls   simulation.ControlCounts
-	Crashes    int
-	Failovers  int
 	Violations []simulation.Violation
 }
 
 func summarize(r *simulation.Result) summary {
 	s := summary{
 		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
-		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations, Prestart: r.Facts.Prestart,
-		Controls: r.Facts.Controls, Crashes: r.Facts.Crashes(), Failovers: r.Facts.Failovers,
+		Faults: r.Facts.Faults, Counts: r.Facts.Counts, Fired: r.Fired, Violations: r.Violations,
 	}
 	switch {
 	case r.Plan.Crash != nil:
@@ -56,18 +52,20 @@ func summarize(r *simulation.Result) summary {
 	return s
 }
 
-func (s *summary) add(o summary) {
-	s.Plans, s.Lasted, s.Requests = s.Plans+o.Plans, s.Lasted+o.Lasted, s.Requests+o.Requests
-	s.Violations = append(s.Violations, o.Violations...)
-	s.Prestart.Add(o.Prestart)
-	s.Controls.Add(o.Controls)
-	s.Crashes, s.Failovers = s.Crashes+o.Crashes, s.Failovers+o.Failovers
-	if s.Faults == nil {
-		s.Faults = map[string]int{}
+// total adds up the results of several plans.
+func total(results []summary) summary {
+	s := summary{Faults: map[string]int{}, Counts: map[string]int{}}
+	for _, o := range results {
+		s.Plans, s.Lasted, s.Requests = s.Plans+o.Plans, s.Lasted+o.Lasted, s.Requests+o.Requests
+		s.Violations = append(s.Violations, o.Violations...)
+		for kind, n := range o.Faults {
+			s.Faults[kind] += n
+		}
+		for effect, n := range o.Counts {
+			s.Counts[effect] += n
+		}
 	}
-	for kind, n := range o.Faults {
-		s.Faults[kind] += n
-	}
+	return s
 }
 
 func (s *summary) all() (n int) {
@@ -170,7 +168,10 @@ func simulateAll(t *testing.T, plans []simulation.Plan) []summary {
 	}
 	report(t, results)
 	if os.Getenv("HITS") != "" {
-		hits(results)
+		faults := total(results).Faults
+		for _, kind := range slices.Sorted(maps.Keys(faults)) {
+			fmt.Printf("%6d %s\n", faults[kind], kind)
+		}
 	}
 	return results
 }
@@ -181,16 +182,6 @@ func batchSize(left int) int {
 	const least, most = 4, 100
 	each := (left + runtime.NumCPU() - 1) / runtime.NumCPU()
 	return min(max(left/(2*runtime.NumCPU()), least), most, each)
-}
-
-func hits(results []summary) {
-	var sum summary
-	for _, s := range results {
-		sum.add(s)
-	}
-	for _, kind := range slices.Sorted(maps.Keys(sum.Faults)) {
-		fmt.Printf("%6d %s\n", sum.Faults[kind], kind)
-	}
 }
 
 // report fails the test for each plan with violations. It also minimizes and explains the first three.

@@ -212,28 +212,20 @@ func seeds(few int) (plans []simulation.Plan) {
 
 func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	onlyIf(t, seedsEnv)
-	var s summary
-	for _, one := range simulateAll(t, seeds(fewSeeds)) {
-		s.add(one)
-	}
-	switch randomPlan(0).Workload {
-	case simulation.Prestart:
-		checkPrestartCoverage(t, s)
-	case simulation.Controls:
-		checkControlsCoverage(t, s)
-	}
+	s := total(simulateAll(t, seeds(fewSeeds)))
+	checkCoverage(t, randomPlan(0).Workload, s)
 	fmt.Printf("seeds=%d virtual_hours=%.0f requests=%d faults=%d least_hit=%s violations=%d\n",
 		s.Plans, s.Lasted.Hours(), s.Requests, s.all(), s.least(), len(s.Violations))
 }
 
 func TestPodPrestartBreaksNoInvariantUnderFaults(t *testing.T) {
 	onlyIf(t)
-	checkPrestartCoverage(t, simulateFirstSeeds(t, simulation.Prestart, fewPrestartSeeds))
+	simulateFirstSeeds(t, simulation.Prestart, fewPrestartSeeds)
 }
 
 func TestFailFastParallelismAndRetryControlsBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
-	checkControlsCoverage(t, simulateFirstSeeds(t, simulation.Controls, fewControlsSeeds))
+	simulateFirstSeeds(t, simulation.Controls, fewControlsSeeds)
 }
 
 func TestRegistryWorkspacesAndControlsBreakNoInvariant(t *testing.T) {
@@ -245,51 +237,34 @@ func TestRegistryWorkspacesAndControlsBreakNoInvariant(t *testing.T) {
 }
 
 // simulateFirstSeeds runs seeds 1 to n of a workload with random faults.
-func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summary) {
+func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 	t.Helper()
 	var plans []simulation.Plan
 	for seed := range n {
 		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: workload, Chaos: 1})
 	}
-	for _, one := range simulateAll(t, plans) {
-		s.add(one)
-	}
-	return s
+	checkCoverage(t, workload, total(simulateAll(t, plans)))
 }
 
-// fewControlsSeeds is the number of seeds needed for fail-fast, the parallelism limits and retry policies to take effect.
-const fewControlsSeeds = 4
+// The numbers of consecutive seeds after which each feature of a workload, and each kind of quota, has taken effect.
+const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
-// fewQuotaSeeds is how many consecutive seeds it takes for runs to exceed each of the TaskRun, pod and PVC quotas at least once.
-const fewQuotaSeeds = 50
-
-// checkControlsCoverage fails the test if fail-fast, a parallelism limit or a retry policy never took effect, which would leave it untested.
-func checkControlsCoverage(t *testing.T, s summary) {
+// checkCoverage fails the test if a feature of the workload never took effect, because its invariants then pass trivially.
+func checkCoverage(t *testing.T, workload string, s summary) {
 	t.Helper()
-	c := s.Controls
-	fmt.Printf("failed_fast=%d run_full=%d matrix_full=%d delayed_retries=%d not_retried=%d crashes=%d failovers=%d\n",
-		c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers)
-	fmt.Printf("over_quota: taskruns=%d pods=%d pvcs=%d\n", c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota)
-	needsPVCs := !randomPlan(0).Registry
-	if s.Plans >= fewQuotaSeeds && (min(c.TaskRunsOverQuota, c.PodsOverQuota) == 0 || needsPVCs && c.PVCsOverQuota == 0) {
-		t.Error("want rejections by each kind of quota")
+	want := func(of string, seeds int, effects ...string) {
+		for _, effect := range effects {
+			if workload == of && s.Plans >= seeds && s.Counts[effect] == 0 {
+				t.Errorf("%d seeds of the workload %s have the counts %v, want some %s", s.Plans, workload, s.Counts, effect)
+			}
+		}
 	}
-	if s.Plans >= fewControlsSeeds && min(c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers) == 0 {
-		t.Error("want an effect of each control, crashes and failovers")
-	}
-}
-
-// fewPrestartSeeds is the number of seeds needed to see prestarted pods adopted, replaced and discarded.
-const fewPrestartSeeds = 8
-
-// checkPrestartCoverage fails the test unless the simulations exercised prestarted pods. Without them, the prestart invariants pass trivially.
-func checkPrestartCoverage(t *testing.T, s summary) {
-	t.Helper()
-	c := s.Prestart
-	fmt.Printf("waiting_pods=%d adopted=%d replaced=%d discarded=%d crashes=%d failovers=%d\n", c.Created, c.Adopted,
-		c.Replaced, c.Discarded, s.Crashes, s.Failovers)
-	if s.Plans >= fewPrestartSeeds && min(c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers) == 0 {
-		t.Error("want adopted, replaced and discarded pods, crashes and failovers")
+	fmt.Printf("workload=%s effects=%v\n", workload, s.Counts)
+	want(simulation.Prestart, fewPrestartSeeds, "adopted", "replaced", "discarded", "crashes", "failovers")
+	want(simulation.Controls, fewControlsSeeds, "failed_fast", "run_full", "matrix_full", "delayed_retries", "not_retried", "crashes", "failovers")
+	want(simulation.Controls, fewQuotaSeeds, "taskruns_over_quota", "pods_over_quota")
+	if !randomPlan(0).Registry {
+		want(simulation.Controls, fewQuotaSeeds, "persistentvolumeclaims_over_quota")
 	}
 }
 
@@ -468,7 +443,7 @@ func plans(t *testing.T) (all []simulation.Plan) {
 
 func TestSystematicFaultsDoNotChangeRunOutcomes(t *testing.T) {
 	onlyIf(t, plansEnv)
-	var s summary
+	var distinct []summary
 	kinds := map[string]int{}
 	traces := map[uint64]bool{}
 	for _, one := range simulateAll(t, plans(t)) {
@@ -478,10 +453,11 @@ func TestSystematicFaultsDoNotChangeRunOutcomes(t *testing.T) {
 		}
 		traces[one.Hash] = true
 		kinds[one.Kind]++
-		s.add(one)
+		distinct = append(distinct, one)
 	}
+	s := total(distinct)
 	if same := kinds["the same as another"]; same > 0 {
-		fmt.Printf("%d plans duplicate another plan's timeline and are not counted", same)
+		fmt.Printf("%d plans duplicate another plan's timeline and are not counted\n", same)
 	}
 	fmt.Printf("plans=%d crash=%d stale=%d unobserved=%d violations=%d\n", s.Plans, kinds["crash"], kinds["stale"], kinds["unobserved"], len(s.Violations))
 }

@@ -114,7 +114,7 @@ func TestPipelineRunTraceIncludesSpansOfChildRuns(t *testing.T) {
 	onlyIf(t)
 	collector, r := traced(t, "pipeline: a pipeline within")
 	all := spansOf(collector)
-	if got, want := len(collector.Named("taskrun")), len(r.Facts.Runs); got != want || want < 4 {
+	if got, want := len(collector.Named("taskrun")), len(r.Facts.TaskRuns); got != want || want < 4 {
 		t.Errorf("got %d TaskRun spans for %d TaskRuns, want one each and at least 4", got, want)
 	}
 	roots := 0
@@ -237,11 +237,11 @@ func TestMetricLabelsContainNoRunName(t *testing.T) {
 	for _, workload := range []string{"retries", "pipeline: retries", "quota refuses at first"} {
 		r := simulate(t, simulation.Plan{Seed: 1, Workload: workload})
 		scraped := strings.Join(slices.Collect(maps.Values(r.Facts.Metrics)), "\n")
-		if len(r.Facts.Runs) == 0 || !strings.Contains(scraped, "reconcile_trigger_total{") {
+		if len(r.Facts.TaskRuns) == 0 || !strings.Contains(scraped, "reconcile_trigger_total{") {
 			t.Fatalf("%s: no runs or no metrics", workload)
 		}
-		for uid, run := range r.Facts.Runs {
-			label := regexp.MustCompile(`\w+="[^"]*\b(` + regexp.QuoteMeta(run.Key.Name) + "|" + string(uid) + `)\b[^"]*"`)
+		for _, run := range r.Facts.TaskRuns {
+			label := regexp.MustCompile(`\w+="[^"]*\b(` + regexp.QuoteMeta(run.Key.Name) + "|" + string(run.UID) + `)\b[^"]*"`)
 			if found := label.FindString(scraped); found != "" {
 				t.Errorf("%s: label %s names the run %s", workload, found, run.Key)
 			}

@@ -5,12 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/test/simulation/apiserver"
 )
 
 // An outcome is the final state of a TaskRun.
@@ -59,7 +55,7 @@ func exceptions() []exception {
 func Compare(clean, faulty *Result) []Violation {
 	var found []Violation
 	want, got := clean.outcomes(), faulty.outcomes()
-	for _, key := range slices.SortedFunc(maps.Keys(want), byName) {
+	for _, key := range slices.Sorted(maps.Keys(want)) {
 		w, g := want[key], got[key]
 		if w == g || w.Gone && g.Gone {
 			continue
@@ -72,30 +68,15 @@ func Compare(clean, faulty *Result) []Violation {
 	return found
 }
 
-func byName(a, b types.NamespacedName) int {
-	if a.String() < b.String() {
-		return -1
-	}
-	return 1
-}
-
-func (r *Result) outcomes() map[types.NamespacedName]outcome {
-	ends := map[types.NamespacedName]outcome{}
-	created := map[types.NamespacedName]time.Time{}
-	for uid, run := range r.Facts.Runs {
-		if created[run.Key].After(run.Created) {
-			continue // keep the newest run of each name
-		}
-		created[run.Key] = run.Created
-		last := apiserver.As[crds.TaskRun](run.Last)
-		ends[run.Key] = outcome{
-			Reason: last.Succeeded().Reason, Gone: run.Deleted, Attempts: len(last.Status.RetriesStatus) + 1,
-			Pods: r.Facts.PodsCreated[uid], Claims: r.Facts.ClaimsCreated[uid],
-		}
+// outcomes returns the outcome of the newest TaskRun of each name.
+func (r *Result) outcomes() map[string]outcome {
+	ends := map[string]outcome{}
+	for _, run := range r.Facts.TaskRuns {
+		ends[run.String()] = outcome{run.state().Reason, run.Deleted, len(attemptsOf(run.taskRun())), len(run.Pods), run.claims}
 	}
 	for _, p := range r.Facts.PipelineRuns {
-		for _, name := range p.excusedTasks() {
-			ends[types.NamespacedName{Namespace: p.Key.Namespace, Name: p.Key.Name + "-" + name}] = outcome{Reason: notStarted}
+		for _, task := range p.excusedTasks() {
+			ends[p.String()+"-"+task] = outcome{Reason: notStarted}
 		}
 	}
 	return ends

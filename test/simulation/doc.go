@@ -31,10 +31,12 @@
 //
 //   - Add faults that affect one request or watch event to faults.go, faults that last for a
 //     period to disruption.go, and pod faults to kubelet/faults.go.
-//   - Add TaskRun specs to run_templates.go, and workloads to [Workloads].
+//   - Describe a run with the builders in manifest.go, and what users do with it with the actions in user.go.
+//     Add templates of runs to template_*.go, and workloads to workload_*.go.
 //   - A simulated API client must not start goroutines. Schedule its work on World.Agenda and
 //     write through Server.Actor, as the garbage collector in world.go does.
-//   - Add invariants to [Invariants], each with a test case in invariant_test.go that violates it.
+//   - Add invariants to [Invariants], each with a script in invariant_test.go that violates it. An invariant
+//     registers callbacks with the methods in monitor.go, and reads the [Run] and [Pod] records in [Facts].
 //   - To prove that an invariant detects a controller bug, add the bug to package mutation.
 //   - When the controller uses a new resource, add the resource to apiserver/resources.go.
 //     Otherwise every simulation fails.

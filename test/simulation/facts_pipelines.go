@@ -1,6 +1,9 @@
 package simulation
 
 import (
+	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -10,125 +13,131 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// A PipelineRun tracks a PipelineRun object, its expected outcome and its children.
-type PipelineRun struct {
-	Run
+// This file answers questions about a PipelineRun and its children.
 
-	Parent   *PipelineRun // nil unless the run is nested
-	Children map[types.UID]*Child
-
-	quotaRejections []quotaRejection
-
-	runVisibility
+// spec returns the resolved or embedded pipeline spec of a PipelineRun.
+func (r *Run) spec() crds.PipelineSpec {
+	return *cmp.Or(r.pipelineRun().Status.PipelineSpec, r.pipelineRun().Spec.PipelineSpec, &crds.PipelineSpec{})
 }
 
-// A Child is a TaskRun, CustomRun or nested PipelineRun that a PipelineRun created.
-type Child struct {
-	Key  types.NamespacedName
-	Task string // name of the pipeline task
-	Done bool   // completed or deleted
-	Late bool   // its create request was in flight when the PipelineRun completed
+func tasksOf(spec crds.PipelineSpec) []crds.PipelineTask {
+	return slices.Concat(spec.Tasks, spec.Finally)
+}
 
-	childVisibility
-	childHistory
+func hasName(name string) func(crds.PipelineTask) bool {
+	return func(t crds.PipelineTask) bool { return t.Name == name }
+}
+
+// taskNamed returns a task of the pipeline and its position, or -1. finally tasks come last.
+func taskNamed(spec crds.PipelineSpec, name string) (t crds.PipelineTask, position int) {
+	tasks := tasksOf(spec)
+	if position = slices.IndexFunc(tasks, hasName(name)); position >= 0 {
+		t = tasks[position]
+	}
+	return t, position
+}
+
+// isFinally reports whether the named task is a finally task of the PipelineRun.
+func (r *Run) isFinally(task string) bool {
+	return slices.ContainsFunc(r.spec().Finally, hasName(task))
+}
+
+// predecessorsOf returns the tasks that must complete before the given task starts.
+func predecessorsOf(spec crds.PipelineSpec, task string) (names []string) {
+	t, position := taskNamed(spec, task)
+	definition := text(t)
+	for _, other := range spec.Tasks {
+		if position >= len(spec.Tasks) || slices.Contains(t.RunAfter, other.Name) || strings.Contains(definition, "$(tasks."+other.Name+".") {
+			names = append(names, other.Name)
+		}
+	}
+	return names
+}
+
+// childrenOf returns the child runs of the given pipeline tasks.
+func (r *Run) childrenOf(tasks ...string) []*Run {
+	return filtered(r.children, func(c *Run) bool { return slices.Contains(tasks, c.task) })
+}
+
+// predecessors returns the siblings that must end before a child run starts.
+func (r *Run) predecessors() []*Run {
+	return r.parent.childrenOf(predecessorsOf(r.parent.spec(), r.task)...)
 }
 
 // childCounts counts the child runs of each task, except those that were deleted before the controller could observe them.
-func (p *PipelineRun) childCounts() map[string]int {
-	made := map[string]int{}
-	for _, c := range p.Children {
+func (r *Run) childCounts() map[string]int {
+	counts := map[string]int{}
+	for _, c := range r.children {
 		if !c.forgotten {
-			made[c.Task]++
+			counts[c.task]++
 		}
 	}
-	return made
+	return counts
 }
 
-// parent returns the PipelineRun that owns a run, or nil.
-func (f *Facts) parent(run *apiserver.Object) *PipelineRun {
-	if owner := metav1.GetControllerOf(run); owner != nil && owner.Kind == "PipelineRun" {
-		return f.PipelineRuns[owner.UID]
+// root returns the run that a user created: r itself or its outermost PipelineRun.
+func (r *Run) root() *Run {
+	for r.parent != nil {
+		r = r.parent
 	}
-	return nil
+	return r
 }
 
-func (f *Facts) seePipelineRun(e apiserver.Exchange) {
-	done := isDone[crds.PipelineRun]
-	if e.Before == nil {
-		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{},
-			runVisibility: runVisibility{shownTo: map[string]bool{}}}
-		if run.Parent != nil {
-			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // discard the expected outcome copied from the parent
-		}
-		f.PipelineRuns[e.After.GetUID()] = run
-	} else if run := f.PipelineRuns[e.Before.GetUID()]; run != nil {
-		if isController(e.Actor) && e.After != nil && run.Completed.IsZero() && done(e.After) {
-			f.forgetUnseenBy(run, e.Actor)
-		}
-		run.see(e, done)
-		run.remember()
-		run.writtenBy(e.Actor)
+// ignoredBy reports whether the onError of the run's task in the given PipelineRun applies to the run's failure.
+// It never applies to a failure to move workspace files.
+func (r *Run) ignoredBy(p *Run) bool {
+	t, _ := taskNamed(p.spec(), r.task)
+	return t.OnError == crds.PipelineTaskContinue && !crds.IsWorkspaceFailure(r.final.Reason)
+}
+
+// interruptedBy reports whether a PipelineRun may have been cancelled, stopped, deleted or timed out by time t.
+func (r *Run) interruptedBy(t time.Time) bool {
+	run := r.pipelineRun()
+	if r.Deleted && r.Completed.IsZero() || run.Spec.Status != "" {
+		return true
 	}
-	f.seeChild(e, done)
+	limits := run.Spec.Timeouts
+	if limits == nil || run.Status.StartTime == nil {
+		return false
+	}
+	expired := func(since *metav1.Time, limit *metav1.Duration) bool {
+		return since != nil && limit != nil && limit.Duration > 0 && t.Sub(since.Time) >= limit.Duration
+	}
+	forTasks := cmp.Or(limits.Tasks, limits.Pipeline)
+	if limits.Tasks == nil && limits.Pipeline != nil && limits.Finally != nil {
+		forTasks = duration(limits.Pipeline.Duration - limits.Finally.Duration)
+	}
+	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// seeChild tracks the children of PipelineRuns. It reads the task label only at creation, because faults may remove labels.
-func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool) {
-	if e.Before == nil {
-		if p := f.parent(e.After); p != nil {
-			p.writtenBy(e.Actor)
-			p.shownTo[e.Actor] = true
-			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
-			f.forgetUnseenBy(p, e.Actor)
-			p.Children[e.After.GetUID()] = &Child{
-				Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"],
-				childVisibility: childVisibility{by: e.Actor, responseLost: e.Lost, unlisted: e.Lost}, childHistory: childHistory{created: e.At},
-			}
-		}
+// sourcesOf returns the PipelineRuns, deleted or not, that have the name of the run that p reruns.
+func (f *Facts) sourcesOf(p *Run) []*Run {
+	key := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.pipelineRun().Annotations[crds.AnnotationRerunOf]}
+	return filtered(f.PipelineRuns, func(other *Run) bool { return other.Key == key })
+}
+
+// A workKey identifies what a child run executes: a task, or one combination of its matrix.
+type workKey struct{ task, params string }
+
+func (r *Run) workKey() workKey {
+	if r.resource == "taskruns" {
+		return workKey{r.task, text(r.taskRun().Spec.Params)}
+	}
+	return workKey{task: r.task}
+}
+
+// A quotaRejection records that a ResourceQuota rejected the creation of a PipelineRun's child run or PVC.
+type quotaRejection struct {
+	at   time.Time
+	name string
+}
+
+func (f *Facts) seeQuotaRejection(e apiserver.Exchange) {
+	if e.Owner == "" || !strings.Contains(e.Message, "exceeded quota") {
 		return
 	}
-	over := e.After == nil || done(e.After)
-	for _, p := range f.PipelineRuns {
-		if c := p.Children[e.Before.GetUID()]; c != nil {
-			if over && !c.Done {
-				p.childEnded(c, e)
-			}
-			c.Done = c.Done || over
-			c.noticed = c.noticed || e.After != nil
-			c.record(e)
-			if e.After == nil {
-				f.childDeleted(p, c)
-			}
-		}
+	f.Counts[e.Resource+"_over_quota"]++
+	if p := f.runs[e.Owner]; p != nil && e.Resource != "pods" {
+		p.quotaRejections = append(p.quotaRejections, quotaRejection{e.At, e.Key.Name})
 	}
-}
-
-// isDisturbed reports whether a fault or user action may have changed the outcome of a PipelineRun or of any run below it.
-func (f *Facts) isDisturbed(p *PipelineRun) bool {
-	troubled := len(p.Disturbances) > 0
-	for uid := range p.Children {
-		if within := f.PipelineRuns[uid]; within != nil {
-			troubled = troubled || within.Deleted || f.isDisturbed(within)
-			continue
-		}
-		child := f.leafRun(uid)
-		troubled = troubled || child.Deleted || len(child.Disturbances) > 0
-	}
-	return troubled
-}
-
-// allowanceOf returns how long a PipelineRun may take: its steps, one pod start per child, and delays from node faults.
-func (f *Facts) allowanceOf(p *PipelineRun) time.Duration {
-	own := p.Expect.Work
-	for _, n := range p.Expect.Runs {
-		own += time.Duration(n) * startOfPod
-	}
-	for uid := range p.Children {
-		if within := f.PipelineRuns[uid]; within != nil {
-			own += time.Duration(len(within.Children))*startOfPod + f.allowanceOf(within)
-			continue
-		}
-		own += f.leafRun(uid).lostTime()
-	}
-	return own
 }

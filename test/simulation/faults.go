@@ -20,6 +20,9 @@ import (
 
 var errModified = errors.New("the object has been modified; please apply your changes to the latest version and try again")
 
+// listLag is the number of resourceVersions by which a simulated stale list is out of date.
+const listLag = 20
+
 // A requestFault is a fault that affects a single request. To add one, add an entry to requestFaults.
 type requestFault struct {
 	kind   string
@@ -32,10 +35,13 @@ func requestFaults() []requestFault {
 	refuse := func(err *apierrors.StatusError) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
 		return just(apiserver.Verdict{Reject: err})
 	}
-	code := func(code int, reason metav1.StatusReason, message string) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
-		return refuse(statusError(code, reason, message))
-	}
-	return slices.Concat(corruptedLists(), transientPodRejections(), []requestFault{
+	return slices.Concat(corruptedLists(), []requestFault{
+		{"LimitRange", 0.02, createsPod, refuse(limitRange())},
+		{"another webhook is away", 0.02, createsPod, refuse(webhookUnavailable())},
+		{"another webhook's No", 0.02, createsPod, refuse(webhookDenied())},
+		{"no ServiceAccount", 0.02, createsPod, refuse(noServiceAccount())},
+		{"quota exceeded", 0.02, createsPod, refuse(quotaExceeded())},
+
 		{"410 on a continuation", 0.15, continues,
 			refuse(apierrors.NewResourceExpired("The provided continue parameter is too old to display a consistent list result."))},
 		{"410 when a watch opens", 0.03, opens, refuse(apierrors.NewResourceExpired("too old resource version"))},
@@ -50,11 +56,11 @@ func requestFaults() []requestFault {
 
 		{"429", 0.006, all, refuse(apierrors.NewTooManyRequests("the server is busy", 0))},
 		{"429 with Retry-After", 0.006, all, refuse(apierrors.NewTooManyRequests("the server is busy", 3))},
-		{"500", 0.005, all, code(500, metav1.StatusReasonInternalError, "Internal error occurred")},
-		{"502", 0.005, all, code(502, "", "bad gateway")},
-		{"503", 0.005, all, code(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down")},
-		{"504", 0.005, all, code(504, metav1.StatusReasonTimeout, "request did not complete within the allotted timeout")},
-		{"etcd changes its leader", 0.005, all, code(500, "", "etcdserver: leader changed")},
+		{"500", 0.005, all, refuse(internalError())},
+		{"502", 0.005, all, refuse(statusError(502, "", "bad gateway"))},
+		{"503", 0.005, all, refuse(shuttingDown())},
+		{"504", 0.005, all, refuse(statusError(504, metav1.StatusReasonTimeout, "request did not complete within the allotted timeout"))},
+		{"etcd changes its leader", 0.005, all, refuse(statusError(500, "", "etcdserver: leader changed"))},
 		{"conflict", 0.01, updates, func(_ schedule.Seed, r apiserver.Request) apiserver.Verdict {
 			return apiserver.Verdict{Reject: apierrors.NewConflict(metav1.SchemeGroupVersion.WithResource(r.Resource).GroupResource(), r.Key.Name, errModified)}
 		}},
@@ -71,20 +77,6 @@ func requestFaults() []requestFault {
 		{"killed after a write, its answer lost", 0.004, work, just(apiserver.Verdict{Kill: apiserver.BeforeResponse})},
 		{"killed after a write's answer", 0.004, work, just(apiserver.Verdict{Kill: apiserver.AfterResponse})},
 	})
-}
-
-// transientPodRejections returns faults that reject a single request to create a pod.
-func transientPodRejections() []requestFault {
-	refusals := map[string]*apierrors.StatusError{
-		"quota exceeded": quotaExceeded(), "LimitRange": limitRange(), "another webhook's No": webhookDenied(),
-		"another webhook is away": webhookUnavailable(), "no ServiceAccount": noServiceAccount(),
-	}
-	faults := make([]requestFault, 0, len(refusals))
-	for kind, err := range refusals {
-		faults = append(faults, requestFault{kind, 0.02, createsPod, just(apiserver.Verdict{Reject: err})})
-	}
-	slices.SortFunc(faults, func(a, b requestFault) int { return strings.Compare(a.kind, b.kind) })
-	return faults
 }
 
 // A corruptionFault corrupts one object in a list or a watch event.
@@ -164,6 +156,15 @@ func eventFaults() []eventFault {
 	}...)
 }
 
+func internalError() *apierrors.StatusError {
+	return statusError(500, metav1.StatusReasonInternalError, "Internal error occurred")
+}
+
+func shuttingDown() *apierrors.StatusError { return statusError(503, "", "apiserver is shutting down") }
+func etcdTimeout() *apierrors.StatusError {
+	return statusError(503, "", "etcdserver: request timed out")
+}
+
 // The following functions return the errors with which admission rejects a pod.
 
 func quotaExceeded() *apierrors.StatusError {
@@ -215,7 +216,9 @@ func work(r apiserver.Request) bool {
 	return r.IsWrite() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns", "customruns"}, r.Resource)
 }
 
-func createsPod(r apiserver.Request) bool { return r.Verb == "create" && r.Resource == "pods" }
+func listsOrWatches(r apiserver.Request) bool { return r.Verb == "list" || r.Verb == "watch" }
+func renewsLease(r apiserver.Request) bool    { return r.Verb == "update" && r.Resource == "leases" }
+func createsPod(r apiserver.Request) bool     { return r.Verb == "create" && r.Resource == "pods" }
 
 func statusError(code int, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	if reason == "" {

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
-	"html/template"
+	htmltemplate "html/template"
 	"io"
 	"math"
 	"slices"
@@ -84,7 +84,7 @@ func (r *Result) Report(commit string) (text string, html []byte) {
 // Page writes the report as a self-contained HTML page without scripts. It has a filter by run, and a column each for
 // the users, the API server, each replica and the kubelets.
 func (r *Result) Page(out io.Writer, commit string) error {
-	t, err := template.New("page").Parse(pageText)
+	t, err := htmltemplate.New("page").Parse(pageText)
 	if err != nil {
 		return fmt.Errorf("parse page.html: %w", err)
 	}
@@ -136,11 +136,10 @@ func (r *Result) lanes() []lane {
 func laneOf(actor string) string {
 	switch {
 	case isController(actor):
-		pod, _, _ := strings.Cut(actor, ".")
-		return pod
+		return replicaOf(actor)
 	case strings.HasPrefix(actor, "kubelet"):
 		return kubeletLane
-	case actor == "user" || actor == "foreign writer":
+	case actor == "user" || actor == foreignWriter:
 		return usersLane
 	default: // free-text lines and Kubernetes controllers share the API server's column
 		return serverLane

@@ -11,18 +11,10 @@ import (
 
 // interference assigns a latency to each request and watch event, and injects faults into some of them.
 type interference struct {
-	plan      Plan
-	draws     *faultDraws
-	terminate func(actor string) // sends SIGTERM to a controller process
-	now       func() uint64      // returns the server's resourceVersion
-	quick     bool               // deliver watch events with almost no latency
-
-	requests []requestFault
-	events   []eventFault
-
+	w          *World
+	requests   []requestFault
+	events     []eventFault
 	withholder *withholder
-	trace      *Trace // records the controller's writes; nil in simulations with random faults
-	ban        func(apiserver.Request) (string, *apiserver.Verdict)
 
 	mu     sync.Mutex
 	writes int           // number of run, pod and PVC writes received so far
@@ -30,17 +22,17 @@ type interference struct {
 	shown  chan struct{} // non-nil while the server returns outdated objects; closed when that period ends
 }
 
-func newInterference(p Plan, l *faultDraws) *interference {
-	return &interference{plan: p, draws: l, requests: requestFaults(), events: eventFaults()}
+func newInterference(w *World) *interference {
+	return &interference{w: w, requests: requestFaults(), events: eventFaults(), withholder: newWithholder(w.Plan, w.noteWithheldf)}
 }
 
 // Request returns the latency and the fault, if any, of a request.
 func (i *interference) Request(r apiserver.Request) apiserver.Verdict {
 	name := r.String()
 	v := i.requestFault(r, name)
-	v.Slow = i.draws.active
-	v.RequestDelay += i.plan.Seed.Between(300*time.Microsecond, 12*time.Millisecond, "there", name)
-	v.ResponseDelay += i.plan.Seed.Between(100*time.Microsecond, 4*time.Millisecond, "back", name)
+	v.Slow = i.w.draws.active
+	v.RequestDelay += i.w.Plan.Seed.Between(300*time.Microsecond, 12*time.Millisecond, "there", name)
+	v.ResponseDelay += i.w.Plan.Seed.Between(100*time.Microsecond, 4*time.Millisecond, "back", name)
 	return v
 }
 
@@ -48,19 +40,18 @@ func (i *interference) requestFault(r apiserver.Request, name string) apiserver.
 	if v, due := i.planned(r); due {
 		return v
 	}
-	if kind, v := i.ban(r); v != nil {
-		v.Fault = kind
-		return *v
+	if v, banned := i.w.banned(r); banned {
+		return v
 	}
 	for _, f := range i.requests {
-		if f.of(r) && i.draws.happens(f.kind, f.chance, name) {
-			v := f.with(i.plan.Seed, r)
+		if f.of(r) && i.w.draws.happens(f.kind, f.chance, name) {
+			v := f.with(i.w.Plan.Seed, r)
 			v.Fault = f.kind
 			return v
 		}
 	}
-	if work(r) && i.draws.happens("told to stop at a write", 0.003, name) {
-		i.terminate(r.Actor)
+	if work(r) && i.w.draws.happens("told to stop at a write", 0.003, name) {
+		i.w.Agenda.After(0, func() { i.w.terminate(r.Actor) })
 		return apiserver.Verdict{Fault: "told to stop at a write"}
 	}
 	return apiserver.Verdict{}
@@ -71,20 +62,20 @@ func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bo
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	// Lists of a concurrency group's runs are never made stale, because the controller requests a consistent read and depends on getting one.
-	if i.shown != nil && r.Resource == i.plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
+	if i.shown != nil && r.Resource == i.w.Plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
 		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
 	}
 	if !work(r) {
 		return v, false
 	}
 	i.writes++
-	if i.trace != nil {
-		i.trace.wrote(r, time.Now())
+	if i.w.trace != nil {
+		i.w.trace.wrote(r, time.Now())
 	}
-	if c := i.plan.Crash; c != nil && i.writes == c.Write {
+	if c := i.w.Plan.Crash; c != nil && i.writes == c.Write {
 		return apiserver.Verdict{Kill: c.When, Fault: "killed " + moment(c.When)}, true
 	}
-	if s := i.plan.StaleRestart; s != nil {
+	if s := i.w.Plan.StaleRestart; s != nil {
 		return i.staleLocked(*s)
 	}
 	return v, false
@@ -92,7 +83,7 @@ func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bo
 
 func (i *interference) staleLocked(s StaleRestart) (v apiserver.Verdict, due bool) {
 	if i.writes == s.Seen {
-		i.asOf = i.now()
+		i.asOf = i.w.Server.Version()
 	}
 	if i.writes != s.Lost {
 		return v, false
@@ -130,10 +121,10 @@ func (i *interference) Event(e apiserver.Event) apiserver.EventVerdict {
 		v = i.eventFault(e, watch+" event "+nth)
 	}
 	low, high := 200*time.Microsecond, 5*time.Millisecond
-	if i.quick {
+	if i.w.workload.quick {
 		low, high = time.Microsecond, 20*time.Microsecond
 	}
-	v.Delay += i.plan.Seed.Between(low, high, "told", watch, nth)
+	v.Delay += i.w.Plan.Seed.Between(low, high, "told", watch, nth)
 	return v
 }
 
@@ -142,14 +133,14 @@ func (i *interference) hold(resource string) {
 	i.mu.Lock()
 	shown := i.shown
 	i.mu.Unlock()
-	if shown != nil && resource == i.plan.StaleRestart.Resource {
+	if shown != nil && resource == i.w.Plan.StaleRestart.Resource {
 		<-shown
 	}
 }
 
 func (i *interference) eventFault(e apiserver.Event, name string) apiserver.EventVerdict {
 	for _, f := range i.events {
-		if f.of(e) && i.draws.happens(f.kind, f.chance, name) {
+		if f.of(e) && i.w.draws.happens(f.kind, f.chance, name) {
 			v := f.with
 			v.Fault = f.kind
 			return v

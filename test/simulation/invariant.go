@@ -1,26 +1,14 @@
 package simulation
 
-import (
-	"millrace/test/simulation/apiserver"
-	"millrace/test/simulation/kubelet"
-)
+import "slices"
 
 // An Invariant is a property that must hold under every fault. List a new invariant in Invariants, and test it in invariant_test.go.
 type Invariant struct {
 	ID          string
 	Description string
-	New         func(*Facts, report) Check
-}
 
-// report records a violation of an invariant.
-type report func(format string, args ...any)
-
-// A Check holds the callbacks with which an invariant observes one simulation. Any of them may be nil. They are never called concurrently.
-type Check struct {
-	OnExchange func(apiserver.Exchange)
-	OnEvent    func(apiserver.Event) // called when the server sends a watch event
-	OnStep     func(kubelet.StepStart)
-	OnEnd      func()
+	// check registers the callbacks that look for violations. It is called once, before the simulation starts.
+	check func(checker)
 }
 
 // Invariants returns the properties that every simulation checks. docs/contribute/reliability.md summarizes them.
@@ -28,15 +16,15 @@ func Invariants() []Invariant {
 	return []Invariant{
 		{"I1", "an attempt has at most one live pod and never adopts another run's pod", atMostOneLivePod},
 		{"I1b", "a retry gets no pod while the previous attempt's pod may still run, even on an unreachable node", noOverlappingAttempts},
-		{"I2", "every accepted run completes soon after the faults stop", combine(taskRunsComplete, pipelineRunsComplete)},
+		{"I2", "every accepted run completes soon after the faults stop", runsComplete},
 		{"I3", "a pod seen to start is never recreated, nor is its PVC; pipeline tasks run once, in dependency order",
 			combine(startedPodNotRecreated, usedPVCNotRecreated, tasksRunOnceInOrder)},
-		{"I4", "a status never regresses", combine(taskRunStatusMonotonic, pipelineRunStatusMonotonic)},
+		{"I4", "a status never regresses", combine(conditionIsFinal, taskRunStatusMonotonic, pipelineRunStatusMonotonic)},
 		{"I5", "a completed run gets no writes or new children; a PipelineRun completes after its tasks have completed or been cancelled",
-			combine(completedTaskRunIsFinal, pipelineRunCompletesLast)},
+			combine(completedRunIsFinal, completedTaskRunGetsNothing, pipelineRunCompletesLast)},
 		{"I6", "an idle controller writes nothing", noWritesWhenIdle},
 		{"I7", "caches converge to the server's state, and queues drain", cachesConverge},
-		{"I8", "only the leader writes, using UID or resourceVersion preconditions", writesAreGuarded},
+		{"I8", "only the leader writes, using UID or resourceVersion preconditions", combine(writesHavePreconditions, onlyLeaderWrites)},
 		{"I9", "a stopped process leaks no goroutines", shutdownIsClean},
 		{"I10", "cache and queue sizes are bounded by the number of objects", memoryIsBounded},
 		{"I11", "requests back off during an outage", backsOff},
@@ -80,33 +68,21 @@ func Invariants() []Invariant {
 	}
 }
 
-// combine merges several checks into one invariant.
-func combine(all ...func(*Facts, report) Check) func(*Facts, report) Check {
-	return func(f *Facts, report report) Check {
-		var joined Check
-		for _, one := range all {
-			part := one(f, report)
-			joined.OnExchange = inSequence(joined.OnExchange, part.OnExchange)
-			joined.OnEvent = inSequence(joined.OnEvent, part.OnEvent)
-			joined.OnStep = inSequence(joined.OnStep, part.OnStep)
-			if joined.OnEnd == nil {
-				joined.OnEnd = part.OnEnd
-			} else if part.OnEnd != nil {
-				joined.OnEnd = both(joined.OnEnd, part.OnEnd)
-			}
-		}
-		return joined
-	}
+// ShardedInvariants returns the invariants for sharded replicas, which have no leader and each cache only their own namespaces.
+func ShardedInvariants() []Invariant {
+	needsLeader := func(i Invariant) bool { return slices.Contains([]string{"I7", "I8", "I9b"}, i.ID) }
+	return append(slices.DeleteFunc(Invariants(), needsLeader),
+		Invariant{"I7s", "the caches of all replicas together have as many objects as the server, and the queues are empty", shardCachesConverge},
+		Invariant{"I8s", "only the shard that owns a namespace writes to it, using UID or resourceVersion preconditions",
+			combine(writesHavePreconditions, shardsWriteOwnNamespaces)},
+	)
 }
 
-// inSequence returns a function that calls first and then second. Either may be nil.
-func inSequence[T any](first, second func(T)) func(T) {
-	switch {
-	case first == nil:
-		return second
-	case second == nil:
-		return first
-	default:
-		return func(v T) { first(v); second(v) }
+// combine merges several checks into one invariant.
+func combine(checks ...func(checker)) func(checker) {
+	return func(c checker) {
+		for _, check := range checks {
+			check(c)
+		}
 	}
 }

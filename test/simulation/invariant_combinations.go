@@ -8,9 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/simulation/kubelet"
@@ -18,118 +15,73 @@ import (
 
 // noFalseSuccess checks invariant I29: a task that is reported as succeeded ran all its matrix combinations. It compares the user's spec with the
 // commands that kubelets started, so it shares no bookkeeping and no matrix code with the controller.
-func noFalseSuccess(f *Facts, report report) Check {
-	k := successCheck{Facts: f, report: report, records: podRecords{}, definitions: map[definitionKey]crds.PipelineSpec{}, runs: map[types.UID]*requestedRun{}}
-	return Check{OnStep: k.seeStep, OnExchange: func(e apiserver.Exchange) {
-		if !e.Committed() {
-			return
+func noFalseSuccess(c checker) {
+	k := successCheck{c, map[definitionKey]crds.PipelineSpec{}, map[*Run]crds.PipelineRunSpec{}, map[*Run]*Run{}}
+	c.onWrite("pipelines", func(e apiserver.Exchange) {
+		if !isController(e.Actor) {
+			k.definitions[definitionKey{e.Key.Namespace, "", e.Key.Name}] = apiserver.As[crds.Pipeline](e.After).Spec
 		}
-		k.records.see(e)
-		if e.After == nil {
-			return
+	})
+	c.onWrite("resolutionrequests", func(e apiserver.Exchange) {
+		request, pipeline := apiserver.As[crds.ResolutionRequest](e.After), crds.Pipeline{}
+		raw, err := base64.StdEncoding.DecodeString(request.Status.Data)
+		if !isController(e.Actor) && err == nil && json.Unmarshal(raw, &pipeline) == nil && pipeline.Kind == crds.KindPipeline {
+			k.definitions[definitionKey{e.Key.Namespace, request.Labels[crds.LabelResolver], request.Spec.Params[0].Value.StringVal}] = pipeline.Spec
 		}
-		k.seeRequest(e)
-		if p := f.parent(e.After); p != nil && e.Before == nil && isRunResource(e.Resource) {
-			k.checkStart(k.runs[p.Last.GetUID()], p.Children[e.After.GetUID()], e)
+	})
+	c.onWrite("pipelineruns", func(e apiserver.Exchange) {
+		if p := c.runs[e.After.GetUID()]; e.Before == nil && p.parent == nil {
+			k.submitted[p] = p.pipelineRun().Spec
+			for _, source := range filtered(c.sourcesOf(p), func(source *Run) bool { return !source.Deleted }) {
+				k.source[p] = source
+			}
 		}
-		if before, after, ok := pipelineRunUpdate(e); ok && !before.IsDone() && after.IsDone() {
-			k.checkCompletion(k.runs[after.UID], after)
-		}
-	}}
+	})
+	c.onChildCreated(k.checkStart)
+	c.onPipelineRunCompleted(k.checkCompletion)
 }
 
 type successCheck struct {
-	*Facts
+	checker
 
-	report      report
-	records     podRecords
-	definitions map[definitionKey]crds.PipelineSpec
-	runs        map[types.UID]*requestedRun
+	definitions map[definitionKey]crds.PipelineSpec // the Pipelines that users and resolvers have provided
+	submitted   map[*Run]crds.PipelineRunSpec       // the spec with which a user created each PipelineRun
+	source      map[*Run]*Run                       // the run that each rerun repeats
 }
 
 // A definitionKey identifies a Pipeline by its name, or by a resolver and its first param.
 type definitionKey struct{ namespace, resolver, name string }
 
-// A requestedRun holds a PipelineRun's spec as the user submitted it, and the step commands that have run for it.
-type requestedRun struct {
-	*PipelineRun
-
-	embedded *crds.PipelineSpec
-	ref      definitionKey
-	source   *requestedRun         // the run that this one reruns, or nil
-	commands map[string][][]string // arguments of the step commands that started, by pipeline task name
-}
-
-// seeRequest records the PipelineRuns and Pipelines that users and resolvers provide.
-func (k successCheck) seeRequest(e apiserver.Exchange) {
-	ns := e.Key.Namespace
-	switch {
-	case e.Resource == "pipelineruns" && e.Before == nil:
-		k.runs[e.After.GetUID()] = k.newRequestedRun(apiserver.As[crds.PipelineRun](e.After))
-	case isController(e.Actor):
-	case e.Resource == "pipelines":
-		k.definitions[definitionKey{ns, "", e.Key.Name}] = apiserver.As[crds.Pipeline](e.After).Spec
-	case e.Resource == "resolutionrequests":
-		request, pipeline := apiserver.As[crds.ResolutionRequest](e.After), crds.Pipeline{}
-		if raw, err := base64.StdEncoding.DecodeString(request.Status.Data); err == nil && json.Unmarshal(raw, &pipeline) == nil &&
-			pipeline.Kind == crds.KindPipeline {
-			k.definitions[definitionKey{ns, request.Labels[crds.LabelResolver], request.Spec.Params[0].Value.StringVal}] = pipeline.Spec
-		}
+// pipelineOf returns the pipeline that the user asked a PipelineRun to execute.
+func (k successCheck) pipelineOf(p *Run) crds.PipelineSpec {
+	if p.parent != nil { // a nested run's spec comes from the controller, not from a user
+		t, _ := taskNamed(k.pipelineOf(p.parent), p.task)
+		return *t.PipelineSpec
 	}
-}
-
-func (k successCheck) newRequestedRun(run *crds.PipelineRun) *requestedRun {
-	r := &requestedRun{PipelineRun: k.PipelineRuns[run.UID], embedded: run.Spec.PipelineSpec, commands: map[string][][]string{}}
-	if r.Parent != nil { // a nested run's spec comes from the controller, not from a user
-		tasks := k.tasksOf(k.runs[r.Parent.Last.GetUID()])
-		r.embedded = tasks[slices.IndexFunc(tasks, hasName(r.Parent.Children[run.UID].Task))].PipelineSpec
-		return r
+	if embedded := k.submitted[p].PipelineSpec; embedded != nil {
+		return *embedded
 	}
-	if ref := run.Spec.PipelineRef; ref != nil {
-		r.ref = definitionKey{run.Namespace, ref.Resolver, ref.Name}
-		if len(ref.Params) > 0 {
-			r.ref.name = ref.Params[0].Value.StringVal
-		}
+	ref := k.submitted[p].PipelineRef
+	key := definitionKey{p.Key.Namespace, ref.Resolver, ref.Name}
+	if len(ref.Params) > 0 {
+		key.name = ref.Params[0].Value.StringVal
 	}
-	source := types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]}
-	for _, other := range k.runs {
-		if other.Key == source && !other.Deleted {
-			r.source = other
-		}
-	}
-	return r
-}
-
-func hasName(name string) func(crds.PipelineTask) bool {
-	return func(t crds.PipelineTask) bool { return t.Name == name }
-}
-
-func (k successCheck) pipelineOf(r *requestedRun) crds.PipelineSpec {
-	if r.embedded != nil {
-		return *r.embedded
-	}
-	spec, known := k.definitions[r.ref]
+	spec, known := k.definitions[key]
 	if !known {
-		k.report("%s runs the Pipeline %v, which no user or resolver has provided", r.Key, r.ref)
+		k.reportf("%s runs the Pipeline %v, which no user or resolver has provided", p, key)
 	}
 	return spec
 }
 
-func (k successCheck) tasksOf(r *requestedRun) []crds.PipelineTask {
-	spec := k.pipelineOf(r)
-	return slices.Concat(spec.Tasks, spec.Finally)
-}
-
-// seeStep records a started step command under its pipeline task. For a nested pipeline, it also records it under each enclosing task.
-func (k successCheck) seeStep(s kubelet.StepStart) {
-	record := k.records[s.UID]
-	if record == nil || k.Runs[record.run] == nil {
-		return
+// commandsOf returns the commands that have started for the runs, and for the runs below them.
+func commandsOf(runs []*Run) (all []kubelet.StepStart) {
+	for _, run := range runs {
+		for _, pod := range run.Pods {
+			all = append(all, pod.commands...)
+		}
+		all = append(all, commandsOf(run.children)...)
 	}
-	for child, p := record.run, k.parent(k.Runs[record.run].Last); p != nil; child, p = p.Last.GetUID(), p.Parent {
-		commands, task := k.runs[p.Last.GetUID()].commands, p.Children[child].Task
-		commands[task] = append(commands[task], s.Words)
-	}
+	return all
 }
 
 // A combination maps each matrix param name to one value. A task without a matrix has a single, empty combination.
@@ -144,8 +96,7 @@ func combinations(t crds.PipelineTask) []combination {
 		var longer []combination
 		for _, c := range all {
 			for _, value := range p.Value.ArrayVal {
-				longer = append(longer, combination{p.Name: value})
-				maps.Copy(longer[len(longer)-1], c)
+				longer = append(longer, merged(c, combination{p.Name: value}))
 			}
 		}
 		all = longer
@@ -171,60 +122,57 @@ func (c combination) words(t crds.PipelineTask) (words []string) {
 }
 
 // ran reports whether a pod started the step for matrix combination c. For a rerun, pods of the original run count too.
-func (r *requestedRun) ran(t crds.PipelineTask, c combination) bool {
+func (k successCheck) ran(p *Run, t crds.PipelineTask, c combination) bool {
 	want := c.words(t)
-	return slices.ContainsFunc(r.commands[t.Name], func(words []string) bool {
-		return !slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(words, word) })
-	}) || r.source != nil && !r.isFinally(t.Name) && r.source.ran(t, c)
+	return slices.ContainsFunc(commandsOf(p.childrenOf(t.Name)), func(s kubelet.StepStart) bool {
+		return !slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(s.Words, word) })
+	}) || k.source[p] != nil && !p.isFinally(t.Name) && k.ran(k.source[p], t, c)
 }
 
 // failedVisibly reports whether a child run was created for matrix combination c and then failed or was deleted.
-func (k successCheck) failedVisibly(r *requestedRun, t crds.PipelineTask, c combination) bool {
-	for uid, child := range r.Children {
-		if child.Task != t.Name || !child.failed && !child.deleted {
-			continue
-		}
+func (k successCheck) failedVisibly(p *Run, t crds.PipelineTask, c combination) bool {
+	for _, child := range p.childrenOf(t.Name) {
 		given := combination{}
-		if run := k.Runs[uid]; run != nil {
-			for _, p := range apiserver.As[crds.TaskRun](run.Last).Spec.Params {
-				if _, ok := c[p.Name]; ok {
-					given[p.Name] = p.Value.StringVal
+		if child.resource == "taskruns" {
+			for _, param := range child.taskRun().Spec.Params {
+				if _, ok := c[param.Name]; ok {
+					given[param.Name] = param.Value.StringVal
 				}
 			}
 		}
-		if maps.Equal(given, c) {
+		if (child.final.failed || child.Deleted) && maps.Equal(given, c) {
 			return true
 		}
 	}
-	return r.source != nil && k.failedVisibly(r.source, t, c)
+	return k.source[p] != nil && k.failedVisibly(k.source[p], t, c)
 }
 
 // requireAllRan reports a violation if any matrix combination of the task never ran. The claim argument is included in the violation message.
 // If mayFail is true, a combination whose TaskRun failed counts as having run.
-func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFail bool, claim string) {
+func (k successCheck) requireAllRan(p *Run, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods
 	}
-	missing := slices.DeleteFunc(combinations(t), func(c combination) bool { return r.ran(t, c) || mayFail && k.failedVisibly(r, t, c) })
+	missing := slices.DeleteFunc(combinations(t), func(c combination) bool { return k.ran(p, t, c) || mayFail && k.failedVisibly(p, t, c) })
 	if len(missing) > 0 {
-		k.report("%s: %s, but these combinations of task %s never ran: %v", r.Key, claim, t.Name, missing)
+		k.reportf("%s: %s, but these combinations of task %s never ran: %v", p, claim, t.Name, missing)
 	}
 }
 
 // checkStart checks that the tasks on which a new child run depends have run all their matrix combinations.
-func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange) {
-	spec := k.pipelineOf(r)
-	if i := slices.IndexFunc(spec.Finally, hasName(c.Task)); i >= 0 {
-		k.checkResultsUsed(r, text(spec.Finally[i].Params), c.Key.Name+" gets its results")
-		if e.Resource == "taskruns" {
-			k.checkStatusesRead(r, spec.Finally[i], apiserver.As[crds.TaskRun](e.After))
+func (k successCheck) checkStart(_ apiserver.Exchange, p, child *Run) {
+	spec := k.pipelineOf(p)
+	if t, position := taskNamed(spec, child.task); position >= len(spec.Tasks) {
+		k.checkResultsUsed(p, text(t.Params), child.Key.Name+" gets its results")
+		if child.resource == "taskruns" {
+			k.checkStatusesRead(p, t, child.taskRun())
 		}
 		return
 	}
-	predecessors := predecessorsOf(spec, c.Task)
-	for _, t := range spec.Tasks {
-		if skipped := len(t.When) > 0 && len(r.commands[t.Name]) == 0; !skipped && slices.Contains(predecessors, t.Name) {
-			k.requireAllRan(r, t, t.OnError == crds.PipelineTaskContinue, "its dependent "+c.Key.Name+" starts")
+	for _, name := range predecessorsOf(spec, child.task) {
+		t, _ := taskNamed(spec, name)
+		if skipped := len(t.When) > 0 && len(commandsOf(p.childrenOf(name))) == 0; !skipped {
+			k.requireAllRan(p, t, t.OnError == crds.PipelineTaskContinue, "its dependent "+child.Key.Name+" starts")
 		}
 	}
 }
@@ -232,7 +180,7 @@ func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange
 var statusVariable = regexp.MustCompile(`^\$\(tasks\.(?:([^.]+)\.)?(?:status|reason)\)$`)
 
 // checkStatusesRead checks that a finally task receives the status Succeeded only for tasks that ran all their matrix combinations.
-func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTask, run *crds.TaskRun) {
+func (k successCheck) checkStatusesRead(p *Run, finally crds.PipelineTask, run *crds.TaskRun) {
 	for _, written := range finally.Params {
 		i := slices.IndexFunc(run.Spec.Params, func(p crds.Param) bool { return p.Name == written.Name })
 		variables, values := strings.Split(written.Value.StringVal, " "), strings.Split(run.Spec.Params[i].Value.StringVal, " ")
@@ -241,9 +189,9 @@ func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTa
 			if match == nil || value != succeeded {
 				continue
 			}
-			for _, t := range k.pipelineOf(r).Tasks {
+			for _, t := range k.pipelineOf(p).Tasks {
 				if match[1] == "" || match[1] == t.Name {
-					k.requireAllRan(r, t, false, run.Name+" reads "+variables[j]+" as Succeeded")
+					k.requireAllRan(p, t, false, run.Name+" reads "+variables[j]+" as Succeeded")
 				}
 			}
 		}
@@ -252,30 +200,31 @@ func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTa
 
 // checkResultsUsed reports a violation if the expression uses a result of a task that ran only part of its matrix. Failed combinations count as
 // having run, because Tekton also exposes the results of failed tasks.
-func (k successCheck) checkResultsUsed(r *requestedRun, expression, claim string) {
-	for _, t := range k.tasksOf(r) {
+func (k successCheck) checkResultsUsed(p *Run, expression, claim string) {
+	for _, t := range tasksOf(k.pipelineOf(p)) {
 		if strings.Contains(expression, "."+t.Name+".results.") {
-			k.requireAllRan(r, t, true, claim)
+			k.requireAllRan(p, t, true, claim)
 		}
 	}
 }
 
 // checkCompletion checks that a PipelineRun reports success, or a result, only if the tasks involved ran all their matrix combinations.
-func (k successCheck) checkCompletion(r *requestedRun, run *crds.PipelineRun) {
-	for _, result := range run.Status.Results {
-		for _, declared := range k.pipelineOf(r).Results {
+func (k successCheck) checkCompletion(p *Run) {
+	status := p.pipelineRun().Status
+	for _, result := range status.Results {
+		for _, declared := range k.pipelineOf(p).Results {
 			if declared.Name == result.Name {
-				k.checkResultsUsed(r, text(declared.Value), "the run has the result "+result.Name)
+				k.checkResultsUsed(p, text(declared.Value), "the run has the result "+result.Name)
 			}
 		}
 	}
-	if run.Succeeded().Status != corev1.ConditionTrue {
+	if p.state().failed {
 		return
 	}
-	for _, t := range k.tasksOf(r) {
-		skipped := slices.ContainsFunc(run.Status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == t.Name })
-		if !skipped || len(r.commands[t.Name]) > 0 {
-			k.requireAllRan(r, t, t.OnError == crds.PipelineTaskContinue, "the run succeeds")
+	for _, t := range tasksOf(k.pipelineOf(p)) {
+		skipped := slices.ContainsFunc(status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == t.Name })
+		if !skipped || len(commandsOf(p.childrenOf(t.Name))) > 0 {
+			k.requireAllRan(p, t, t.OnError == crds.PipelineTaskContinue, "the run succeeds")
 		}
 	}
 }

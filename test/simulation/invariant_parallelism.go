@@ -4,155 +4,132 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
-
-	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
-// slotsTaken counts the siblings of child run c that were unfinished at some point between the given time and the creation of c. It returns
-// one count for the whole PipelineRun and one for the pipeline task of c.
-func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) {
-	for _, other := range p.Children {
-		if other != c && !other.created.After(c.created) && other.unfinishedAfter(since) {
-			inRun++
-			if other.Task == c.Task {
-				inTask++
-			}
-		}
+// slotsTaken counts the siblings of a child run that were unfinished at some point between the given time and its creation. It returns
+// one count for the whole PipelineRun and one for the child's pipeline task.
+func (r *Run) slotsTaken(since time.Time) (inRun, inTask int) {
+	takes := func(other *Run) bool {
+		return other != r && !other.created.After(r.created) && other.unfinishedAfter(since)
 	}
-	return inRun, inTask
+	return count(r.parent.children, takes), count(r.parent.childrenOf(r.task), takes)
 }
 
 // withinParallelism checks invariant I27 whenever a child run is created: a PipelineRun or matrix must stay within its parallelism limit.
-func withinParallelism(f *Facts, report report) Check {
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		p, c := f.controlledChild(e)
-		if c == nil || e.Before != nil {
+func withinParallelism(c checker) {
+	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
+		if p.expect.Controls == nil {
 			return
 		}
-		check := func(what string, others, limit int, full *int) {
+		check := func(what string, others, limit int) {
 			switch {
 			case limit == 0:
 			case others >= limit:
-				report("%s is unfinished child %d of its %s, whose limit is %d", c.Key, others+1, what, limit)
+				c.reportf("%s is unfinished child %d of its %s, whose limit is %d", child, others+1, what, limit)
 			case others == limit-1:
-				*full++
+				c.Counts[what+"_full"]++
 			}
 		}
-		inRun, inTask := p.slotsTaken(c, c.created)
-		check("run", inRun, p.Expect.Controls.MaxParallel, &f.Controls.RunFull)
-		if c.Task == matrixTask {
-			check("matrix", inTask, p.Expect.Controls.MatrixMaxParallel, &f.Controls.MatrixFull)
+		inRun, inTask := child.slotsTaken(child.created)
+		check("run", inRun, p.expect.Controls.MaxParallel)
+		if child.task == matrixTask {
+			check("matrix", inTask, p.expect.Controls.MatrixMaxParallel)
 		}
-	}}
+	})
 }
 
 // noIdleSlot checks invariant I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This also verifies that a
 // nested pipeline inherits no limit. Invariants I2 and I16 detect a task that never starts.
-func noIdleSlot(f *Facts, report report) Check {
+func noIdleSlot(c checker) {
 	const maxDelay = 2 * time.Second
 	below := func(n, limit int) bool { return limit == 0 || n < limit }
-	return Check{OnEnd: func() {
-		for _, p := range f.controlledRuns() {
-			children, limits := p.orderedChildren(), p.Expect.Controls
-			for i, c := range children {
-				since := c.created.Add(-maxDelay)
-				if !f.recoveredBy(since) || children[0].created.After(since) || !p.readyAt(c.Task, since) || p.interruptedBy(c.created) || p.waitedForQuota(c) {
+	c.onEnd(func() {
+		for _, p := range filtered(c.PipelineRuns, func(p *Run) bool { return p.expect.Controls != nil }) {
+			for i, child := range p.children {
+				since, limits := child.created.Add(-maxDelay), p.expect.Controls
+				if !c.recoveredBy(since) || p.children[0].created.After(since) || !child.readyAt(since) || p.interruptedBy(child.created) ||
+					child.waitedForQuota() {
 					continue
 				}
-				if inRun, inTask := p.slotsTaken(c, since); below(inRun, limits.MaxParallel) && below(inTask, limits.MatrixMaxParallel) {
-					report("%s waited for over %s although a slot was free", c.Key, maxDelay)
+				if inRun, inTask := child.slotsTaken(since); below(inRun, limits.MaxParallel) && below(inTask, limits.MatrixMaxParallel) {
+					c.reportf("%s waited for over %s although a slot was free", child, maxDelay)
 				}
-				if j := slices.IndexFunc(children[:i], func(other *Child) bool { return f.overtook(p, other, c) }); j >= 0 {
-					report("%s started before %s, which is earlier in the pipeline", children[j].Key, c.Key)
+				if j := slices.IndexFunc(p.children[:i], func(other *Run) bool { return c.overtook(other, child) }); j >= 0 {
+					c.reportf("%s started before %s, which is earlier in the pipeline", p.children[j], child)
 				}
 			}
 		}
-	}}
+	})
 }
 
-// readyAt reports whether all tasks that the given task depends on had ended by time t.
-func (p *PipelineRun) readyAt(task string, t time.Time) bool {
-	predecessors := predecessorsOf(specOf(p), task)
-	for _, other := range p.Children {
-		if slices.Contains(predecessors, other.Task) && other.unfinishedAfter(t) {
-			return false
-		}
-	}
-	return true
+// readyAt reports whether all predecessors of a child run had ended by time t.
+func (r *Run) readyAt(t time.Time) bool {
+	return !slices.ContainsFunc(r.predecessors(), func(other *Run) bool { return other.unfinishedAfter(t) })
 }
 
-// overtook reports whether two child runs started out of order: c was ready and comes earlier in the pipeline, but the other run started before c.
-func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
-	before := first.created.Add(-promptly)
-	if !f.recoveredBy(before) || c.created.Sub(first.created) < promptly || !p.readyAt(c.Task, before) {
+// waitedForQuota reports whether the creation of a child run may have been delayed by the backoff after a ResourceQuota rejection.
+func (r *Run) waitedForQuota() bool {
+	const longestBackoff = 30 * time.Second
+	return slices.ContainsFunc(r.parent.quotaRejections, func(rejection quotaRejection) bool {
+		return !rejection.at.After(r.created) && r.created.Sub(rejection.at) < longestBackoff+promptly
+	})
+}
+
+// overtook reports whether two siblings started out of order: second was ready and comes earlier in the pipeline, but first started before it.
+func (f *Facts) overtook(first, second *Run) bool {
+	p, before := first.parent, first.created.Add(-promptly)
+	if !f.recoveredBy(before) || second.created.Sub(first.created) < promptly || !second.readyAt(before) {
 		return false
 	}
-	if first.Task == c.Task {
-		return c.Key.Name < first.Key.Name // matrix TaskRun names end in a one-digit index, so they sort in matrix order
+	if first.task == second.task {
+		return second.Key.Name < first.Key.Name // matrix TaskRun names end in a one-digit index, so they sort in matrix order
 	}
-	_, position := p.task(c.Task)
-	_, positionOfFirst := p.task(first.Task)
-	return position < positionOfFirst && (c.Task != matrixTask || p.Expect.Controls.MatrixMaxParallel == 0)
+	_, positionOfFirst := taskNamed(p.spec(), first.task)
+	_, positionOfSecond := taskNamed(p.spec(), second.task)
+	return positionOfSecond < positionOfFirst && (second.task != matrixTask || p.expect.Controls.MatrixMaxParallel == 0)
 }
 
-// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded, and only fail-fast stops it early.
-func wholeMatrices(f *Facts, report report) Check {
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		if p, c := f.controlledChild(e); c != nil && e.Before == nil {
-			f.checkUseOfMatrix(p, c, e, report)
-		}
-		before, after, ok := pipelineRunUpdate(e)
-		if !ok || before.IsDone() || !after.IsDone() {
+// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded, and only fail-fast stops it early. A task that uses the
+// results of a matrix gets one per combination.
+func wholeMatrices(c checker) {
+	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
+		if p.expect.Controls == nil {
 			return
 		}
-		p := f.PipelineRuns[after.UID]
-		switch missing := f.missingCombinations(p); {
-		case missing == 0:
-		case after.Succeeded().Status == corev1.ConditionTrue:
-			report("%s succeeds without %d combinations of its matrix", p.Key, missing)
-		case !p.Expect.Controls.FailFast && !p.interruptedBy(e.At) && f.onlyMatrixFailed(p):
-			report("%s does not fail fast, but a failed combination has kept %d others from starting", p.Key, missing)
+		if all, matrix := child.statusesSeen(); (all == succeeded || matrix == succeeded) && c.missingCombinations(p) > 0 && p.childCounts()[matrixTask] > 0 {
+			c.reportf("%s gets the statuses %s and %s although the matrix has only partly started", child, all, matrix)
 		}
-	}}
-}
-
-// checkUseOfMatrix checks that a new child run receives one result per matrix combination, and never the status Succeeded for a partly run matrix.
-func (f *Facts) checkUseOfMatrix(p *PipelineRun, c *Child, e apiserver.Exchange, report report) {
-	if all, matrix := statusesSeenBy(c, e); (all == succeeded || matrix == succeeded) && f.missingCombinations(p) > 0 && p.childCounts()[matrixTask] > 0 {
-		report("%s gets the statuses %s and %s although the matrix has only partly started", c.Key, all, matrix)
-	}
-	if c.Task != gatherTask {
-		return
-	}
-	if got, want := len(apiserver.As[crds.TaskRun](e.After).Spec.Params[0].Value.ArrayVal), p.Expect.Runs[matrixTask]; got != want {
-		report("%s gets %d results of a matrix of %d", c.Key, got, want)
-	}
+		if child.task != gatherTask {
+			return
+		}
+		if got, want := len(child.taskRun().Spec.Params[0].Value.ArrayVal), p.expect.Runs[matrixTask]; got != want {
+			c.reportf("%s gets %d results of a matrix of %d", child, got, want)
+		}
+	})
+	c.onPipelineRunCompleted(func(p *Run) {
+		failures := p.failures()
+		onlyMatrixFailed := len(failures) > 0 && !slices.ContainsFunc(failures, func(child *Run) bool { return child.task != matrixTask || child.Deleted })
+		switch missing := c.missingCombinations(p); {
+		case missing == 0:
+		case !p.state().failed:
+			c.reportf("%s succeeds without %d combinations of its matrix", p, missing)
+		case !p.failsFast() && !p.interruptedBy(p.Completed) && onlyMatrixFailed:
+			c.reportf("%s does not fail fast, but a failed combination has kept %d others from starting", p, missing)
+		}
+	})
 }
 
 // missingCombinations counts the matrix combinations that have no child run. For a rerun, it omits those that can be reused from the original run.
-func (f *Facts) missingCombinations(p *PipelineRun) int {
-	source := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.Last.GetAnnotations()[crds.AnnotationRerunOf]}
-	started := map[taskKey]bool{}
-	for _, run := range f.controlledRuns() {
-		for uid, c := range run.Children {
-			if c.Task == matrixTask && (run == p || run.Key == source && c.reusable(p)) {
-				started[f.workOf(run, uid)] = true
+func (f *Facts) missingCombinations(p *Run) int {
+	started := map[workKey]bool{}
+	for _, run := range append(f.sourcesOf(p), p) {
+		for _, child := range run.childrenOf(matrixTask) {
+			reusable := !child.final.failed || child.ignoredBy(p) && child.cancelled.IsZero()
+			if run.expect.Controls != nil && (run == p || reusable) {
+				started[child.workKey()] = true
 			}
 		}
 	}
-	return p.Expect.Runs[matrixTask] - len(started)
-}
-
-// reusable reports whether a rerun may reuse the outcome of c, a child of the original PipelineRun, instead of running it again.
-func (c *Child) reusable(rerun *PipelineRun) bool {
-	t, _ := rerun.task(c.Task)
-	return !c.failed || c.ignoredBy(t) && c.cancelled.IsZero()
-}
-
-func (f *Facts) onlyMatrixFailed(p *PipelineRun) bool {
-	failures := f.failures(p)
-	return len(failures) > 0 && !slices.ContainsFunc(failures, func(c *Child) bool { return c.Task != matrixTask || c.deleted })
+	return p.expect.Runs[matrixTask] - len(started)
 }

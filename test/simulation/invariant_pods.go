@@ -1,223 +1,182 @@
 package simulation
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
-// podRecord is the history of one pod in the API server. The pod's name identifies the attempt.
-type podRecord struct {
-	key         types.NamespacedName
-	run         types.UID
-	owned       bool                 // the run is still the pod's controller owner
-	live        bool                 // steps are unfinished, and the pod is not being deleted or stopped
-	started     bool                 // the kubelet has reported the start of the first step
-	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
-	inStatus    bool                 // the run's status records the start of a step
-}
-
-// podRecords tracks the pods of TaskRuns. A pod that was created ahead of its TaskRun is added when the TaskRun becomes its owner.
-type podRecords map[types.UID]*podRecord
-
-func (p podRecords) see(e apiserver.Exchange) {
-	if e.Resource != "pods" || !e.Committed() || isWaiting(e.After) {
-		return
-	}
-	if e.After == nil {
-		if record := p[e.Before.GetUID()]; record != nil {
-			record.live = false
-		}
-		return
-	}
-	pod := apiserver.As[corev1.Pod](e.After)
-	record := p[pod.UID]
-	if record == nil {
-		record = &podRecord{key: e.Key, live: true, deliveredTo: map[string]time.Time{}}
-		if owner := metav1.GetControllerOf(pod); owner != nil {
-			record.run = owner.UID
-		}
-		p[pod.UID] = record
-	}
-	owner := metav1.GetControllerOf(pod)
-	record.owned = owner != nil && owner.UID == record.run
-	record.live = pod.DeletionTimestamp == nil && !stopRequested(pod) && !stepsEnded(pod)
-	record.started = record.started || firstStepRan(pod)
-}
-
-// seeRunStatus marks the pods that have a started step in their TaskRun's status.
-func (p podRecords) seeRunStatus(e apiserver.Exchange) {
-	if e.Resource != "taskruns" || !e.Committed() || e.After == nil {
-		return
-	}
-	run := apiserver.As[crds.TaskRun](e.After)
-	for _, attempt := range append(slices.Clip(run.Status.RetriesStatus), run.Status) {
-		for _, step := range attempt.Steps {
-			if step.Running == nil && step.Terminated == nil {
-				continue
-			}
-			for _, record := range p.of(run.UID) {
-				record.inStatus = record.inStatus || record.key.Name == attempt.PodName
-			}
-		}
-	}
-}
-
-// seeEvent records which processes have received a watch event showing that a pod's first step started.
-func (p podRecords) seeEvent(e apiserver.Event) {
-	if record := p[e.Object.GetUID()]; record != nil && e.Watch.Resource == "pods" && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
-		record.deliveredTo[e.Watch.Actor] = cmp.Or(record.deliveredTo[e.Watch.Actor], time.Now())
-	}
-}
-
-// knownTo reports whether a watch event or the TaskRun's status has shown the controller process that the pod's first step started.
-// An event that arrives after the process has sent its request is too late.
-func (l *podRecord) knownTo(e apiserver.Exchange) bool {
-	at, delivered := l.deliveredTo[e.Actor]
-	return l.started && (delivered && !at.After(e.Sent) || l.inStatus)
-}
-
-// stopRequested reports whether activeDeadlineSeconds was lowered to make the kubelet stop the pod.
-func stopRequested(pod *corev1.Pod) bool {
-	return pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= 1
-}
-
-// stepsEnded reports whether all steps and regular sidecars have terminated. The kubelet stops native sidecars itself.
-func stepsEnded(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
-		return true
-	}
-	ended := 0
-	for _, s := range pod.Status.ContainerStatuses {
-		if s.State.Terminated != nil {
-			ended++
-		}
-	}
-	return ended > 0 && ended == len(pod.Spec.Containers)
-}
-
-// firstStepRan reports whether the first step has started. A container that was terminated without starting does not count.
-func firstStepRan(pod *corev1.Pod) bool {
-	for _, s := range pod.Status.ContainerStatuses {
-		if s.Name == pod.Spec.Containers[0].Name {
-			return s.State.Running != nil || s.State.Terminated != nil && !s.State.Terminated.StartedAt.IsZero()
-		}
-	}
-	return false
-}
-
-func (p podRecords) of(run types.UID) []*podRecord {
-	var uids []types.UID
-	for uid, record := range p {
-		if record.run == run {
-			uids = append(uids, uid)
-		}
-	}
-	slices.Sort(uids)
-	all := make([]*podRecord, len(uids))
-	for i, uid := range uids {
-		all[i] = p[uid]
-	}
-	return all
-}
-
-// createdFor reports whether the controller created an object of this resource in the API call, and returns the UID of the owning run. A TaskRun's
-// adoption of a prestarted pod also counts as a creation, so that the same invariants apply.
-func createdFor(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
-	if e.Resource != resource || !e.Committed() || e.Before != nil && !isAdoption(e) || !isController(e.Actor) || isWaiting(e.After) {
-		return "", false
-	}
-	for _, owner := range e.After.GetOwnerReferences() {
-		if owner.Controller != nil && *owner.Controller {
-			return owner.UID, true
-		}
-	}
-	return "", true
-}
-
-// podNameProblem returns an error message if the pod name belongs to neither the current nor an earlier attempt of the run, and "" otherwise.
-// Earlier attempts are accepted because a create request can arrive late.
-func (r *Run) podNameProblem(pod string) string {
-	if r == nil {
-		return "but its run does not exist"
-	}
-	run := apiserver.As[crds.TaskRun](r.Last)
-	for attempt := range len(run.Status.RetriesStatus) + 1 {
-		if pod == podName(run.Name, attempt) {
-			return ""
-		}
-	}
-	return fmt.Sprintf("but its run is only in attempt %d", len(run.Status.RetriesStatus))
-}
-
-// podName returns the name of an attempt's pod. Simulated names are short enough to need no truncation.
-func podName(run string, attempt int) string {
-	if attempt == 0 {
-		return run + "-pod"
-	}
-	return fmt.Sprint(run, "-pod-retry", attempt)
-}
+// earlierPods returns the pods that a TaskRun had before its newest one.
+func (r *Run) earlierPods() []*Pod { return r.Pods[:len(r.Pods)-1] }
 
 // atMostOneLivePod checks invariant I1: a TaskRun has at most one live pod across all attempts, and never reports another run's pod as its own.
-func atMostOneLivePod(_ *Facts, report report) Check {
-	records := podRecords{}
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		if run, ok := createdFor(e, "pods"); ok {
-			for _, other := range records.of(run) {
-				if other.live {
-					report("pod %s was created while pod %s of the same run was still live", e.Key, other.key)
-				}
-			}
+func atMostOneLivePod(c checker) {
+	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
+		for _, other := range filtered(run.earlierPods(), (*Pod).live) {
+			c.reportf("pod %s was created while pod %s of the same run was still live", pod, other)
 		}
-		records.see(e)
-		if e.Resource != "taskruns" || !isController(e.Actor) || !e.Committed() || e.After == nil {
-			return
+	})
+	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, _, after *crds.TaskRun) {
+		name := after.Status.PodName
+		if (name != "" || len(after.Status.Steps) > 0) && !slices.ContainsFunc(run.Pods, func(pod *Pod) bool { return pod.key.Name == name }) {
+			c.reportf("%s has status.podName %q, but has owned only the pods %s", run, name, run.Pods)
 		}
-		run := apiserver.As[crds.TaskRun](e.After)
-		if len(run.Status.Steps) == 0 && run.Status.PodName == "" {
-			return
+	})
+}
+
+// noOverlappingAttempts checks invariant I1b: a retry gets no pod while the previous pod may still run. Unlike I1, it counts a pod that is being
+// deleted or stopped, because such a pod keeps running on an unreachable node.
+func noOverlappingAttempts(c checker) {
+	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
+		if earlier := run.earlierPods(); len(earlier) > 0 && earlier[len(earlier)-1].mayRunSteps() {
+			c.reportf("%s is created although no kubelet has reported that %s stopped", pod, earlier[len(earlier)-1])
 		}
-		for _, record := range records {
-			if record.run == run.UID && record.key.Name == run.Status.PodName {
-				return
-			}
-		}
-		report("%s has status.podName %q, but never owned that pod", e.Key, run.Status.PodName)
-	}}
+	})
+}
+
+// mayRunSteps reports whether a pod is scheduled to a node, has unfinished steps and has no failed step.
+func (p *Pod) mayRunSteps() bool {
+	steps := stepStatuses(p.last)
+	ended := filtered(steps, func(s corev1.ContainerStatus) bool { return s.State.Terminated != nil })
+	failed := slices.ContainsFunc(ended, func(s corev1.ContainerStatus) bool { return s.State.Terminated.ExitCode != 0 })
+	return !p.deleted && p.last.Spec.NodeName != "" && !stepsEnded(p.last) && !failed && (len(steps) == 0 || len(ended) < len(steps))
 }
 
 // startedPodNotRecreated checks part of invariant I3: a pod whose first step has started is never recreated. It applies only if a watch event or the
 // run's status showed that start to the controller. See docs/contribute/decisions.md.
-func startedPodNotRecreated(f *Facts, report report) Check {
-	records := podRecords{}
-	return Check{
-		OnExchange: func(e apiserver.Exchange) {
-			if run, ok := createdFor(e, "pods"); ok {
-				if why := f.Runs[run].podNameProblem(e.Key.Name); why != "" {
-					report("pod %s was created, %s", e.Key, why)
-				}
-				for _, earlier := range records.of(run) {
-					if earlier.key != e.Key {
-						continue // this pod belongs to a different attempt of the run
-					}
-					if earlier.knownTo(e) {
-						report("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",
-							e.Key, e.Actor, !earlier.deliveredTo[e.Actor].IsZero(), earlier.inStatus)
-						break
-					}
-				}
+func startedPodNotRecreated(c checker) {
+	c.on(givesPodToRun, func(e apiserver.Exchange) {
+		if c.podsByUID[e.After.GetUID()].run == nil {
+			c.reportf("pod %s was created, but no existing TaskRun owns it", e.Key)
+		}
+	})
+	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
+		if run.attemptOf(pod) < 0 { // an earlier attempt is accepted, because a create request can arrive late
+			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
+		}
+		for _, earlier := range run.earlierPods() {
+			if earlier.key == pod.key && earlier.startKnownTo(e) {
+				c.reportf("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",
+					pod, e.Actor, !earlier.deliveredTo[e.Actor].IsZero(), earlier.inStatus)
+				return
 			}
-			records.see(e)
-			records.seeRunStatus(e)
-		},
-		OnEvent: records.seeEvent,
+		}
+	})
+}
+
+// attemptOf returns the attempt of a TaskRun that the pod is named for, or -1 if the run has had no such attempt.
+func (r *Run) attemptOf(pod *Pod) int {
+	for attempt := range attemptsOf(r.taskRun()) {
+		if pod.key.Name == podName(r.Key.Name, attempt) {
+			return attempt
+		}
 	}
+	return -1
+}
+
+// usedPVCNotRecreated checks part of invariant I3: a retry must find the data that earlier attempts left in the workspace. A PVC that is deleted
+// before any step has started is empty, so the controller may recreate it.
+func usedPVCNotRecreated(c checker) {
+	names := map[*Run]map[string]bool{} // the PVCs created for each TaskRun
+	c.on(pvcCreated, func(e apiserver.Exchange) {
+		run := c.ownerOf(e.After)
+		if run == nil {
+			c.reportf("PVC %s was created for a run that does not exist", e.Key)
+		}
+		if run == nil || run.resource != "taskruns" {
+			return
+		}
+		if names[run][e.Key.Name] && slices.ContainsFunc(run.Pods, func(pod *Pod) bool { return pod.startKnownTo(e) }) {
+			c.reportf("PVC %s was recreated after a step of its run had started", e.Key)
+		}
+		names[run] = merged(names[run], map[string]bool{e.Key.Name: true})
+		templates := count(run.taskRun().Spec.Workspaces, func(w crds.WorkspaceBinding) bool { return w.VolumeClaimTemplate != nil })
+		if len(names[run]) > templates {
+			c.reportf("%s is PVC number %d of a run that has only %d volumeClaimTemplates", e.Key, len(names[run]), templates)
+		}
+	})
+	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
+		for _, v := range pod.last.Spec.Volumes {
+			if claim := v.PersistentVolumeClaim; claim != nil && !names[run][claim.ClaimName] && !bindsPVC(run.taskRun(), claim.ClaimName) {
+				c.reportf("pod %s was created before its PVC %s", pod, claim.ClaimName)
+			}
+		}
+	})
+}
+
+// bindsPVC reports whether a workspace of the TaskRun names the PVC, so that the controller need not create it.
+func bindsPVC(run *crds.TaskRun, name string) bool {
+	return slices.ContainsFunc(run.Spec.Workspaces, func(w crds.WorkspaceBinding) bool {
+		return w.PersistentVolumeClaim != nil && w.PersistentVolumeClaim.ClaimName == name
+	})
+}
+
+// completedRunPodStops checks invariant I5b: at the end of the simulation, no completed run has a running pod.
+func completedRunPodStops(c checker) {
+	c.onEnd(func() {
+		for _, pod := range c.pods {
+			if run := pod.run; run != nil && !run.Completed.IsZero() && !run.Deleted && pod.live() && pod.owned() {
+				c.reportf("%s has completed, but its pod %s is still running", run, pod)
+			}
+		}
+	})
+}
+
+// podLogsAreKept checks invariant I5c: the controller deletes a started pod only on cancellation or timeout, so users can read the logs of failed
+// runs. The check waits until the simulation ends, because the controller deletes the pod before marking the run as cancelled or timed out.
+func podLogsAreKept(c checker) {
+	c.onExchange(func(e apiserver.Exchange) {
+		if e.Resource != "pods" || e.Verb != "delete" || !workWritten(e) || !firstStepRan(apiserver.As[corev1.Pod](e.Before)) {
+			return
+		}
+		run, pod := c.ownerOf(e.Before), c.podsByUID[e.Before.GetUID()]
+		c.onEnd(func() {
+			if run != nil && run.resource == "taskruns" && !run.Deleted && !run.wasStoppedIn(pod) {
+				c.reportf("started pod %s was deleted without a cancellation or timeout by %s; its run %s", pod, e.Request, run.progress())
+			}
+		})
+	})
+}
+
+// wasStoppedIn reports whether the attempt that used this pod was cancelled or timed out.
+func (r *Run) wasStoppedIn(pod *Pod) bool {
+	attempt := r.attemptOf(pod)
+	if attempt < 0 {
+		return false
+	}
+	c := conditionOf(attemptsOf(r.taskRun())[attempt])
+	return c.Reason == cancelled || outcomeOf(c) == timedOut
+}
+
+// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times
+// out, it must keep waiting, or fail with a message that quotes a permanent rejection. Invariant I2 detects a run that waits forever.
+func rejectionsAreAwaitedOrReported(c checker) {
+	rejected := map[types.NamespacedName]string{} // the last pod creation error of each run that has no pod
+	pods := map[types.NamespacedName]int{}        // number of existing pods, with an entry for each run that ever had one
+	c.onExchange(func(e apiserver.Exchange) {
+		switch run := runOf(e.Request); {
+		case podCreated(e):
+			pods[run]++
+			delete(rejected, run)
+		case e.Resource == "pods" && e.Committed() && e.After == nil:
+			pods[run]--
+		case createsPod(e.Request) && pods[run] == 0 && containsAny(e.Message, slices.Concat(awaitedRejections(), finalRejections())):
+			rejected[run] = e.Message
+		}
+	})
+	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
+		_, hadPod := pods[run.Key]
+		switch reason := after.Succeeded().Reason; {
+		case rejected[run.Key] == "" || before.IsDone() || !after.IsDone() || failedForRejection(after.Succeeded()):
+		case reason == cancelled || reason == timedOut:
+		case hadPod && after.IsSuccessful(): // an earlier pod of this run succeeded, and its watch event arrived late
+		case reason == string(crds.TaskRunReasonPodDeleted): // an earlier pod had started and was deleted
+		default:
+			c.reportf("%s %s, but its only problem was this rejection of its pod: %s", run, run.progress(), rejected[run.Key])
+		}
+	})
 }

@@ -5,92 +5,62 @@ import (
 	"maps"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
-// A taskKey identifies a task, or one combination of its matrix.
-type taskKey struct{ task, params string }
-
 // reusedOnce checks invariant I19: a rerun reuses the original run's PVC, and does not repeat a task that already succeeded unless the rerun's status
 // says that the task is repeated.
-func reusedOnce(f *Facts, report report) Check {
-	done := map[types.UID]map[taskKey]bool{} // maps a rerun's UID to the tasks that had succeeded in the original run
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		if _, run, ok := pipelineRunUpdate(e); ok {
-			reuses := run.Status.Annotations["millrace.dev/origin"] != ""
-			if run.Labels[labelCopy] != "" && (reuses || run.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
-				report("%s is a copy of a rerun and does not run every task", e.Key)
-			}
-			if reuses && done[run.UID] == nil {
-				done[run.UID] = f.succeededWork(types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]}, done)
-			}
+func reusedOnce(c checker) {
+	reusable := map[*Run]map[workKey]bool{} // for each rerun, the work that had succeeded in the original run
+	c.onPipelineRunUpdate(func(p *Run, _, after *crds.PipelineRun) {
+		reuses := after.Status.Annotations["millrace.dev/origin"] != ""
+		if after.Labels[labelCopy] != "" && (reuses || after.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
+			c.reportf("%s is a copy of a rerun and does not run every task: %s", p, p.state())
 		}
-		for _, resource := range []string{"taskruns", "pipelineruns", "customruns"} {
-			if parent, ok := createdFor(e, resource); ok && len(done[parent]) > 0 {
-				p := f.PipelineRuns[parent]
-				if w := f.workOf(p, e.After.GetUID()); done[parent][w] && !announces(p, w.task) {
-					report("%s repeats a succeeded task, but the rerun's status does not report that", e.Key)
-				}
-			}
+		if reuses && reusable[p] == nil {
+			reusable[p] = succeededWork(c.sourcesOf(p), reusable)
 		}
-		if owner, ok := createdFor(e, "persistentvolumeclaims"); ok && len(done[owner]) > 0 {
-			report("%s replaces the PVC of the original run", e.Key)
+	})
+	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
+		if reusable[p][child.workKey()] && !p.announcesRepeatOf(child.task) {
+			c.reportf("%s repeats a succeeded task, but the rerun's status does not report that", child)
 		}
-	}}
+	})
+	c.on(pvcCreated, func(e apiserver.Exchange) {
+		if len(reusable[c.ownerOf(e.After)]) > 0 {
+			c.reportf("%s replaces the PVC of the original run", e.Key)
+		}
+	})
 }
 
-// announces reports whether the status of a rerun tells the user that the task will run again.
-func announces(p *PipelineRun, task string) bool {
+// announcesRepeatOf reports whether the status of a rerun tells the user that the task will run again.
+func (r *Run) announcesRepeatOf(task string) bool {
 	type repeat struct {
 		Task string `json:"task"`
 	}
 	var repeats []repeat
-	_ = json.Unmarshal([]byte(apiserver.As[crds.PipelineRun](p.Last).Status.Annotations["millrace.dev/repeated"]), &repeats)
+	_ = json.Unmarshal([]byte(r.pipelineRun().Status.Annotations["millrace.dev/repeated"]), &repeats)
 	return slices.Contains(repeats, repeat{task})
 }
 
-// succeededWork returns the tasks that a PipelineRun completed successfully or reused, even if their TaskRuns are deleted.
-func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[taskKey]bool) map[taskKey]bool {
-	all := map[taskKey]bool{}
-	for uid, p := range f.PipelineRuns {
-		if p.Key != key {
-			continue
-		}
-		maps.Copy(all, done[uid])
-		maps.DeleteFunc(all, func(w taskKey, _ bool) bool { return announces(p, w.task) })
-		for child, c := range p.Children {
-			if !c.forgotten && f.hasSucceededWork(child) {
-				all[f.workOf(p, child)] = true
-			}
+// succeededWork returns the work that the PipelineRuns completed successfully or reused, even if their TaskRuns are deleted.
+func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workKey]bool {
+	all := map[workKey]bool{}
+	for _, p := range sources {
+		maps.Copy(all, reusable[p])
+		maps.DeleteFunc(all, func(w workKey, _ bool) bool { return p.announcesRepeatOf(w.task) })
+		for _, child := range filtered(p.children, (*Run).hasSucceededWork) {
+			all[child.workKey()] = true
 		}
 	}
 	return all
 }
 
-// hasSucceededWork reports whether uid identifies a succeeded TaskRun, or a nested PipelineRun that contains one.
-func (f *Facts) hasSucceededWork(uid types.UID) bool {
-	p := f.PipelineRuns[uid]
-	if run := f.customRuns[uid]; run != nil {
-		return apiserver.As[crds.CustomRun](run.Last).Succeeded().Reason == succeeded
+// hasSucceededWork reports whether a child run has succeeded, or is a nested PipelineRun that contains one that has.
+func (r *Run) hasSucceededWork() bool {
+	if r.resource == "pipelineruns" {
+		return !r.forgotten && slices.ContainsFunc(r.children, (*Run).hasSucceededWork)
 	}
-	if p == nil {
-		return apiserver.As[crds.TaskRun](f.Runs[uid].Last).Succeeded().Reason == succeeded
-	}
-	for child, c := range p.Children {
-		if !c.forgotten && f.hasSucceededWork(child) {
-			return true
-		}
-	}
-	return false
-}
-
-func (f *Facts) workOf(p *PipelineRun, child types.UID) taskKey {
-	w := taskKey{task: p.Children[child].Task}
-	if run := f.Runs[child]; run != nil {
-		w.params = text(apiserver.As[crds.TaskRun](run.Last).Spec.Params)
-	}
-	return w
+	return !r.forgotten && r.state().Reason == succeeded
 }

@@ -6,37 +6,49 @@ import (
 	"strconv"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/simulation/kubelet"
 )
 
-// retryPolicyOf returns the retry policy that the workload expects for a TaskRun, if it specifies one.
-func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
-	if run := f.Runs[uid]; run != nil && run.Expect.Controls != nil {
-		return run.Expect.Controls.Retry, true
-	}
-	return RetryPolicy{}, false
+// retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
+//
+// The exception is an attempt that fails because its pod has lost its owner reference. The controller may not stop that pod, so a retry could
+// run beside it.
+func retriesListedCauses(c checker) {
+	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
+		if run.expect.Controls == nil {
+			return
+		}
+		policy := run.expect.Controls.Retry
+		switch attempt, retried := retriedAttempt(before, after); {
+		case retried:
+			if causes := causesOf(attempt); before.IsCancelled() || !policy.retries(causes...) {
+				c.reportf("%s is retried after %q; it retries on %q, and is cancelled: %t", run, causes, policy.On, before.IsCancelled())
+			}
+		case !before.IsDone() && after.IsFailed() && len(before.Status.RetriesStatus) < after.Spec.Retries && !after.IsCancelled():
+			orphaned := after.Succeeded().Reason == string(crds.TaskRunReasonPodCreationFailed) &&
+				slices.ContainsFunc(run.Pods, func(pod *Pod) bool { return pod.key == podOf(run.last) && !pod.owned() })
+			if causes := causesOf(after.Status); policy.retries(causes...) && !orphaned {
+				c.reportf("%s is not retried after %q; it retries on %q", run, causes, policy.On)
+			}
+			c.Counts["not_retried"]++
+		}
+	})
 }
 
 // causesOf returns the retry policy entries that would match a failed attempt: its reason and the exit code of its failed step. PodEvicted also
 // matches pod deletion, node shutdown and node reboot.
 func causesOf(attempt crds.TaskRunStatus) []string {
-	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+	c := conditionOf(attempt)
 	causes := []string{c.Reason}
 	rebooted := slices.ContainsFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.Reason == "Unknown" })
-	if rebooted || containsAny(c.Message, []string{"DeletionByPodGC", kubelet.ShuttingDown}) {
+	if rebooted || c.Reason == string(crds.TaskRunReasonPodDeleted) || containsAny(c.Message, []string{"DeletionByPodGC", kubelet.ShuttingDown}) {
 		causes = append(causes, string(crds.TaskRunReasonPodEvicted))
 	}
-	switch c.Reason {
-	case string(crds.TaskRunReasonPodDeleted):
-		return append(causes, string(crds.TaskRunReasonPodEvicted))
-	case failed:
-		if i := slices.IndexFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.ExitCode != 0 }); i >= 0 {
-			return append(causes, strconv.Itoa(int(attempt.Steps[i].Terminated.ExitCode)))
-		}
+	i := slices.IndexFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.ExitCode != 0 })
+	if c.Reason == failed && i >= 0 {
+		causes = append(causes, strconv.Itoa(int(attempt.Steps[i].Terminated.ExitCode)))
 	}
 	return causes
 }
@@ -66,38 +78,8 @@ func holdsAttempt(run *crds.TaskRun) bool {
 	return held
 }
 
-// retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
-//
-// The exception is an attempt that fails because its pod has lost its owner reference. The controller may not stop that pod, so a retry could
-// run beside it.
-func retriesListedCauses(f *Facts, report report) Check {
-	records := podRecords{}
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		records.see(e)
-		before, after, ok := taskRunUpdate(e)
-		if !ok {
-			return
-		}
-		policy, ok := f.retryPolicyOf(after.UID)
-		if !ok {
-			return
-		}
-		attempt, retried := retriedAttempt(before, after)
-		switch n := len(before.Status.RetriesStatus); {
-		case retried:
-			if causes := causesOf(attempt); before.IsCancelled() || !policy.retries(causes...) {
-				report("%s is retried after %q; it retries on %q, and is cancelled: %t", e.Key, causes, policy.On, before.IsCancelled())
-			}
-		case !before.IsDone() && stateOf(e.Resource, e.After).failed && n < after.Spec.Retries && !after.IsCancelled():
-			orphaned := after.Succeeded().Reason == string(crds.TaskRunReasonPodCreationFailed) &&
-				slices.ContainsFunc(records.of(after.UID), func(pod *podRecord) bool { return pod.key == podOf(e.After) && !pod.owned })
-			if causes := causesOf(after.Status); policy.retries(causes...) && !orphaned {
-				report("%s is not retried after %q; it retries on %q", e.Key, causes, policy.On)
-			}
-			f.Controls.NotRetried++
-		}
-	}}
-}
+// backoffPrecision allows for timestamps in whole seconds, and for the latency of a write.
+const backoffPrecision = 1500 * time.Millisecond
 
 // A backoff is the wait before the current attempt of a TaskRun.
 type backoff struct {
@@ -107,68 +89,65 @@ type backoff struct {
 }
 
 // retriesAfterBackoff checks invariant I28b: a retry starts when its backoff ends. Timestamps have whole seconds, so a retry may be a second early.
-func retriesAfterBackoff(f *Facts, report report) Check {
-	waits := map[types.UID]*backoff{}
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		if uid, ok := createdFor(e, "pods"); ok && waits[uid] != nil && e.Key == podOf(f.Runs[uid].Last) {
-			f.checkStartOfRetry(e, f.Runs[uid], waits[uid].due, report)
-			delete(waits, uid)
+func retriesAfterBackoff(c checker) {
+	waits := map[*Run]*backoff{}
+	c.onWrite("taskruns", func(e apiserver.Exchange) {
+		run := c.runs[e.After.GetUID()]
+		if wait := c.backoffStartedBy(e, run); wait != nil {
+			waits[run] = wait
 		}
-		if e.Resource != "taskruns" || !e.Committed() || e.Before == nil || e.After == nil {
+		if wait := waits[run]; wait != nil {
+			c.checkBackoff(e, run, wait)
+		}
+	})
+	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
+		wait := waits[run]
+		if wait == nil || pod.key != podOf(run.last) {
 			return
 		}
-		before, after := apiserver.As[crds.TaskRun](e.Before), apiserver.As[crds.TaskRun](e.After)
-		policy, _ := f.retryPolicyOf(after.UID)
-		if attempt, retried := retriedAttempt(before, after); retried && !holdsAttempt(before) && policy.Backoff > 0 {
-			n := len(before.Status.RetriesStatus)
-			waits[after.UID] = &backoff{due: e.Sent.Add(policy.Backoff << n), shown: shownAttempt(crds.TaskRunStatus{})}
-			if holdsAttempt(after) {
-				waits[after.UID].shown = shownAttempt(attempt)
-			}
-			if !f.recoveredBy(e.Sent) { // a fault may have delayed the write
-				waits[after.UID].due = earlier(e.Sent, attempt.CompletionTime.Time).Add(policy.Backoff << n)
-			}
+		delete(waits, run)
+		c.Counts["delayed_retries"]++
+		mayBeLate := !c.recoveredBy(wait.due) || run.taskRun().Annotations[crds.AnnotationConcurrencyGroup] != "" || run.isDisturbed()
+		if late := e.At.Sub(wait.due); late < -backoffPrecision || late > backoffPrecision && !mayBeLate {
+			c.reportf("%s is created %s after the end of the backoff, want at most ±%s", pod, late, backoffPrecision)
 		}
-		if wait := waits[after.UID]; wait != nil {
-			wait.check(f, e, after, report)
-		}
-	}}
+	})
+}
+
+// backoffStartedBy returns the backoff that the write of a TaskRun starts, or nil.
+func (f *Facts) backoffStartedBy(e apiserver.Exchange, run *Run) *backoff {
+	if e.Before == nil || run.expect.Controls == nil || run.expect.Controls.Retry.Backoff == 0 {
+		return nil
+	}
+	before, after := apiserver.As[crds.TaskRun](e.Before), run.taskRun()
+	attempt, retried := retriedAttempt(before, after)
+	if !retried || holdsAttempt(before) {
+		return nil
+	}
+	start, shown := e.Sent, crds.TaskRunStatus{}
+	if !f.recoveredBy(start) && attempt.CompletionTime.Time.Before(start) { // a fault may have delayed the write
+		start = attempt.CompletionTime.Time
+	}
+	if holdsAttempt(after) {
+		shown = attempt
+	}
+	return &backoff{due: start.Add(run.expect.Controls.Retry.Backoff << len(before.Status.RetriesStatus)), shown: shownAttempt(shown)}
 }
 
 func shownAttempt(status crds.TaskRunStatus) string {
 	return "the pod " + text(status.PodName) + " and the start time " + text(status.StartTime)
 }
 
-func earlier(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
-	}
-	return b
-}
-
-func (f *Facts) checkStartOfRetry(e apiserver.Exchange, run *Run, due time.Time, report report) {
-	f.Controls.Delayed++
-	late := e.At.Sub(due)
-	queues := run.Last.GetAnnotations()[crds.AnnotationConcurrencyGroup] != ""
-	if late < -backoffPrecision || late > backoffPrecision && f.recoveredBy(due) && !queues && len(run.Disturbances) == 0 {
-		report("%s is created %s after the end of the backoff", e.Key, late)
-	}
-}
-
-// backoffPrecision allows for timestamps in whole seconds, and for the latency of a write.
-const backoffPrecision = 1500 * time.Millisecond
-
-// check verifies that a TaskRun in retry backoff has the reason ToBeRetried, keeps its pod name and start time, and stops promptly if cancelled.
-func (b *backoff) check(f *Facts, e apiserver.Exchange, run *crds.TaskRun, report report) {
-	if run.IsCancelled() && b.cancelled.IsZero() {
+// checkBackoff checks that a TaskRun in retry backoff has the reason ToBeRetried, keeps its pod name and start time, and stops promptly if cancelled.
+func (c checker) checkBackoff(e apiserver.Exchange, run *Run, b *backoff) {
+	switch s, shown := run.state(), shownAttempt(run.taskRun().Status); {
+	case s.cancelled && b.cancelled.IsZero():
 		b.cancelled = e.At
-	}
-	switch c := run.Succeeded(); {
-	case run.IsCancelled():
-		if took := e.At.Sub(b.cancelled); took > promptly && f.recoveredBy(b.cancelled) && !isDone[crds.TaskRun](e.Before) {
-			report("%s is still in its backoff %s after its cancellation", e.Key, took)
+	case s.cancelled:
+		if took := e.At.Sub(b.cancelled); took > promptly && c.recoveredBy(b.cancelled) && !stateOf(e.Before).done {
+			c.reportf("%s is still in its backoff %s after its cancellation", run, took)
 		}
-	case b.due.Sub(e.At) > backoffPrecision && (c.Reason != string(crds.TaskRunReasonToBeRetried) || shownAttempt(run.Status) != b.shown):
-		report("%s is in its backoff, but has the reason %s, %s; want %s", e.Key, c.Reason, shownAttempt(run.Status), b.shown)
+	case b.due.Sub(e.At) > backoffPrecision && (s.Reason != string(crds.TaskRunReasonToBeRetried) || shown != b.shown):
+		c.reportf("%s is in its backoff, but has the reason %s, %s; want ToBeRetried, %s", run, s.Reason, shown, b.shown)
 	}
 }

@@ -1,8 +1,7 @@
 package simulation
 
 import (
-	"encoding/json"
-	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -10,139 +9,165 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
-// taskRunsComplete checks part of invariant I2: every TaskRun completes soon after the faults stop.
-func taskRunsComplete(f *Facts, report report) Check {
-	return Check{OnEnd: func() {
-		for _, run := range f.Runs {
-			if run.Deleted {
-				continue
-			}
-			since := f.FaultsEnd
-			if run.Created.After(since) {
-				since = run.Created
-			}
-			due := since.Add(recoveryTime + run.allowance())
+// runsComplete checks invariant I2: every run completes soon after the faults stop. The time of a nested PipelineRun counts as part of its parent's.
+func runsComplete(c checker) {
+	c.onEnd(func() {
+		for _, run := range slices.Concat(c.TaskRuns, c.PipelineRuns) {
+			nested := run.resource == "pipelineruns" && run.parent != nil
+			limit := max(0, c.faultsEnd.Sub(run.created)) + recoveryTime + run.allowance()
 			switch {
-			case run.Completed.IsZero():
-				report("%s has not completed: %s", run.Key, condition(run.Last))
-			case run.Completed.After(due):
-				report("%s completed %s too late", run.Key, run.Completed.Sub(due))
+			case run.Deleted || nested && (run.parent.Deleted || !run.Completed.IsZero()):
+			case !run.completedWithin(limit):
+				c.reportf("%s %s, want it to complete within %s", run, run.progress(), limit)
 			}
 		}
-	}}
+	})
 }
 
-func condition(o *apiserver.Object) string {
-	c := apiserver.As[crds.TaskRun](o).Succeeded()
-	return fmt.Sprintf("Succeeded %s %s: %s", c.Status, c.Reason, c.Message)
-}
-
-// taskRunUpdate returns the old and new object if the API call is a controller update of a TaskRun.
-func taskRunUpdate(e apiserver.Exchange) (before, after *crds.TaskRun, ok bool) {
-	if e.Resource != "taskruns" || !isController(e.Actor) || !e.Committed() || e.Before == nil || e.After == nil {
-		return nil, nil, false
-	}
-	return apiserver.As[crds.TaskRun](e.Before), apiserver.As[crds.TaskRun](e.After), true
+// conditionIsFinal checks part of invariant I4: a run that has succeeded or failed keeps that outcome.
+func conditionIsFinal(c checker) {
+	c.onRunUpdate(func(e apiserver.Exchange, run *Run) {
+		if was, is := stateOf(e.Before), run.state(); was.done && was.Status != is.Status {
+			c.reportf("the Succeeded condition of %s changed from %s to %s", run, was.Status, is.Status)
+		}
+	})
 }
 
 // taskRunStatusMonotonic checks part of invariant I4: the status of a TaskRun never regresses.
-func taskRunStatusMonotonic(_ *Facts, report report) Check {
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		before, after, ok := taskRunUpdate(e)
-		if !ok {
-			return
-		}
-		was, is := before.Succeeded(), after.Succeeded()
-		if was.Status != is.Status && was.Status != "" && was.Status != corev1.ConditionUnknown {
-			report("the Succeeded condition of %s changed from %s to %s", e.Key, was.Status, is.Status)
-		}
+func taskRunStatusMonotonic(c checker) {
+	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
 		task := text(before.Status.TaskSpec)
 		if after.IsDone() && after.Spec.Retries > 0 {
 			task = strings.ReplaceAll(task, "$(context.task.retry-count)", strconv.Itoa(len(after.Status.RetriesStatus)))
 		}
 		if before.Status.TaskSpec != nil && task != text(after.Status.TaskSpec) {
-			report("status.taskSpec of %s changed after it was recorded", e.Key)
+			c.reportf("status.taskSpec of %s changed from %s to %s", run, task, text(after.Status.TaskSpec))
 		}
 		if after.IsDone() && after.Status.CompletionTime == nil {
-			report("%s has completed without a completionTime", e.Key)
+			c.reportf("%s has completed without a completionTime", run)
 		}
-		checkAttempts(before, after, func(format string, args ...any) { report("%s "+format, append([]any{e.Key}, args...)...) })
-	}}
+		c.checkAttempts(run, before, after)
+	})
 }
 
 // checkAttempts checks that a status update only appends to retriesStatus, one failed attempt at a time, and never exceeds spec.retries.
-func checkAttempts(before, after *crds.TaskRun, report report) {
+func (c checker) checkAttempts(run *Run, before, after *crds.TaskRun) {
 	old, now := before.Status.RetriesStatus, after.Status.RetriesStatus
 	if len(now) < len(old) || len(old) > 0 && text(old) != text(now[:len(old)]) {
-		report("changed or dropped existing entries of retriesStatus")
+		c.reportf("%s changed or dropped existing entries of retriesStatus: it had %s, and has %s", run, text(old), text(now))
 		return
 	}
 	switch len(now) - len(old) {
 	case 0:
-		checkAttempt(before.Status, after.Status, report)
+		c.checkAttempt(run, before.Status, after.Status)
 	case 1:
 		ended := now[len(old)]
-		checkAttempt(before.Status, ended, report)
+		c.checkAttempt(run, before.Status, ended)
 		if ended.CompletionTime == nil {
-			report("has an entry in retriesStatus without a completionTime")
+			c.reportf("%s has an entry in retriesStatus without a completionTime", run)
 		}
-		if c, _ := ended.Conditions.Get(crds.ConditionSucceeded); c.Status != corev1.ConditionFalse || after.IsDone() {
-			report("was retried after an attempt with status %s and now has status %s, want False and Unknown", c.Status, after.Succeeded().Status)
+		if was := conditionOf(ended).Status; was != corev1.ConditionFalse || after.IsDone() {
+			c.reportf("%s was retried after an attempt with status %s and now has status %s, want False and Unknown", run, was, after.Succeeded().Status)
 		}
 	default:
-		report("added %d entries to retriesStatus in one write", len(now)-len(old))
+		c.reportf("%s added %d entries to retriesStatus in one write", run, len(now)-len(old))
 	}
 	if len(now) > after.Spec.Retries {
-		report("was retried %d times, but spec.retries is %d", len(now), after.Spec.Retries)
+		c.reportf("%s was retried %d times, but spec.retries is %d", run, len(now), after.Spec.Retries)
 	}
-	if n := len(now); n > 0 && after.Status.StartTime != nil && after.Status.StartTime.Before(now[n-1].CompletionTime) {
-		report("started an attempt before the previous one completed")
+	if n := len(now); n > 0 && after.Status.StartTime.Before(now[n-1].CompletionTime) {
+		c.reportf("%s started an attempt at %s, before the previous one completed at %s", run, after.Status.StartTime, now[n-1].CompletionTime)
 	}
+}
+
+func conditionOf(attempt crds.TaskRunStatus) crds.Condition {
+	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+	return c
 }
 
 // checkAttempt checks that an update of one attempt preserves its start time and its terminated steps.
-func checkAttempt(before, after crds.TaskRunStatus, report report) {
+func (c checker) checkAttempt(run *Run, before, after crds.TaskRunStatus) {
 	// A run that waits for quota resets its startTime, so that the wait does not count towards its timeout.
-	c, _ := after.Conditions.Get(crds.ConditionSucceeded)
-	waits := c.Reason == string(crds.TaskRunReasonExceededResourceQuota) && len(before.Steps) == 0
-	if a, b := before.StartTime, after.StartTime; a != nil && (b == nil || !a.Equal(b)) && !waits {
-		report("changed its startTime from %s to %v", a, b)
+	if conditionOf(after).Reason == string(crds.TaskRunReasonExceededResourceQuota) && len(before.Steps) == 0 {
+		before.StartTime = nil
 	}
-	if a, b := after.StartTime, after.CompletionTime; a != nil && b != nil && b.Before(a) {
-		report("has a completionTime before its startTime")
-	}
-	if step := changedTerminatedStep(before.Steps, after.Steps); step != "" {
-		report("changed the state of terminated step %s", step)
-	}
-}
-
-// changedTerminatedStep returns the container name of a step whose state changed after it terminated, or "".
-func changedTerminatedStep(before, after []crds.StepState) string {
-	for _, step := range before {
-		i := slices.IndexFunc(after, func(s crds.StepState) bool { return s.Container == step.Container })
-		if step.Terminated != nil && (i < 0 || text(after[i]) != text(step)) {
-			return step.Container
+	c.checkTimes(run, before.StartTime, after.StartTime, after.CompletionTime)
+	for _, step := range before.Steps {
+		i := slices.IndexFunc(after.Steps, func(s crds.StepState) bool { return s.Container == step.Container })
+		if step.Terminated != nil && (i < 0 || text(after.Steps[i]) != text(step)) {
+			c.reportf("%s changed the state of a terminated step: it was %s, and the steps are now %s", run, text(step), text(after.Steps))
+			return
 		}
 	}
-	return ""
 }
 
-func text(v any) string {
-	raw, err := json.Marshal(v)
-	if err != nil {
-		return err.Error()
+// checkTimes checks that a recorded startTime stays, and that the completionTime is not before it.
+func (c checker) checkTimes(run *Run, oldStart, start, completion *metav1.Time) {
+	if oldStart != nil && !oldStart.Equal(start) {
+		c.reportf("the startTime of %s changed from %s to %s", run, text(oldStart), text(start))
 	}
-	return string(raw)
+	if completion.Before(start) {
+		c.reportf("%s has the completionTime %s, which is before its startTime %s", run, text(completion), text(start))
+	}
 }
 
-// onlySidecarsStopped reports whether a status update only records that sidecars terminated. No other update of a completed TaskRun is allowed.
-func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
+// pipelineRunStatusMonotonic checks part of invariant I4: the status of a PipelineRun never regresses.
+func pipelineRunStatusMonotonic(c checker) {
+	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
+		c.checkTimes(p, before.Status.StartTime, after.Status.StartTime, after.Status.CompletionTime)
+		if after.IsDone() && after.Status.CompletionTime == nil {
+			c.reportf("%s has completed without a completionTime", p)
+		}
+		if was, is := before.Status.PipelineSpec, after.Status.PipelineSpec; was != nil && text(was) != text(is) {
+			c.reportf("status.pipelineSpec of %s changed from %s to %s", p, text(was), text(is))
+		}
+		for _, child := range before.Status.ChildReferences {
+			if !slices.ContainsFunc(after.Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == child.Name }) {
+				c.reportf("%s dropped %s from its childReferences", p, child.Name)
+			}
+		}
+	})
+}
+
+// timestampsAreConsistent checks invariant I4b: lastTransitionTime changes only with the condition's status, results appear only at completion, and
+// no timeout fires early.
+func timestampsAreConsistent(c checker) {
+	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
+		was, is := before.Succeeded(), after.Succeeded()
+		if was.Status == is.Status && !was.LastTransitionTime.IsZero() && !was.LastTransitionTime.Equal(&is.LastTransitionTime) {
+			c.reportf("%s kept the status %s, but lastTransitionTime changed from %s to %s", run, is.Status, was.LastTransitionTime, is.LastTransitionTime)
+		}
+		if !after.IsDone() && len(after.Status.Results) > 0 {
+			c.reportf("%s has results but has not completed", run)
+		}
+		limit, start, end := after.Spec.Timeout, after.Status.StartTime, after.Status.CompletionTime
+		if is.Reason == timedOut && !before.IsDone() && limit != nil && start != nil && end != nil && end.Sub(start.Time) < limit.Duration {
+			c.reportf("%s timed out after %s, but its timeout is %s", run, end.Sub(start.Time), limit.Duration)
+		}
+	})
+}
+
+// completedRunIsFinal checks part of invariant I5: the controller does not update a completed run.
+func completedRunIsFinal(c checker) {
+	c.onRunUpdate(func(e apiserver.Exchange, run *Run) {
+		if stateOf(e.Before).done && e.Verb != "delete" && !onlySidecarsStopped(e) { // with a finalizer, a delete updates the object
+			c.reportf("%s was modified after completion by %s", run, e.Request)
+		}
+	})
+}
+
+// onlySidecarsStopped reports whether the update of a run only records that the sidecars of a TaskRun terminated.
+func onlySidecarsStopped(e apiserver.Exchange) bool {
+	if e.Resource != "taskruns" {
+		return false
+	}
+	before, after := apiserver.As[crds.TaskRun](e.Before).Status, apiserver.As[crds.TaskRun](e.After).Status
 	if len(before.Sidecars) != len(after.Sidecars) {
 		return false
 	}
@@ -156,69 +181,111 @@ func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
 	return stopped && reflect.DeepEqual(before, after)
 }
 
-// completedTaskRunIsFinal checks part of invariant I5: the controller does not update a completed TaskRun or create pods or PVCs for it. Creating
-// a pod or PVC is tolerated if the controller had not yet seen that the TaskRun completed.
-func completedTaskRunIsFinal(_ *Facts, report report) Check {
-	ended := map[types.UID]map[string]time.Time{} // when each controller process learned of the completion, by run
-	know := func(run types.UID, actor string, since time.Time) {
-		if ended[run] == nil {
-			ended[run] = map[string]time.Time{}
-		}
-		if _, knows := ended[run][actor]; !knows {
-			ended[run][actor] = since
+// completedTaskRunGetsNothing checks part of invariant I5: a process that has seen a TaskRun complete creates no pod or PVC for it.
+func completedTaskRunGetsNothing(c checker) {
+	known := map[observation]time.Time{} // when each controller process learned of each completion
+	learn := func(o observation, at time.Time) {
+		if known[o].IsZero() {
+			known[o] = at
 		}
 	}
-	return Check{
-		OnExchange: func(e apiserver.Exchange) {
-			before, after, ok := taskRunUpdate(e)
-			if ok && before.IsDone() && e.Verb != "delete" && !onlySidecarsStopped(before.Status, after.Status) {
-				report("%s was modified after completion by %s", e.Key, e.Request)
-			}
-			if ok && after.IsDone() {
-				know(after.UID, e.Actor, e.At)
-			}
-			for _, resource := range []string{"pods", "persistentvolumeclaims"} {
-				if run, ok := createdFor(e, resource); ok {
-					if since, knows := ended[run][e.Actor]; knows && e.Sent.After(since) {
-						report("%s was created for a completed run by %s", e.Key, e.Request)
-					}
-				}
-			}
-		},
-		OnEvent: func(e apiserver.Event) {
-			if e.Watch.Resource == "taskruns" && apiserver.As[crds.TaskRun](e.Object).IsDone() {
-				// Allow a second for the process to receive and handle the event.
-				know(e.Object.GetUID(), e.Watch.Actor, time.Now().Add(time.Second))
-			}
-		},
-	}
+	c.onTaskRunUpdate(func(e apiserver.Exchange, run *Run, _, after *crds.TaskRun) {
+		if after.IsDone() {
+			learn(observation{e.Actor, run}, e.At)
+		}
+	})
+	c.onEvent(func(e apiserver.Event) {
+		if run := c.runs[e.Object.GetUID()]; run != nil && run.resource == "taskruns" && stateOf(e.Object).done {
+			learn(observation{e.Watch.Actor, run}, time.Now().Add(time.Second)) // the process needs time to receive and handle the event
+		}
+	})
+	c.on(func(e apiserver.Exchange) bool { return givesPodToRun(e) || pvcCreated(e) }, func(e apiserver.Exchange) {
+		if since, knows := known[observation{e.Actor, c.ownerOf(e.After)}]; knows && e.Sent.After(since) {
+			c.reportf("%s was created for a completed run by %s", e.Key, e.Request)
+		}
+	})
+}
+
+// An observation is a run as seen by one controller process.
+type observation struct {
+	actor string
+	run   *Run
 }
 
 // sameTaskRunOutcomes checks part of invariant I16: a TaskRun has its expected outcome unless a fault or user action legitimately changed it.
-func sameTaskRunOutcomes(f *Facts, report report) Check {
-	return Check{OnEnd: func() {
-		for uid, run := range f.Runs {
-			if run.Deleted || len(run.Disturbances) > 0 || run.Completed.IsZero() || run.Expect.Reason == "" {
+func sameTaskRunOutcomes(c checker) {
+	c.onEnd(func() {
+		for _, run := range filtered(c.TaskRuns, (*Run).hasExpectedOutcome) {
+			if run.isDisturbed() {
 				continue
 			}
-			status := apiserver.As[crds.TaskRun](run.Last).Status
-			c, _ := status.Conditions.Get(crds.ConditionSucceeded)
-			if outcomeOf(c) != run.Expect.Reason {
-				report("%s completed with %s (%s), want %s as without faults", run.Key, c.Reason, c.Message, run.Expect.Reason)
+			status := run.taskRun().Status
+			results := make([]string, len(status.Results))
+			for i, r := range status.Results {
+				results[i] = r.Name + "=" + r.Value.StringVal
 			}
-			results := make([]string, 0, len(status.Results))
-			for _, r := range status.Results {
-				results = append(results, r.Name+"="+r.Value.StringVal)
+			c.checkOutcome(run, outcomeOf(conditionOf(status)), results)
+			if got, want := len(status.RetriesStatus)+1, max(1, run.expect.Attempts); got != want {
+				c.reportf("%s had %d attempts, want %d as without faults", run, got, want)
 			}
-			if got := len(status.RetriesStatus) + 1; got != max(1, run.Expect.Attempts) {
-				report("%s had %d attempts, want %d as without faults", run.Key, got, max(1, run.Expect.Attempts))
-			}
-			if got := f.ClaimsCreated[uid]; got != run.Expect.Claims {
-				report("%s had %d PVCs created, want %d as without faults", run.Key, got, run.Expect.Claims)
-			}
-			if got := strings.Join(results, ","); got != run.Expect.Results {
-				report("%s has the results %q, want %q as without faults", run.Key, got, run.Expect.Results)
+			if run.claims != run.expect.Claims {
+				c.reportf("%s had %d PVCs created, want %d as without faults", run, run.claims, run.expect.Claims)
 			}
 		}
-	}}
+	})
+}
+
+// samePipelineRunOutcomes checks part of invariant I16: childReferences lists every child run that the controller could have observed, and a
+// PipelineRun has its expected outcome unless a fault or user action legitimately changed it.
+func samePipelineRunOutcomes(c checker) {
+	c.onEnd(func() {
+		for _, p := range filtered(c.PipelineRuns, (*Run).hasExpectedOutcome) {
+			status := p.pipelineRun().Status
+			if got, want := len(status.ChildReferences), len(p.children)-count(p.children, (*Run).excusedFromReferences); got != want {
+				c.reportf("%s had the children %s, and childReferences lists %d, want %d", p, p.children, got, want)
+			}
+			if p.isDisturbed() {
+				continue
+			}
+			results := make([]string, len(status.Results))
+			for i, r := range status.Results {
+				results[i] = r.Name + "=" + r.Value.StringVal
+			}
+			c.checkOutcome(p, p.state().Reason, results)
+			c.checkChildCounts(p)
+		}
+	})
+}
+
+// hasExpectedOutcome reports whether the run has completed and still exists, and the workload predicts its outcome.
+func (r *Run) hasExpectedOutcome() bool {
+	return !r.Deleted && !r.Completed.IsZero() && r.expect.Reason != ""
+}
+
+func (c checker) checkOutcome(run *Run, reason string, results []string) {
+	if reason != run.expect.Reason {
+		c.reportf("%s %s, want the reason %s as without faults", run, run.progress(), run.expect.Reason)
+	}
+	if got := strings.Join(results, ","); got != run.expect.Results {
+		c.reportf("%s has the results %q, want %q as without faults", run, got, run.expect.Results)
+	}
+}
+
+func (c checker) checkChildCounts(p *Run) {
+	want := maps.Clone(p.expect.Runs)
+	for _, task := range p.excusedTasks() {
+		delete(want, task)
+	}
+	timedOutFirst := p.expect.Reason == string(crds.PipelineRunReasonTimedOut) && len(p.children) == 0 // before its first task started
+	if got := p.childCounts(); !maps.Equal(got, want) && !p.expect.Partial && !timedOutFirst {
+		c.reportf("%s has the child counts %v, want %v as without faults", p, got, want)
+	}
+}
+
+// outcomeOf returns the reason that a TaskRun would have had on a PVC. A timeout during a transfer is named after that.
+func outcomeOf(c crds.Condition) string {
+	if crds.IsWorkspaceFailure(c.Reason) && strings.HasPrefix(c.Message, `TaskRun "`) && strings.Contains(c.Message, "failed to finish within") {
+		return timedOut
+	}
+	return c.Reason
 }

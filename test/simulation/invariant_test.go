@@ -1,553 +1,311 @@
 package simulation
 
 import (
-	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	coordinationv1 "k8s.io/api/coordination/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-
-	"millrace/crds"
-	"millrace/test/simulation/apiserver"
 )
 
-// A fixture tests one invariant: it makes scripted calls to a fake API server and collects the violations that the invariant reports.
-type fixture struct {
-	*testing.T
-
-	server       *apiserver.Server
-	facts        *Facts
-	check        Check
-	found        []string
-	dropResponse bool              // the client does not receive the response
-	sent         time.Duration     // how long ago the request was sent
-	later        time.Duration     // offset added to the timestamp of each API call
-	rerun        *apiserver.Object // if set, this PipelineRun owns the child runs that the fixture creates
-}
-
-const leader = "millrace-0.1"
-
-func newFixture(t *testing.T, id string) *fixture {
-	t.Helper()
-	now := time.Now()
-	w := &World{begun: now, setting: Config{RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}}
-	l := &fixture{T: t, facts: newFacts(w)}
-	l.facts.FaultsEnd = now
-	for _, i := range Invariants() {
-		if i.ID == id {
-			l.check = i.New(l.facts, func(format string, _ ...any) { l.found = append(l.found, format) })
-		}
-	}
-	l.server = apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) {
-		e.Lost, e.Sent, e.At = e.Lost || l.dropResponse, e.Sent.Add(l.later-l.sent), e.At.Add(l.later)
-		l.facts.see(e)
-		if l.check.OnExchange != nil {
-			l.check.OnExchange(e)
-		}
-	}})
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaseName}}
-	holder := "millrace-0"
-	lease.Spec.HolderIdentity = &holder
-	l.must(l.server.Actor(leader).Create("leases", lease))
-	return l
-}
-
-func (l *fixture) must(o *apiserver.Object, err error) *apiserver.Object {
-	l.Helper()
-	if err != nil {
-		l.Fatal(err)
-	}
-	return o
-}
-
-var (
-	aRun = types.NamespacedName{Namespace: "blue", Name: "a"}
-	aPod = types.NamespacedName{Namespace: "blue", Name: "a-pod"}
-)
-
-// run creates the TaskRun "a" as a user.
-func (l *fixture) run() *apiserver.Object {
-	l.Helper()
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "blue", Name: "a", Annotations: Expect{Reason: succeeded, Work: time.Second}.annotation()}}
-	run.Spec.Retries = 1
-	run.Spec.Workspaces = []crds.WorkspaceBinding{{Name: "source", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}}
-	return l.must(l.server.Actor("user").Create("taskruns", run))
-}
-
-// looksForMissingTask edits a run of the given age 40 times. After each edit, the leader looks for a missing Task.
-func (l *fixture) looksForMissingTask(age time.Duration, lookupsPerEdit int) {
-	l.Helper()
-	l.run()
-	l.later = age
-	for i := range 40 {
-		l.must(l.server.Actor("user").Patch("taskruns", "", aRun, fmt.Sprintf(`{"metadata":{"annotations":{"edit":"%d"}}}`, i)))
-		for range lookupsPerEdit {
-			lookup := apiserver.Request{Actor: leader, Verb: "get", Resource: "tasks", Key: aRun}
-			l.check.OnExchange(apiserver.Exchange{Request: lookup, At: time.Now().Add(age), Code: 404})
-		}
-	}
-}
-
-// pod creates a pod for a run, acting as the leading controller replica.
-func (l *fixture) pod(name string, of *apiserver.Object) {
-	l.Helper()
-	l.must(l.server.Actor(leader).Create("pods", podFor(name, of)))
-}
-
-// retriesDeletedPod creates the pod of a retry while the first attempt's pod, which has the given phase, is still terminating.
-func (l *fixture) retriesDeletedPod(phase string) {
-	l.Helper()
-	run := l.run()
-	pod := podFor("a-pod", run)
-	pod.Spec.NodeName = "node-1"
-	l.must(l.server.Actor(leader).Create("pods", pod))
-	l.must(l.server.Actor(leader).Delete("pods", aPod, metav1.DeleteOptions{}))
-	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"phase":"`+phase+`"}}`))
-	l.pod("a-pod-retry1", run)
-}
-
-// recreateShownPod creates a pod again after a watch event has shown its start, with a request that was sent a while ago.
-func (l *fixture) recreateShownPod(sent time.Duration) {
-	l.Helper()
-	run := l.run()
-	l.pod("a-pod", run)
-	const started = `{"status":{"containerStatuses":[{"name":"step-only","state":{"running":{}}}]}}`
-	pod := l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, started))
-	l.check.OnEvent(apiserver.Event{Watch: apiserver.Request{Actor: leader, Resource: "pods"}, Object: pod})
-	l.gone(aPod)
-	l.sent = sent
-	l.pod("a-pod", run)
-}
-
-// podWith creates a pod that mounts the given PVC.
-func (l *fixture) podWith(claim string, of *apiserver.Object) {
-	l.Helper()
-	pod := podFor("a-pod", of)
-	pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}}}
-	l.must(l.server.Actor(leader).Create("pods", pod))
-}
-
-func podFor(name string, of *apiserver.Object) *corev1.Pod {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "blue", Name: name, OwnerReferences: controlledBy(of)}}
-	pod.Spec.Containers = []corev1.Container{{Name: "step-only"}}
-	return pod
-}
-
-func controlledBy(run *apiserver.Object) []metav1.OwnerReference {
-	yes := true
-	return []metav1.OwnerReference{{APIVersion: "tekton.dev/v1", Kind: "TaskRun", Name: "a", UID: run.GetUID(), Controller: &yes}}
-}
-
-// claim creates a PVC for a run, acting as the leading controller replica.
-func (l *fixture) claim(name string, of *apiserver.Object) {
-	l.Helper()
-	l.must(l.server.Actor(leader).Create("persistentvolumeclaims", &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "blue", Name: name, OwnerReferences: controlledBy(of)},
-	}))
-}
-
-// recreatePVC deletes and recreates a run's PVC after a first attempt with the given pod phase and step state.
-func (l *fixture) recreatePVC(phase, step string) {
-	l.Helper()
-	run := l.run()
-	l.claim("pvc-1", run)
-	l.podWith("pvc-1", run)
-	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod,
-		`{"status":{"phase":"`+phase+`","containerStatuses":[{"name":"step-only","state":{`+step+`}}]}}`))
-	l.status(`{"retriesStatus":[{"podName":"a-pod","steps":[{"name":"only","container":"step-only",` + step + `}]}]}`)
-	l.gone(aPod)
-	l.must(l.server.Actor("user").Delete("persistentvolumeclaims", types.NamespacedName{Namespace: "blue", Name: "pvc-1"}, metav1.DeleteOptions{}))
-	l.claim("pvc-1", run)
-}
-
-// leaderDeletesPod deletes a pod whose first step is in the given state, and then sets the run's status.
-func (l *fixture) leaderDeletesPod(state, status string) {
-	l.Helper()
-	l.pod("a-pod", l.run())
-	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod,
-		`{"status":{"containerStatuses":[{"name":"step-only","state":{"`+state+`":{"startedAt":"2026-01-01T00:00:05Z"}}}]}}`))
-	l.must(l.server.Actor(leader).Delete("pods", aPod, metav1.DeleteOptions{}))
-	l.status(status)
-}
-
-func ends(reason string) string {
-	return `{"podName":"a-pod","conditions":[{"type":"Succeeded","status":"False","reason":"` + reason + `"}]}`
-}
-
-// status patches the run's status as the leader, with a resourceVersion precondition.
-func (l *fixture) status(change string) {
-	l.Helper()
-	o, _ := l.server.Object("taskruns", aRun)
-	l.must(l.server.Actor(leader).Patch("taskruns", "status", aRun, `{"metadata":{"resourceVersion":"`+o.GetResourceVersion()+`"},"status":`+change+`}`))
-}
-
-func (l *fixture) succeeds() {
-	l.Helper()
-	l.status(`{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded",` +
-		`"status":"True","reason":"Succeeded"}]}`)
-}
-
-// A tracePair holds two similar sequences of API calls: one satisfies an invariant and the other violates it.
-type tracePair struct{ valid, violating func(*fixture) }
-
-// taskRunTraces holds valid and violating sequences of API calls for TaskRuns, by invariant ID.
-var taskRunTraces = map[string][]tracePair{
-	"I1b": {{
-		func(l *fixture) { l.retriesDeletedPod("Failed") },
-		func(l *fixture) { l.retriesDeletedPod("Running") },
-	}},
-	"I1": {{
-		func(l *fixture) { l.pod("a-pod", l.run()) },
-		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-again", run) },
-	}, {
-		// A retry may get a pod once the previous pod has been asked to stop.
-		func(l *fixture) {
-			run := l.run()
-			l.pod("a-pod", run)
-			l.must(l.server.Actor(leader).Patch("pods", "", aPod, `{"spec":{"activeDeadlineSeconds":1}}`))
-			l.status(secondAttempt)
-			l.pod("a-pod-retry1", run)
-		},
-		func(l *fixture) {
-			run := l.run()
-			l.pod("a-pod", run)
-			l.status(secondAttempt)
-			l.pod("a-pod-retry1", run)
-		},
-	}},
-	"I2": {{
-		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) { l.run() },
-	}},
-	"I3": {{
-		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.gone(aPod); l.pod("a-pod", run) },
-		func(l *fixture) {
-			run := l.run()
-			l.pod("a-pod", run)
-			l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"containerStatuses":[{"name":"step-only","state":{"running":{}}}]}}`))
-			l.status(`{"podName":"a-pod","steps":[{"name":"only","container":"step-only","running":{"startedAt":"2026-01-01T00:00:00Z"}}]}`)
-			l.gone(aPod)
-			l.pod("a-pod", run)
-		},
-	}, {
-		func(l *fixture) { l.recreateShownPod(time.Hour) },
-		func(l *fixture) { l.recreateShownPod(0) },
-	}, {
-		func(l *fixture) { run := l.run(); l.status(secondAttempt); l.pod("a-pod-retry1", run) },
-		func(l *fixture) { run := l.run(); l.pod("a-pod-retry1", run) },
-	}, {
-		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.podWith("pvc-1", run) },
-		func(l *fixture) { l.podWith("pvc-1", l.run()) },
-	}, {
-		// A PVC may be recreated as long as no step of any attempt has started.
-		func(l *fixture) { l.recreatePVC("Pending", `"waiting":{}`) },
-		func(l *fixture) {
-			l.recreatePVC("Failed", `"terminated":{"exitCode":1,"startedAt":"2026-01-01T00:00:00Z"}`)
-		},
-	}, {
-		func(l *fixture) { l.claim("pvc-1", l.run()) },
-		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.claim("pvc-2", run) },
-	}},
-	"I4": {{
-		func(l *fixture) {
-			l.run()
-			l.status(`{"startTime":"2026-01-01T00:00:00Z"}`)
-			l.succeeds()
-		},
-		func(l *fixture) {
-			l.run()
-			l.status(`{"startTime":"2026-01-01T00:00:07Z"}`)
-			l.succeeds()
-		},
-	}, {
-		func(l *fixture) { l.run(); l.status(firstAttempt); l.status(secondAttempt); l.succeeds() },
-		func(l *fixture) {
-			l.run()
-			l.status(firstAttempt)
-			l.status(secondAttempt)
-			l.status(`{"retriesStatus":null}`)
-		},
-	}, {
-		func(l *fixture) { l.run(); l.status(firstAttempt); l.status(secondAttempt) },
-		// A terminated step's exit code must not change when its attempt moves to retriesStatus.
-		func(l *fixture) {
-			l.run()
-			l.status(firstAttempt)
-			l.status(strings.Replace(secondAttempt, `"exitCode":1`, `"exitCode":2`, 1))
-		},
-	}, {
-		func(l *fixture) { l.run(); l.status(secondAttempt) },
-		func(l *fixture) { l.run(); l.status(secondAttempt); l.status(thirdAttempt) }, // a third attempt exceeds spec.retries, which is 1
-	}, {
-		func(l *fixture) { l.run(); l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`); l.succeeds() },
-		func(l *fixture) {
-			l.run()
-			l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`)
-			l.status(`{"taskSpec":{"steps":[{"image":"b"}]}}`)
-		},
-	}},
-	"I5": {{
-		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) { l.run(); l.succeeds(); l.status(`{"podName":"another"}`) },
-	}, {
-		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.pod("a-pod", run); l.succeeds() },
-		func(l *fixture) { run := l.run(); l.succeeds(); l.claim("pvc-1", run) },
-	}, {
-		func(l *fixture) { l.pod("a-pod", l.run()); l.succeeds() },
-		func(l *fixture) { run := l.run(); l.succeeds(); l.pod("a-pod", run) },
-	}},
-	"I6": {{
-		func(l *fixture) { l.run(); l.succeeds(); l.facts.QuietStart = time.Now() },
-		func(l *fixture) { l.run(); l.facts.QuietStart = time.Now(); l.succeeds() },
-	}},
-	"I7": {{
-		func(l *fixture) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\n") },
-		func(l *fixture) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 3\n") },
-	}},
-	"I8": {{
-		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) {
-			l.run()
-			l.must(l.server.Actor(leader).Patch("taskruns", "status", aRun, `{"status":{"podName":"a-pod"}}`))
-		},
-	}},
-	"I9": {{
-		func(l *fixture) { l.facts.Shutdowns = []Shutdown{{Actor: leader, Took: time.Second}} },
-		func(l *fixture) { l.facts.Leaks = "goroutine 7 [select]" },
-	}},
-	"I10": {{
-		func(l *fixture) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 1\n") },
-		func(l *fixture) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 2\n") },
-	}},
-	"I13": {{
-		func(l *fixture) { l.granted("create", "pods"); l.pod("a-pod", l.run()) },
-		func(l *fixture) { l.granted("create", "persistentvolumeclaims"); l.pod("a-pod", l.run()) },
-	}},
-	"fault 5": {{
-		func(l *fixture) { l.silence(91 * time.Second) },
-		func(l *fixture) { l.silence(2 * time.Minute) },
-	}},
-	"fault 17": {{
-		func(l *fixture) { l.run(); l.refusedPod(quotaExceeded()); l.pod("a-pod", l.stored()); l.succeeds() },
-		func(l *fixture) {
-			l.run()
-			l.refusedPod(quotaExceeded())
-			l.creationFails(quotaExceeded().Error())
-		},
-	}, {
-		func(l *fixture) { l.run(); l.refusedPod(limitRange()); l.creationFails(limitRange().Error()) },
-		func(l *fixture) { l.run(); l.refusedPod(limitRange()); l.creationFails("forbidden") },
-	}, {
-		func(l *fixture) { l.run(); l.refusedPod(webhookDenied()); l.creationFails(webhookDenied().Error()) },
-		func(l *fixture) {
-			l.run()
-			l.refusedPod(webhookUnavailable())
-			l.creationFails(webhookUnavailable().Error())
-		},
-	}},
-	"I11": {{
-		func(l *fixture) { l.rejectedWatches(20) },
-		func(l *fixture) { l.rejectedWatches(40) },
-	}},
-	"I12": {{
-		func(l *fixture) { _, _ = l.facts.logs.Write([]byte("all is well")) },
-		func(l *fixture) { _, _ = l.facts.logs.Write([]byte("the token is " + canary)) },
-	}},
-	"I4b": {{
-		func(l *fixture) { l.run(); l.status(runningSince("01")); l.status(runningSince("01")) },
-		func(l *fixture) { l.run(); l.status(runningSince("01")); l.status(runningSince("02")) },
-	}, {
-		func(l *fixture) {
-			l.run()
-			l.status(`{"results":[{"name":"x","value":"1"}],"completionTime":"2026-01-01T00:00:09Z",` +
-				`"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`)
-		},
-		func(l *fixture) { l.run(); l.status(`{"results":[{"name":"x","value":"1"}]}`) },
-	}},
-	"I5b": {{
-		func(l *fixture) {
-			l.pod("a-pod", l.run())
-			l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"phase":"Succeeded"}}`))
-			l.succeeds()
-		},
-		func(l *fixture) { l.pod("a-pod", l.run()); l.succeeds() },
-	}},
-	"I5c": {{
-		func(l *fixture) { l.leaderDeletesPod("running", ends(cancelled)) },
-		func(l *fixture) { l.leaderDeletesPod("running", ends(failed)) },
-	}, {
-		func(l *fixture) { l.leaderDeletesPod("waiting", ends(failed)) },
-		func(l *fixture) { l.leaderDeletesPod("terminated", ends(failed)) },
-	}, {
-		func(l *fixture) { l.leaderDeletesPod("running", `{"retriesStatus":[`+ends(timedOut)+`]}`) },
-		func(l *fixture) {
-			l.leaderDeletesPod("running", `{"podName":"a-pod-retry1","retriesStatus":[{"podName":"a-pod"}]}`)
-		},
-	}},
-	"I6b": {{
-		func(l *fixture) { l.run(); l.reconciled(20) },
-		func(l *fixture) { l.run(); l.reconciled(21) },
-	}, {
-		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(40) },
-		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(41) },
-	}},
-	"I9b": {{
-		func(l *fixture) {
-			l.lists()
-			l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now().Add(time.Minute)}}
-		},
-		func(l *fixture) { l.lists(); l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now()}} },
-	}, {
-		func(l *fixture) { l.exitsAfterAStall(0) },
-		func(l *fixture) { l.exitsAfterAStall(time.Second) },
-	}},
-	"I11b": {{
-		func(l *fixture) { l.refusedWrites(20) },
-		func(l *fixture) { l.refusedWrites(40) },
-	}, {
-		func(l *fixture) { l.looksForMissingTask(0, 1) },
-		func(l *fixture) { l.looksForMissingTask(0, 2) },
-	}, {
-		func(l *fixture) { l.looksForMissingTask(2*time.Second, 1) },
-		func(l *fixture) { l.looksForMissingTask(4*time.Second, 1) },
-	}},
-	"I16": {{
-		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) {
-			l.run()
-			l.status(`{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}]}`)
-		},
-	}, {
-		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) { l.run(); l.status(secondAttempt); l.succeeds() }, // a violation, because no fault explains the retry
-	}, {
-		// A fault affected the pod of a deleted run. A new run with the same name needs the same pod name, so the new run is allowed to fail.
-		func(l *fixture) {
-			l.recreateAndFail(func(first, _ types.UID) { l.facts.disturbNext(aRun, first, "pod loses its owner") })
-		},
-		func(l *fixture) {
-			l.recreateAndFail(func(_, now types.UID) { l.facts.disturbNext(aRun, now, "pod loses its owner") })
-		},
-	}},
-}
-
-// recreateAndFail deletes and recreates the run, passes the old and new UIDs to the callback, and then fails the new run.
-func (l *fixture) recreateAndFail(then func(first, now types.UID)) {
-	l.Helper()
-	first := l.run()
-	l.must(l.server.Actor("user").Delete("taskruns", aRun, metav1.DeleteOptions{}))
-	then(first.GetUID(), l.run().GetUID())
-	l.status(`{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed"}]}`)
-}
-
-// Status patches for the successive attempts of a retried run.
+// These are the beginnings and parts that several scripts share.
 const (
-	firstAttempt = `{"startTime":"2026-01-01T00:00:00Z","steps":[{"container":"step-only","terminated":{"exitCode":1}}],` +
-		`"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}`
-	anAttempt = `{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:00Z",` +
-		`"steps":[{"container":"step-only","terminated":{"exitCode":1}}],"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}]}`
-	secondAttempt = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `],"conditions":[{"type":"Succeeded",` +
-		`"status":"Unknown","reason":"ToBeRetried"}]}`
-	thirdAttempt = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `,` + anAttempt + `],"conditions":[{"type":"Succeeded",` +
-		`"status":"Unknown","reason":"ToBeRetried"}]}`
+	withPod    = "taskrun a; pod a; "
+	retried    = "retry a start=0 end=0 exit=1; "
+	sequence   = "pipeline a-then-b; "
+	afterA     = sequence + "create a; succeed a; "
+	afterBoth  = afterA + "create b; succeed b; "
+	succeeds   = "set p end=9 result=r is=Succeeded; "
+	fails      = "set p end=9 result=r is=Failed; "
+	prestarted = "pipeline prestarting; create a; prestart b; "
+	queued     = "taskrun a ours; set a is=Queued; "
+	dequeued   = "set a image=x is=Running"
+
+	// The old leader creates task a. Its successor marks a as failed, starts finally and fails the PipelineRun without running b.
+	beforeFailover = "pipeline failing; set p tasks=a,b finally=c; create a; "
+	afterFailover  = "successor: fail a; successor: create c; successor: set p children=a,c end=9 is=Failed"
+
+	failedFast = "pipeline fail-fast; create a; create b; fail a; cancel b a; fail b; "
+	// allButMatrix runs the tasks that do not depend on the matrix, and only one of the two matrix combinations.
+	allButMatrix = "pipeline plain; run a; run b; run ignored; run t-matrix-0; "
 )
 
-func (l *fixture) gone(pod types.NamespacedName) {
-	l.Helper()
-	l.must(l.server.Actor("user").Delete("pods", pod, metav1.DeleteOptions{}))
+// scripts holds the test scripts of each invariant. Where a script has {x|y}, x satisfies the invariant and y violates it.
+// script_test.go defines the commands.
+var scripts = map[string][]string{
+	"I1": {
+		withPod + "{|pod a -again}",
+		// A retry may get a pod once the previous pod has been asked to stop.
+		withPod + "{stop-pod a|}; " + retried + "pod a",
+		prestarted + "succeed a; create b; {|pod b -retry1}; adopt b",
+	},
+	"I1b": {withPod + "bind a; delete-pod a; report a {Failed|Running}; pod a -retry1"},
+	"I2":  {"taskrun a; {succeed a|}", afterBoth + "{" + succeeds + "|}"},
+	"I3": {
+		withPod + "{|report a Running running; set a pod=a-pod running}; lose-pod a; pod a",
+		withPod + "report a Running running; show-pod a; lose-pod a; {slow:|} pod a",
+		"taskrun a; {" + retried + "pod a|pod a -retry1}",
+		"taskrun a; {pvc a one|}; pod-with-pvc a one",
+		// A PVC may be recreated as long as no step of any attempt has started.
+		"taskrun a; pvc a one; pod-with-pvc a one; report a {Pending waiting|Failed exit=1}; retry a pod=a-pod {waiting|exit=1}; " +
+			"lose-pod a; lose-pvc one; pvc a one",
+		"taskrun a; pvc a one; {|pvc a two}",
+		afterA + "create b; {|create b-again}",
+		sequence + "create a; {succeed a|}; create b",
+		// The controller may recreate a deleted child run only if no running controller process has any record of the child.
+		sequence + "create a; {crash|}; delete a; successor: create a",
+		sequence + "create a; {|set p children=a,b}; crash; delete a; successor: create a",
+		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
+		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
+		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
+		// It may also recreate a child if the create response was lost and the child was deleted before its watch event arrived.
+		afterA + "unanswered: create b; {|show b}; delete b; create b",
+		afterA + "unanswered: create b; {|succeed b}; delete b; create b",
+		// Reading the PipelineRun shows the controller no child if it then cannot list them.
+		afterA + "unanswered: create b; get-pipeline; list-children 403; {|list-children 200}; delete b; create b",
+		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
+		sequence + "create a; crash; delete a; {|set p children=a,b}; create a",
+	},
+	"I4": {
+		"taskrun a; set a start={0|7}; succeed a",
+		"taskrun a; set a start=0 exit=1 is=Running; " + retried + "{succeed a|set a no-retries}",
+		// A terminated step's exit code must not change when its attempt moves to retriesStatus.
+		"taskrun a; set a start=0 exit=1 is=Running; retry a start=0 end=0 exit={1|2}",
+		"taskrun a; " + retried + "{|" + retried + "}", // a third attempt exceeds spec.retries
+		"taskrun a; set a image=x; {succeed a|set a image=y}",
+		sequence + "set p start=5; set p {children=a,b|start=6}; " + succeeds,
+		sequence + "set p start=5; " + succeeds + "{|set p is=Running}",
+		sequence + "set p start=5; set p end={9|4} is=Succeeded",
+		sequence + "set p tasks=a,b; set p {children=a,b|tasks=a}",
+		sequence + "set p children=a,b; {" + succeeds + "|set p children=a}",
+	},
+	"I4b": {
+		"taskrun a; set a is=Running since=1; set a is=Running since={1|2}",
+		"taskrun a; set a result=x {end=9 is=Succeeded|}",
+	},
+	"I5": {
+		"taskrun a; succeed a; {|set a pod=another}",
+		"taskrun a; {pvc a one; pod a; succeed a|succeed a; pvc a one}",
+		"taskrun a; {pod a; succeed a|succeed a; pod a}",
+		sequence + "create a; {succeed a|}; " + succeeds,
+		sequence + "create a; {succeed a|}; set p is=PipelineValidationFailed",
+		sequence + "{set p children=a,b|}; " + succeeds + "{|set p children=a,b}",
+		prestarted + "succeed a; create b; {adopt b; succeed b|succeed b; adopt b}",
+	},
+	"I5b": {withPod + "{report a Succeeded|}; succeed a"},
+	"I5c": {
+		withPod + "report a Running running; delete-pod a; set a is={TaskRunCancelled|StepFailed}",
+		withPod + "report a Running {waiting|exit=0}; delete-pod a; fail a",
+		withPod + "report a Running running; delete-pod a; retry a {is=TaskRunTimeout|}",
+	},
+	"I6":  {"taskrun a; {succeed a; idle|idle; succeed a}"},
+	"I6b": {"taskrun a; scrape reconciles={20|21}", withPod + "pod a -retry1; scrape reconciles={40|41}"},
+	"I7":  {"exist 2 pods; scrape cached-pods={2|3} version=9", "exist 0 pods; scrape {cached-pods=0|queue=0}"},
+	"I8": {
+		"taskrun a; {set|unguarded} a pod=a-pod",
+		sequence + "{set|unguarded} p children=a,b",
+		prestarted + "{discard|discard-by-uid} b",
+	},
+	"I8s": {
+		"taskrun a; assign {blue|others}; wait 1s; pod a",
+		"taskrun a; assign blue; assign {blue|others}; wait 1s; pod a",
+		"taskrun a; assign blue; {|standby:} assign blue; wait 1s; pod a",
+		"taskrun a; assign blue; wait {1s|31s}; pod a",
+	},
+	"I9": {"{stop 1s|leak}", "stop {1s|31s}"},
+	"I9b": {
+		"list-pipelines; wait {1m|0s}; exit",
+		"list-pipelines; wait 1m; stall {0s|1s}; wait 17s; exit",
+	},
+	"I10": {
+		"exist 1 taskruns; scrape queue={1|2}",
+		"exist 1 pipelineruns; scrape pipeline-queue={1|2}",
+		// The key of a long-deleted run may stay in a work queue only while the leader is waiting for an informer's initial list.
+		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=1 first-lists={0|1}",
+		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading={1|0} first-lists=0",
+	},
+	"I11": {"rejected watch {20|40}"},
+	"I11b": {
+		"rejected patch {20|40}",
+		"taskrun a; edit-often a {1|2}",
+		"taskrun a; wait {2s|4s}; edit-often a 1",
+	},
+	"I12": {"log {vague|secret}", sequence + "set p start=5 is=Running quotes={vague|secret}"},
+	"I13": {"grant {pods|persistentvolumeclaims}; " + withPod},
+	"I16": {
+		"taskrun a; {succeed a|fail a end=9}",
+		"taskrun a; {|" + retried + "}; succeed a", // no fault explains the retry
+		// A fault affected the pod of a deleted run. A new run with the same name needs the same pod name, so the new run is allowed to fail.
+		"taskrun a; delete a; taskrun a; damage-pod a {0|1}; set a end=9 is=PodCreationFailed",
+		afterA + "{create b; succeed b|}; set p children=a,b; " + succeeds,
+		afterBoth + "{set p children=a,b|}; " + succeeds,
+		afterBoth + "set p children=a,b; {" + succeeds + "|" + fails + "}",
+		afterBoth + "set p children=a,b; set p end=9 {result=r|} is=Succeeded",
+		// childReferences may omit b, or list it, if its create response was lost and it was deleted before the controller saw it.
+		afterA + "{unanswered:|} create b; delete b; set p children=a; " + fails,
+		afterA + "unanswered: create b; {|set p is=Running}; delete b; set p children={a,b|a}; " + fails,
+		afterA + "unanswered: create b; {|successor: list-children 200}; delete b; set p children=a; " + fails,
+		// childReferences may omit a child whose create request was in flight when the PipelineRun completed.
+		afterA + "set p children=a; " + succeeds + "{slow:|} create b",
+		// If a fails during a controller restart, b need not start, unless the successor knew the PipelineRun or the old leader lived on.
+		beforeFailover + "{|successor: show p}; " + afterFailover,
+		beforeFailover + "{|successor: list-pipelines}; " + afterFailover,
+		beforeFailover + "{|set p is=Running}; " + afterFailover,
+		beforeFailover + "successor: fail a; {successor: create c|}; successor: set p children={a,c|a} end=9 is=Failed",
+		"pipeline failing; set p tasks=a,b finally=c {|ignoring-first}; create a; " + afterFailover,
+	},
+	// A queued run may wait for another run's remote Task only if that run is older and could join the same concurrency group.
+	"I18": {
+		queued + "clock {-1m|1m}; taskrun r; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
+		queued + "clock -1m; taskrun r {ours|another}; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
+		queued + "clock -1m; taskrun r; set r is=ResolvingTaskRef; label r {millrace.dev/queue|team}; " + dequeued,
+	},
+	"I21": {
+		prestarted + "succeed a; create b; {adopt b|}; step b",
+		prestarted + "create b; adopt b; {succeed a|}; step b",
+		prestarted + "bind b; succeed a; create b; timeout b {1m|2h}; start b; adopt b",
+	},
+	"I22": {
+		prestarted + "succeed a; create b; late-value b; adopt b; step b {a$b|a$$b} a$b",
+		prestarted + "succeed a; create b; late-value b; adopt b; step b a$b {a$b|pending}",
+	},
+	"I23": {prestarted + "succeed a; create b; {|adopt b; step b}; discard b; pod b; step b"},
+	"I24": {prestarted + "{discard b|}; " + fails},
+	"I25": {
+		prestarted + "bind b; create c; reject-pod c quota; discard b; {pod c; bind c|}; wait 1m; list-pipelines",
+		prestarted + "{discard|bind} b; create c; reject-pod c quota; wait 1m; list-pipelines",
+	},
+	"I26": {
+		"pipeline fail-fast; create a; create b; {fail|succeed} a; cancel b a",
+		"pipeline fail-fast; create {a|ignored}; create b; fail {a|ignored}; cancel b {a|ignored}",
+		"pipeline plain; create a; create b; fail a; {succeed b|cancel b a}",
+		"pipeline fail-fast; create a; create b; fail a; cancel b {a|b}",
+		"pipeline fail-fast; create a; create b; fail a; wait {500ms|2s}; cancel b a",
+		"pipeline fail-fast; create a; create b; fail a; {cancel b a|wait 2s}",
+		failedFast + "create {f-report Failed|ignored}",
+		failedFast + "create f-report {Failed|Completed}",
+		failedFast + "create f-report Failed; {succeed f-report|cancel f-report a}",
+		failedFast + "{create f-report Failed|wait 1s}; set p is=Failed blames=a",
+		failedFast + "create f-report Failed; set p is={Failed|Cancelled} blames=a",
+		failedFast + "create f-report Failed; set p is=Failed blames={a|b}",
+		failedFast + "create f-report Failed; set p is={Failed|PipelineValidationFailed} blames=a",
+		"pipeline invalid-b; create a; create ignored; {succeed a|wait 1s}; cancel ignored b",
+		"pipeline invalid-b; create a; succeed a; {create f-report Failed|wait 1s}; set p is=PipelineValidationFailed blames=b",
+		"pipeline invalid-b; create a; succeed a; create f-report Failed; set p is=PipelineValidationFailed blames={b|a}",
+	},
+	"I27": {
+		"pipeline limit-1; create a; {succeed a|wait 1s}; create b",
+		"pipeline limit-1; create a; cancel a a; {fail a|wait 1s}; create f-report Failed",
+		"pipeline matrix-limit-1; create t-matrix-0; create {a|t-matrix-1}",
+	},
+	"I27b": {
+		"pipeline limit-1; create a; wait 1m; succeed a; wait {1s|5s}; create b",
+		"pipeline limit-2; create a; wait {1s|1m}; succeed a; create b",
+		"pipeline limit-1; create {a|b}; wait 1m; succeed {a|b}; create {b|a}",
+		"pipeline limit-1; create t-matrix-{0|1}; wait 1m; succeed t-matrix-{0|1}; create t-matrix-{1|0}",
+		"pipeline limit-1; create a; succeed a; reject b; wait {30s|1m}; create b",
+	},
+	"I27c": {
+		"pipeline limit-1; create t-matrix-0; create {t-matrix-1|a}; set p is=Succeeded",
+		"pipeline limit-1; create t-matrix-0; create f-report Failed {Failed|Succeeded}",
+		"pipeline limit-1; create t-matrix-0; fail t-matrix-0; create {t-matrix-1|a}; set p is=Failed",
+		"pipeline limit-1; create t-gather {x x|x}",
+	},
+	"I29": {
+		"pipeline plain; run t-matrix-0; {run|create} t-matrix-1; create t-gather",
+		"pipeline plain; run t-matrix-0; run t-matrix-{1|0-again}; create t-gather",
+		"pipeline plain; run t-matrix-0; create t-matrix-1; {run|fail} t-matrix-1; create t-gather",
+		"pipeline plain; run t-matrix-0; create f-report Failed {None|Succeeded}",
+		allButMatrix + "run t-matrix-1; {run|create} t-gather; create f-report Succeeded",
+		allButMatrix + "run f-report; set p skipped=t-gather; {run t-matrix-1|wait 1s}; set p is=Succeeded",
+		allButMatrix + "run t-matrix-1; run f-report; {set p skipped=t-gather|create t-gather}; set p is=Succeeded",
+		allButMatrix + "run f-report; set p skipped=t-gather,t-matrix; set p is={Failed|Succeeded}",
+		"pipeline plain; run t-matrix-0; create t-matrix-1; {fail t-matrix-1|wait 1s}; set p result=all; set p is=Failed",
+		// With onError: continue, a task that ran no step is acceptable only if its TaskRun failed.
+		"pipeline plain; run a; run b; run t-matrix-0; run t-matrix-1; run t-gather; run f-report; create ignored; " +
+			"{fail ignored|wait 1s}; set p is=Succeeded",
+		// A rerun may reuse the matrix TaskRuns that succeeded in the original run.
+		"pipeline plain; {run|create} t-matrix-0; set p is=Failed; rerun p; run t-matrix-1; create t-gather",
+	},
+	"I30": {
+		"pipeline plain; finally-timeout p 10s; create f-report; wait {10s|20s}; set p is=Failed",
+		"pipeline plain; finally-timeout p 10s; reject f-report; wait {10s|20s}; set p is=Failed",
+	},
+	"I28": {
+		"pipeline retry-on-75; create a; retry a exit={75|1} end=9",
+		"pipeline retry-on-75; create a; fail a exit={1|75} end=9",
+		"pipeline retry-on-eviction; create a; fail a is={StepFailed|PodDeleted} exit=143 end=9",
+		"pipeline retry-on-eviction; create a; retry a is={PodEvicted|StepOOM} exit=137 end=9",
+		"pipeline retry-on-eviction; create a; fail a is={StepOOM|PodEvicted} exit=137 end=9",
+		"pipeline retry-on-75; create a; {wait 1s|cancel a a}; retry a exit=75 end=9",
+	},
+	"I28b": {
+		"pipeline backoff-10s; create a; retry a exit=1 end=9; wait {10s|7s}; pod a",
+		"pipeline backoff-10s; create a; retry a exit=1 end=9; wait {10s|15s}; pod a",
+		"pipeline backoff-10s; create a; retry a exit=1 end=9; wait 10s; pod a; retry a exit=1 end=9; wait {20s|10s}; pod a",
+		"pipeline backoff-10s; create a; retry a exit=1 end=9; wait {10s|1s}; start a",
+		"pipeline backoff-10s; create a; retry a exit=1 end=9; cancel a a; wait {100ms|9s}; fail a",
+		"pipeline backoff-10s; create a; start a; hold a; wait {10s|7s}; retry a exit=1 end=9; pod a",
+		"pipeline backoff-10s; create a; start a; hold a; wait {10s|15s}; retry a exit=1 end=9; pod a",
+		"pipeline backoff-10s; create a; start a; hold a; wait {10s|2s}; start a",
+	},
+	"fault 5": {"silence {91s|2m}"},
+	"fault 17": {
+		"taskrun a; reject-pod a quota; {pod a; succeed a|set a is=PodCreationFailed quotes=quota}",
+		"taskrun a; reject-pod a limit-range; set a is=PodCreationFailed quotes={limit-range|vague}",
+		"taskrun a; reject-pod a {denied|unavailable}; set a is=PodCreationFailed quotes={denied|unavailable}",
+	},
 }
 
-func (l *fixture) scraped(metrics string) {
-	l.facts.ObjectCounts = map[string]int{"taskruns": len(l.server.Objects("taskruns"))}
-	if strings.Contains(metrics, "pods") {
-		l.facts.ObjectCounts = map[string]int{"pods": 2}
-		metrics += "informer_queued_items{resource=\"pods\"} 0\ninformer_store_resource_version{resource=\"pods\"} 9\n"
-	}
-	l.facts.Metrics = map[string]string{"millrace-0": metrics + "workqueue_depth{name=\"taskrun\"} 0\n"}
-}
-
-// granted gives the controller a single RBAC permission.
-func (l *fixture) granted(verb, resource string) {
-	l.facts.Grants = []Grant{{Verb: verb, Resource: resource}}
-}
-
-func (l *fixture) silence(lasts time.Duration) {
-	l.facts.SilentWatches = []SilentWatch{{From: l.facts.Start, To: l.facts.Start.Add(lasts)}}
-}
-
-func (l *fixture) creationFails(why string) {
-	l.Helper()
-	l.status(`{"conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed","message":` + text("failed to create a pod: "+why) + `}]}`)
-}
-
-func (l *fixture) refusedPod(err error) {
-	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod},
-		Code: 403, Message: err.Error()})
-}
-
-func (l *fixture) stored() *apiserver.Object {
-	o, _ := l.server.Object("taskruns", aRun)
-	return o
-}
-
-// rejectedWatches simulates n rejected watch requests within 30 s.
-func (l *fixture) rejectedWatches(n int) {
-	for i := range n {
-		at := l.facts.Start.Add(time.Duration(i) * 29 * time.Second / time.Duration(n))
-		l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "watch", Resource: "pods"}, At: at, Code: 503})
-	}
-}
+var choice = regexp.MustCompile(`\{([^|]*)\|([^}]*)\}`)
 
 func TestEachInvariantPassesOnCorrectAPICallsAndFailsOnIncorrectOnes(t *testing.T) {
-	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // some invariants are tested by mutating the controller
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, i := range Invariants() {
-		cases := slices.Concat(taskRunTraces[i.ID], pipelineTraces[i.ID], prestartTraces[i.ID], controlTraces[i.ID], groupTraces[i.ID])
-		if len(taskRunTraces[i.ID])+len(prestartTraces[i.ID])+len(controlTraces[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
-			t.Errorf("no trace or mutation violates %s (%s)", i.ID, i.Description)
-		}
-		for n, tc := range cases {
-			for _, violation := range []bool{false, true} {
-				l := newFixture(t, i.ID)
-				if violation {
-					tc.violating(l)
-				} else {
-					tc.valid(l)
-				}
-				if l.check.OnEnd != nil {
-					l.check.OnEnd()
-				}
-				if caught := len(l.found) > 0; caught != violation {
-					t.Errorf("%s (%s), trace pair %d: want a violation: %t, got %q", i.ID, i.Description, n, violation, l.found)
-				}
+	for id, all := range scripts {
+		for _, both := range all {
+			valid, violating := choice.ReplaceAllString(both, "$1"), choice.ReplaceAllString(both, "$2")
+			if got := play(t, id, valid).violations; len(got) > 0 {
+				t.Errorf("%s reports %q for the script %q, want no violation", id, got, valid)
+			}
+			if len(play(t, id, violating).violations) == 0 {
+				t.Errorf("%s reports nothing for the script %q, want a violation", id, violating)
 			}
 		}
 	}
 }
 
-func TestInvariantDetectsWriteByReplicaThatLostTheLeaderLease(t *testing.T) {
-	l := newFixture(t, "I8")
-	l.run()
-	thief := "millrace-1"
-	lease := types.NamespacedName{Namespace: namespace, Name: leaseName}
-	l.must(apiserver.Change(l.server.Actor("millrace-1.1"), "leases", "", lease, func(x *coordinationv1.Lease) { x.Spec.HolderIdentity = &thief }))
-	o, _ := l.server.Object("taskruns", aRun)
-	late := apiserver.Exchange{
-		Request: apiserver.Request{Actor: leader, Verb: "patch", Resource: "taskruns", Subresource: "status", Key: aRun},
-		Sent:    time.Now().Add(40 * time.Second), At: time.Now().Add(40 * time.Second), Code: 200,
-		ResourceVersion: "1", UID: o.GetUID(), Before: o,
-		After: l.must(l.server.Actor("user").Patch("taskruns", "", aRun, `{"metadata":{"labels":{"x":"y"}}}`)),
+func TestAScriptOrAMutationViolatesEachInvariant(t *testing.T) {
+	mutations, err := os.ReadFile("mutation/testdata/caught.golden")
+	if err != nil {
+		t.Fatal(err)
 	}
-	l.check.OnExchange(late)
-	if len(l.found) != 2 { // two violations: the writer's Lease had expired, and another replica held it
-		t.Errorf("got violations %q, want 2", l.found)
+	for _, i := range Invariants() {
+		if len(scripts[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
+			t.Errorf("no script or mutation violates %s (%s)", i.ID, i.Description)
+		}
+	}
+}
+
+func TestInvariantDetectsWriteByReplicaThatLostTheLeaderLease(t *testing.T) {
+	if got := play(t, "I8", "taskrun a; standby: lease; wait 40s; set a is=Running").violations; len(got) != 2 {
+		t.Errorf("got violations %q, want two: the writer's Lease had expired, and another replica held it", got)
+	}
+}
+
+func TestViolationSaysThatARunHasNotCompleted(t *testing.T) {
+	want := []string{`blue/p-a has not completed (Succeeded=Unknown, reason "Running", message ""), want it to complete within 2m31s`}
+	if got := play(t, "I2", "taskrun a; set a is=Running").violations; !slices.Equal(got, want) {
+		t.Errorf("got violations %q, want %q", got, want)
+	}
+}
+
+func TestOutcomeCheckAllowsSkippedTaskWhenAnotherTaskFailsDuringControllerRestart(t *testing.T) {
+	for meanwhile, want := range map[string]string{"": notStarted, "set p is=Running;": ""} {
+		s := play(t, "I16", beforeFailover+meanwhile+afterFailover)
+		if got := (&Result{Facts: s.Facts}).outcomes()["blue/p-b"].Reason; got != want {
+			t.Errorf("with %q before the failover, task b has the outcome %q, want %q", meanwhile, got, want)
+		}
+	}
+	if x := (exception{workload: "w", reason: notStarted, pods: -1}); x.covers("w", outcome{Reason: succeeded, Attempts: 1, Pods: 1}, outcome{}) {
+		t.Error("the exception for an excused task also covers a missing TaskRun")
 	}
 }

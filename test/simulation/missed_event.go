@@ -88,7 +88,7 @@ func (w *World) noteWithheldf(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.facts.Faults["a change kept from a process"]++
-	w.lines.note(time.Since(w.begun), fmt.Sprintf(format, args...))
+	w.lines.note(w.now(), fmt.Sprintf(format, args...))
 }
 
 func (b *withholder) wait() {

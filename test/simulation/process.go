@@ -1,17 +1,14 @@
 package simulation
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	jitter "math/rand"
 	"math/rand/v2"
 	"net"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -45,7 +42,6 @@ type process struct {
 	stop       context.CancelFunc
 	terminated time.Time // when it received SIGTERM, or zero
 	dead       bool
-	stall      *stall // nil unless its handlers are stalled; guarded by World.mu
 }
 
 // start starts a controller process in a pod. It must be called from the simulation's scheduler goroutine (World.Agenda).
@@ -56,17 +52,18 @@ func (w *World) start(pod string) {
 	w.lives[pod]++
 	actor := fmt.Sprintf("%s.%d", pod, w.lives[pod])
 	ctx, stop := context.WithCancel(context.Background())
-	p := &process{pod: pod, actor: actor, link: w.connect(actor), listener: newPipeListener(), stop: stop}
+	p := &process{pod: pod, actor: actor, link: w.Server.Connect(actor), listener: newPipeListener(), stop: stop}
 	p.transport = &http.Transport{DialContext: p.link.Dial, DisableCompression: true, DisableKeepAlives: true}
 	w.alive[pod] = p
+	register(w, &w.links, p.link)
 	w.notef("%s starts", actor)
-	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(w.log()), textlogger.Verbosity(w.workload.verbosity))))
+	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&w.facts.logs), textlogger.Verbosity(w.workload.verbosity))))
 	var transport http.RoundTripper = newReusedConnections(p.transport, w.Plan.Seed, actor)
-	if w.setting.Stagger {
+	if w.facts.config.Stagger {
 		ctx, transport = withCallers(ctx), staggered{transport, w.Plan.Seed}
 	}
 	w.processes.Go(func() {
-		err := w.setting.Program(ctx, Machine{
+		err := w.facts.config.Program(ctx, Machine{
 			PodName:    pod,
 			RestConfig: &rest.Config{Host: "http://apiserver", Transport: transport},
 			Listener:   p.listener,
@@ -88,37 +85,25 @@ func (w *World) reseedJitter(dead string) {
 	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // Only the deprecated Seed controls the global random source.
 }
 
-func (w *World) connect(actor string) *apiserver.Link {
-	l := w.Server.Connect(actor)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.facts.links = append(w.facts.links, l)
-	return l
-}
-
-func (w *World) dialsLocked() int {
-	n := 0
-	for _, l := range w.facts.links {
-		n += l.Dials()
-	}
-	return n
-}
-
 // onExit records that a controller process has returned, and schedules its restart.
 func (w *World) onExit(p *process, err error) {
 	if p.dead {
 		return // the process was killed, and onKill has already scheduled its restart
 	}
-	w.notef("%s has ended: %v", p.actor, err)
-	w.mu.Lock()
-	w.facts.exited[p.actor] = true
-	if p.terminated.IsZero() {
-		w.facts.Exits = append(w.facts.Exits, UnexpectedExit{p.actor, time.Now(), err})
-	} else {
-		w.facts.Shutdowns = append(w.facts.Shutdowns, Shutdown{p.actor, time.Since(p.terminated), err})
-	}
-	w.mu.Unlock()
+	w.notef("%s has ended %s", p.actor, exitStatus(err))
+	w.record(func(f *Facts) {
+		f.gone[p.actor] = true
+		f.exits = append(f.exits, exit{p.actor, p.terminated, time.Now(), err})
+	})
 	w.scheduleRestart(p)
+}
+
+// exitStatus says in a message how a controller process ended.
+func exitStatus(err error) string {
+	if err == nil {
+		return "without an error"
+	}
+	return fmt.Sprintf("with the error %q", err)
 }
 
 // scheduleRestart starts the pod's next process after a delay, as a kubelet would.
@@ -131,21 +116,21 @@ func (w *World) scheduleRestart(p *process) {
 
 // onKill cleans up after a killed controller process, which is already disconnected from the API server, and schedules its restart.
 func (w *World) onKill(actor string) {
-	for _, p := range w.alive {
-		if p.actor == actor && !p.dead {
-			p.dead = true
-			w.mu.Lock()
-			w.facts.dead[actor] = true
-			w.mu.Unlock()
-			w.notef("%s is dead", actor)
-			p.stop() // let the killed process's goroutines exit; they can no longer reach the API server
-			w.scheduleRestart(p)
-			if w.Plan.StaleRestart != nil {
-				w.interference.freeze()
-				w.Agenda.After(30*time.Second, w.interference.thaw)
-			}
-			return
-		}
+	p := w.alive[replicaOf(actor)]
+	if p == nil || p.actor != actor {
+		return
+	}
+	p.dead = true
+	w.record(func(f *Facts) {
+		f.gone[actor] = true
+		f.Counts["crashes"]++
+	})
+	w.notef("%s is dead", actor)
+	p.stop() // let the killed process's goroutines exit; they can no longer reach the API server
+	w.scheduleRestart(p)
+	if w.Plan.StaleRestart != nil {
+		w.interference.freeze()
+		w.Agenda.After(30*time.Second, w.interference.thaw)
 	}
 }
 
@@ -156,12 +141,10 @@ func (w *World) kill(p *process) {
 
 // terminate simulates sending SIGTERM to a controller process.
 func (w *World) terminate(actor string) {
-	for _, p := range w.alive {
-		if p.actor == actor && p.terminated.IsZero() {
-			w.notef("%s is told to stop", actor)
-			p.terminated = time.Now()
-			p.stop()
-		}
+	if p := w.alive[replicaOf(actor)]; p != nil && p.actor == actor && p.terminated.IsZero() {
+		w.notef("%s is told to stop", actor)
+		p.terminated = time.Now()
+		p.stop()
 	}
 }
 
@@ -171,13 +154,6 @@ func (w *World) anyProcess(name string) *process {
 		return nil
 	}
 	return w.alive[pods[w.Plan.Seed.Below(len(pods), "which", name)]]
-}
-
-func (w *World) anyLink(name string) *apiserver.Link {
-	if p := w.anyProcess(name); p != nil {
-		return p.link
-	}
-	return nil
 }
 
 // stopAll terminates all controller processes and waits for them to exit.
@@ -193,91 +169,4 @@ func (w *World) stopAll() {
 	<-done
 	w.processes.Wait()
 	sleep(time.Second) // let the exit callbacks of the stopped processes run
-}
-
-// log returns the log destination of all controller processes.
-func (w *World) log() io.Writer { return &w.facts.logs }
-
-// lockedBuffer is a buffer that is safe for concurrent use.
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
-
-// pipeListener is an in-memory net.Listener.
-type pipeListener struct {
-	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
-}
-
-func newPipeListener() *pipeListener {
-	return &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
-}
-
-// Accept implements net.Listener.
-func (d *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case c := <-d.conns:
-		return c, nil
-	case <-d.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-func (d *pipeListener) Close() error {
-	d.once.Do(func() { close(d.closed) })
-	return nil
-}
-
-func (d *pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "metrics"} }
-
-func (d *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	near, far := net.Pipe()
-	select {
-	case d.conns <- far:
-		return near, nil
-	case <-d.closed:
-		return nil, net.ErrClosed
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	}
-}
-
-// scrape reads the metrics of the processes that are alive.
-func (w *World) scrape() {
-	got := make(chan map[string]string)
-	w.Agenda.After(0, func() {
-		texts := map[string]string{}
-		for pod, p := range w.alive {
-			texts[pod] = p.listener.get("/metrics")
-		}
-		got <- texts
-	})
-	w.facts.Metrics = <-got
-	w.facts.countObjects(w.Server)
-}
-
-func (d *pipeListener) get(path string) string {
-	transport := &http.Transport{DialContext: d.dial, DisableKeepAlives: true}
-	client := &http.Client{Transport: transport, Timeout: time.Minute}
-	response, err := client.Get("http://metrics" + path) //nolint:noctx // The HTTP client has a timeout.
-	if err != nil {
-		return ""
-	}
-	defer response.Body.Close()
-	text, _ := io.ReadAll(response.Body)
-	return string(text)
 }

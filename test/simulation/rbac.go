@@ -89,22 +89,22 @@ func (g Grant) Allows(r apiserver.Request) bool {
 
 // requestsArePermitted checks invariant I13: the RBAC rules permit every request of the controller. It also fills Facts.Used, with which tests find
 // unused permissions across many plans.
-func requestsArePermitted(f *Facts, report report) Check {
-	told := map[Grant]bool{}
-	return Check{OnExchange: func(e apiserver.Exchange) {
-		if !isController(e.Actor) || f.Grants == nil {
+func requestsArePermitted(c checker) {
+	reported := map[Grant]bool{}
+	c.onExchange(func(e apiserver.Exchange) {
+		if !isController(e.Actor) || c.config.Grants == nil {
 			return
 		}
 		granted := false
-		for _, g := range f.Grants {
+		for _, g := range c.config.Grants {
 			if g.Allows(e.Request) {
 				granted = true
-				f.Used[g]++
+				c.Used[g]++
 			}
 		}
-		if this := (Grant{Verb: e.Verb, Group: e.Group, Resource: e.Resource + e.Subresource}); !granted && !told[this] {
-			told[this] = true
-			report("%s: no RBAC rule in the manifests permits this request", e.Request)
+		if this := (Grant{Verb: e.Verb, Group: e.Group, Resource: e.Resource + e.Subresource}); !granted && !reported[this] {
+			reported[this] = true
+			c.reportf("%s: no RBAC rule in the manifests permits this request", e.Request)
 		}
-	}}
+	})
 }

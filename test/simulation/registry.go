@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/simulation/schedule"
 )
 
 // filesWorkspace is the workspace that Plan.Registry adds to pipelines.
@@ -20,11 +20,12 @@ const filesWorkspace = "files"
 type user struct {
 	apiserver.Actor
 
-	plan Plan
+	seed     schedule.Seed
+	registry bool
 }
 
 func (u user) Create(resource string, object any) (*apiserver.Object, error) {
-	if !u.plan.Registry {
+	if !u.registry {
 		return u.Actor.Create(resource, object)
 	}
 	switch run := object.(type) {
@@ -38,8 +39,7 @@ func (u user) Create(resource string, object any) (*apiserver.Object, error) {
 		isCopy := slices.ContainsFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.Name == filesWorkspace })
 		if run.Spec.PipelineSpec != nil && !isCopy {
 			u.bindFiles(run.Spec.PipelineSpec)
-			run.Spec.Workspaces = append(run.Spec.Workspaces,
-				crds.WorkspaceBinding{Name: filesWorkspace, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}})
+			run.Spec.Workspaces = append(run.Spec.Workspaces, crds.WorkspaceBinding{Name: filesWorkspace, VolumeClaimTemplate: minimalPVC()})
 		}
 		object = run
 	}
@@ -56,7 +56,7 @@ func clone[T any](object *T) *T {
 
 func (u user) annotate(run *metav1.ObjectMeta) {
 	metav1.SetMetaDataAnnotation(run, crds.AnnotationWorkspaceRepository, "registry.example/workspaces")
-	metav1.SetMetaDataAnnotation(run, crds.AnnotationReserveLargestStep, strconv.FormatBool(u.plan.Seed.Happens(0.5, "reserve", run.Name)))
+	metav1.SetMetaDataAnnotation(run, crds.AnnotationReserveLargestStep, strconv.FormatBool(u.seed.Happens(0.5, "reserve", run.Name)))
 }
 
 // bindFiles gives most embedded tasks the workspace. The draw depends only on the task's name, so a rerun gets the same spec.
@@ -67,7 +67,7 @@ func (u user) bindFiles(spec *crds.PipelineSpec) {
 			switch {
 			case t.PipelineSpec != nil:
 				u.bindFiles(t.PipelineSpec)
-			case t.TaskSpec != nil && len(t.TaskSpec.Steps) > 0 && u.plan.Seed.Happens(0.7, "files", t.Name):
+			case t.TaskSpec != nil && len(t.TaskSpec.Steps) > 0 && u.seed.Happens(0.7, "files", t.Name):
 				t.TaskSpec.Workspaces = append(t.TaskSpec.Workspaces, crds.WorkspaceDeclaration{Name: filesWorkspace})
 			default:
 				continue

@@ -12,44 +12,112 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// resolverName is the simulated resolver. Its repository holds one Pipeline and the Task that this Pipeline uses.
-const resolverName = "git"
+// This file simulates the other controllers that a run may wait for: remote resolvers and the controller of custom tasks.
 
-// resolves makes the resolver answer each ResolutionRequest after the given delay.
-func (w *World) resolves(wait time.Duration) {
+const (
+	gitResolver      = "git"      // answers from a repository with the files task.yaml and pipeline.yaml
+	unsteadyResolver = "unsteady" // answers slowly with task.yaml, and randomly fails requests whose "fails" param is true
+
+	resolutionFailed = `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"ResolutionFailed","message":"no such file"}]}}`
+)
+
+// resolves answers each ResolutionRequest that has the reference's resolver and first param. answer returns a delay and a status patch.
+func (w *World) resolves(ref crds.ResolverRef, answer func(*crds.ResolutionRequest) (time.Duration, string)) {
 	w.listen(func(e apiserver.Exchange) {
-		created := e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil
-		if created && apiserver.As[crds.ResolutionRequest](e.After).Labels[crds.LabelResolver] == resolverName {
-			w.Agenda.After(wait, func() { w.answer(e) })
+		if e.Resource != "resolutionrequests" || !created(e) {
+			return
+		}
+		request := apiserver.As[crds.ResolutionRequest](e.After)
+		if request.Labels[crds.LabelResolver] == ref.Resolver && hasParamValue(request, ref.Params[0].Value.StringVal) {
+			delay, patch := answer(request)
+			w.Agenda.After(delay, func() { _, _ = w.Server.Actor("resolver").Patch(e.Resource, "status", e.Key, patch) })
 		}
 	})
 }
 
-func (w *World) answer(e apiserver.Exchange) {
-	status := `{"status":{"data":%q,"conditions":[{"type":"Succeeded","status":"True"}],"refSource":{"uri":"git+https://example.com/repository"}}}`
-	found := text(inRepository(apiserver.As[crds.ResolutionRequest](e.After).Spec.Params))
-	_, _ = w.Server.Actor("resolver").Patch("resolutionrequests", "status", e.Key, fmt.Sprintf(status, base64.StdEncoding.EncodeToString([]byte(found))))
+func hasParamValue(request *crds.ResolutionRequest, value string) bool {
+	return slices.ContainsFunc(request.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == value })
 }
 
-// inRepository returns the Task or Pipeline that the params of a ResolutionRequest select.
-func inRepository(params crds.Params) any {
-	if slices.ContainsFunc(params, func(p crds.Param) bool { return p.Value.StringVal == "task.yaml" }) {
-		return crds.Task{
-			TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTask},
-			ObjectMeta: metav1.ObjectMeta{Name: "fetched"},
-			Spec:       pipelineTask("", "sleep=1s", "result=r=fetched").TaskSpec.TaskSpec,
+// definitionOf returns the embedded Task or Pipeline of a run as an object of its own.
+func definitionOf(m manifest, ns, name string, annotations map[string]string) any {
+	meta := metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: annotations}
+	if m.task != nil {
+		return &crds.Task{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTask}, ObjectMeta: meta, Spec: *m.task.TaskSpec}
+	}
+	return &crds.Pipeline{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline}, ObjectMeta: meta, Spec: *m.spec()}
+}
+
+// resolvedAs returns a status patch that only sets the data of a ResolutionRequest.
+func resolvedAs(definition any) string {
+	return fmt.Sprintf(`{"status":{"data":%q}}`, encoded(definition))
+}
+
+func encoded(definition any) string {
+	return base64.StdEncoding.EncodeToString([]byte(text(definition)))
+}
+
+// fetched returns the status patch for a file in the repository. Its Pipeline uses its Task.
+func fetched(path string) string {
+	m := pipelineRun(remoteTask("by-git", gitResolver)).withResult("r", "$(tasks.by-git.results.r)")
+	if path == "task.yaml" {
+		m = pipelineTask("", "sleep=1s", "result=r=fetched").alone()
+	}
+	const status = `{"status":{"data":%q,"conditions":[{"type":"Succeeded","status":"True"}],"refSource":{"uri":"git+https://example.com/repository"}}}`
+	return fmt.Sprintf(status, encoded(definitionOf(m, "", "fetched", nil)))
+}
+
+// alone returns a TaskRun of the embedded Task.
+func (t taskBuilder) alone() manifest {
+	return manifest{task: &crds.TaskRunSpec{TaskSpec: &t.TaskSpec.TaskSpec}}
+}
+
+func repositoryFile(resolver, path string) crds.ResolverRef {
+	return crds.ResolverRef{Resolver: resolver, Params: params("path", path)}
+}
+
+func remoteTask(name, resolver string) taskBuilder {
+	return referringTask(name, crds.TaskRef{ResolverRef: repositoryFile(resolver, "task.yaml")})
+}
+
+func remotePipeline(ref crds.ResolverRef) manifest {
+	return manifest{pipeline: &crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{ResolverRef: ref}}}
+}
+
+func (w *World) startGitResolver() {
+	for _, path := range []string{"pipeline.yaml", "task.yaml"} {
+		w.resolves(repositoryFile(gitResolver, path), func(*crds.ResolutionRequest) (time.Duration, string) { return 500 * time.Millisecond, fetched(path) })
+	}
+}
+
+func (w *World) startUnsteadyResolver() {
+	w.resolves(repositoryFile(unsteadyResolver, "task.yaml"), func(request *crds.ResolutionRequest) (time.Duration, string) {
+		d, patch := w.dice(request.Name), fetched("task.yaml")
+		if hasParamValue(request, "true") && d.happens(0.3, "resolver fails") {
+			patch = resolutionFailed
+		}
+		return d.delay(0, 15*time.Second, "resolves"), patch
+	})
+}
+
+// startCustomTasks starts the controller of custom tasks. A CustomRun succeeds after some seconds, unless it is cancelled first.
+func (w *World) startCustomTasks() {
+	complete := func(run *apiserver.Object, status, reason string) func() {
+		return func() {
+			if now, ok := w.Server.Object("customruns", run.Key()); ok && now.GetUID() == run.GetUID() && !stateOf(now).done {
+				_, _ = w.Server.Actor("custom task controller").Patch("customruns", "status", run.Key(), fmt.Sprintf(
+					`{"status":{"completionTime":%q,"conditions":[{"type":"Succeeded","status":%q,"reason":%q}]}}`,
+					time.Now().UTC().Format(time.RFC3339), status, reason))
+			}
 		}
 	}
-	return crds.Pipeline{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline},
-		ObjectMeta: metav1.ObjectMeta{Name: "fetched"},
-		Spec: crds.PipelineSpec{
-			Tasks:   []crds.PipelineTask{{Name: "by-git", TaskRef: &crds.TaskRef{ResolverRef: fromRepository("task.yaml")}}},
-			Results: []crds.PipelineResult{{Name: "r", Value: crds.NewString("$(tasks.by-git.results.r)")}},
-		},
-	}
-}
-
-func fromRepository(path string) crds.ResolverRef {
-	return crds.ResolverRef{Resolver: resolverName, Params: crds.Params{{Name: "path", Value: crds.NewString(path)}}}
+	w.listen(func(e apiserver.Exchange) {
+		switch d := w.dice(e.Key.Name); {
+		case e.Resource != "customruns" || !e.Committed():
+		case e.Before == nil:
+			w.Agenda.After(d.delay(time.Second, 20*time.Second, "custom task"), complete(e.After, "True", succeeded))
+		case stateOf(e.After).cancelled:
+			w.Agenda.After(d.delay(0, 2*time.Second, "custom task stops"), complete(e.After, "False", "CustomRunCancelled"))
+		}
+	})
 }

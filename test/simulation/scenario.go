@@ -2,9 +2,12 @@ package simulation
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -15,111 +18,72 @@ import (
 // Scenarios returns workloads that inject their own fixed faults and can add a check of their own. Tests run these as they are, whereas the
 // workloads from [Workloads] are repeated with a controller crash at each API write.
 func Scenarios() []Workload {
-	refusals := []struct {
-		kind, says string
-		err        *apierrors.StatusError
-	}{
-		{"quota", "exceeded quota", quotaExceeded()},
-		{"LimitRange", "maximum cpu", limitRange()},
-		{"webhook", "denied the request", webhookDenied()},
-		{"webhook away", "failed calling webhook", webhookUnavailable()},
-		{"ServiceAccount", "service account", noServiceAccount()},
-		{"namespace", "being terminated", namespaceTerminating("blue")},
-	}
-	all := make([]Workload, 0, len(refusals)+8)
-	for _, r := range refusals {
-		check, lasts := waitsAndSaysWhy(r.says), time.Minute
-		switch r.kind {
-		case "ServiceAccount": // stop rejecting the pod within a minute, after which the controller would fail the run
-			lasts = 45 * time.Second
-		case "LimitRange", "webhook":
-			check, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
-		case "namespace":
-			check = failsAndSaysWhy(r.says, 0)
-		}
-		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err, lasts), check: check})
-	}
-	return append(all,
-		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
-		Workload{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
-		Workload{Name: "retry after a rejected pod", Duration: 2 * time.Minute, Users: retriesRejectedPod},
-		Workload{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingBecomesInvalid, check: reportsInvalidSetting("1 minute", 0)},
-		Workload{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: invalidSettingAtStartup,
-			check: reportsInvalidSetting("soon", settingFixedAt)},
-		Workload{Name: "calls for one run hang", Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
-		Workload{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
+	return []Workload{
+		refusal("quota", quotaExceeded(), time.Minute, waitsAndSaysWhy("exceeded quota")),
+		refusal("LimitRange", limitRange(), 90*time.Second, failsAndSaysWhy("maximum cpu", time.Minute)),
+		refusal("webhook", webhookDenied(), 90*time.Second, failsAndSaysWhy("denied the request", time.Minute)),
+		refusal("webhook away", webhookUnavailable(), time.Minute, waitsAndSaysWhy("failed calling webhook")),
+		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")), // after a minute, the run would fail
+		refusal("namespace", namespaceTerminating("blue"), time.Minute, failsAndSaysWhy("being terminated", 0)),
+		{Name: FloodScenario, Duration: soon + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
+		{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
+		{Name: "retry after a rejected pod", Duration: 2 * time.Minute, Users: retriesRejectedPod},
+		{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingBecomesInvalid, check: reportsInvalidSetting("1 minute", 0)},
+		{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: invalidSettingAtStartup, check: reportsInvalidSetting("soon", fixedAt)},
+		{Name: hangs, Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
+		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
 		lostFiles(),
-		Workload{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
-	)
+		{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
+	}
 }
 
-// FloodScenario names the fairness scenario, in which one namespace has FloodSize runs and another has a single run.
+// refusal returns a scenario with one run, whose pod is rejected for the given time (fault 17 in README.md).
+func refusal(name string, err *apierrors.StatusError, lasts time.Duration, check func(checker)) Workload {
+	return Workload{Name: "refused: " + name, Duration: 2 * time.Minute, check: check, Users: func(w *World) {
+		w.creates(soon, "blue", "a", oneStep)
+		w.rejects(0, soon+lasts, "refused", createsPod, err)
+	}}
+}
+
+// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod.
+func waitsAndSaysWhy(why string) func(checker) {
+	return func(c checker) {
+		c.onPodCreated(func(_ apiserver.Exchange, run *Run, _ *Pod) {
+			if s := run.state(); s.Reason == "" || s.Reason == string(crds.TaskRunReasonStarted) || !strings.Contains(s.Message, why) {
+				c.reportf("%s waited for its pod with %s, want a message that contains %q", run, s, why)
+			}
+		})
+	}
+}
+
+// failsAndSaysWhy checks that a run whose pod is persistently rejected fails with the rejection in its message, at most ten seconds after the grace
+// period ends.
+func failsAndSaysWhy(why string, grace time.Duration) func(checker) {
+	return func(c checker) {
+		c.onEnd(func() {
+			for _, run := range c.TaskRuns {
+				onTime := run.completedWithin(grace+10*time.Second) && run.Completed.Sub(run.created) >= grace
+				if s := run.state(); !onTime || s.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(s.Message, why) {
+					c.reportf("%s %s, want PodCreationFailed with %q after %s to %s", run, run.progress(), why, grace, grace+10*time.Second)
+				}
+			}
+		})
+	}
+}
+
+// retriesRejectedPod creates a run with one retry. A webhook rejects the pod of the first attempt.
+func retriesRejectedPod(w *World) {
+	firstPod := func(r apiserver.Request) bool { return createsPod(r) && r.Key.Name == podName("a", 0) }
+	w.forbid("another webhook's No", firstPod, apiserver.Verdict{Reject: webhookDenied()})
+	m := lasting(time.Second).expecting(Expect{Reason: succeeded, Work: 2 * time.Minute, Controls: &ExpectedControls{}})
+	m.task.Retries = 1
+	w.submits(soon, "blue", "a", m)
+}
+
+// FloodScenario names the fairness scenario, in which one namespace has floodSize runs and another has a single run.
 const FloodScenario = "flood"
 
-// soon is a time by which the controller has synced its caches and acquired its Lease.
-const soon = 5 * time.Second
-
-// FloodSize is the number of runs in the busy namespace of FloodScenario.
-const FloodSize = 10_000
-
-const floodBegins = soon
-
-func flood(w *World) {
-	w.account("flood")
-	w.account("brook")
-	w.Agenda.After(floodBegins, func() {
-		for i := range FloodSize {
-			w.create("flood", fmt.Sprint("drop-", i), oneStep)
-		}
-	})
-	w.creates(floodBegins+time.Second, "brook", "only", oneStep)
-}
-
-// namespacesAreFair checks invariant I14: a backlog of runs in one namespace does not delay a run in another.
-func namespacesAreFair(f *Facts, report report) Check {
-	const namespaces = 2
-	began := map[types.NamespacedName]time.Time{} // time of the controller's first API write for each run
-	var told, started time.Time
-	var service time.Duration // total time from first write to pod creation
-	made, served, waiting := 0, 0, 0
-	only := types.NamespacedName{Namespace: "brook", Name: "only"}
-	return Check{
-		OnEvent: func(e apiserver.Event) {
-			if told.IsZero() && e.Object.GetName() == only.Name && e.Watch.Resource == "taskruns" {
-				told, waiting = time.Now(), made-len(began)
-			}
-		},
-		OnExchange: func(e apiserver.Exchange) {
-			run := e.Key
-			run.Name, _, _ = strings.Cut(run.Name, "-pod")
-			switch {
-			case runCreated(e):
-				made++
-			case !isController(e.Actor) || run.Namespace != "flood" && run.Namespace != "brook":
-			case createsPod(e.Request):
-				if run == only {
-					started = e.At
-				}
-				if since, ok := began[run]; ok && e.Committed() {
-					served, service = served+1, service+e.At.Sub(since)
-				}
-			case work(e.Request) && began[run].IsZero():
-				began[run] = e.Sent
-			}
-		},
-		OnEnd: func() {
-			if served == 0 || waiting < FloodSize/2 || told.IsZero() {
-				report("the backlog is too small for this check: %d runs got pods and %d were waiting", served, waiting)
-				return
-			}
-			each := service / time.Duration(served)
-			f.Flood = Flood{Waiting: waiting, Service: each, Wait: started.Sub(told)}
-			if started.IsZero() || f.Flood.Wait > 2*namespaces*each {
-				report("the run in the idle namespace got its pod after %s, behind %d runs of another namespace that take %s each", f.Flood.Wait, waiting, each)
-			}
-		},
-	}
-}
+const floodSize = 10_000
 
 // Flood holds the measurements of FloodScenario.
 type Flood struct {
@@ -127,86 +91,197 @@ type Flood struct {
 	Service, Wait time.Duration // mean time that a worker spends on a run, and how long the quiet namespace's run waited for its pod
 }
 
-// oneHangs creates a run whose API requests hang for ten minutes, and 40 normal runs.
-func oneHangs(w *World) {
-	w.tasks("blue", "green")
-	w.afterNext(runCreated, 50*time.Millisecond, func(e apiserver.Exchange) {
-		end := w.forbid("calls for one run hang", requestsFor(e.Key), apiserver.Verdict{Lose: apiserver.BeforeActing, Hang: true})
-		w.Agenda.After(10*time.Minute, end)
+func flood(w *World) {
+	w.namespace("flood")
+	w.Agenda.After(soon, func() {
+		for i := range floodSize {
+			name := fmt.Sprint("drop-", i)
+			w.create("flood", name, w.drawn("flood", name, oneStep))
+		}
 	})
-	w.creates(soon, "blue", "stuck", oneStep)
-	for i := range 40 {
-		w.creates(soon+time.Second+time.Duration(i)*14*time.Second, []string{"blue", "green"}[i%2], fmt.Sprint("free-", i), fromTask)
-	}
+	w.creates(soon+time.Second, "brook", "only", oneStep)
 }
 
-// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24 in README.md).
-func othersAreNotDelayed(f *Facts, report report) Check {
-	return Check{OnEnd: func() {
-		hung := f.Faults["calls for one run hang"]
-		if hung < 5 {
-			report("only %d requests hung, want at least 5", hung)
+// namespacesAreFair checks invariant I14: a backlog of runs in one namespace does not delay a run in another.
+func namespacesAreFair(c checker) {
+	const namespaces = 2
+	began := map[types.NamespacedName]time.Time{} // time of the controller's first API write for each run
+	var delivered, started time.Time
+	var service time.Duration // total time from first write to pod creation
+	served, waiting, only := 0, 0, keyOf("brook", "only")
+	c.onEvent(func(e apiserver.Event) {
+		if delivered.IsZero() && e.Object.Key() == only && e.Watch.Resource == "taskruns" {
+			delivered, waiting = time.Now(), len(c.TaskRuns)-len(began)
 		}
-		for _, run := range f.Runs {
-			if took := run.Completed.Sub(run.Created); run.Key.Name != "stuck" && (run.Completed.IsZero() || took > run.allowance()) {
-				report("%s took %s, while the calls of another run hung", run.Key, took)
+	})
+	c.on(func(e apiserver.Exchange) bool { return isController(e.Actor) && work(e.Request) }, func(e apiserver.Exchange) {
+		run := runOf(e.Request)
+		since, hasBegun := began[run]
+		if createsPod(e.Request) && run == only {
+			started = e.At
+		}
+		if podCreated(e) && hasBegun {
+			served, service = served+1, service+e.At.Sub(since)
+		}
+		if !createsPod(e.Request) && !hasBegun {
+			began[run] = e.Sent
+		}
+	})
+	c.onEnd(func() {
+		switch {
+		case served == 0 || waiting < floodSize/2:
+			c.reportf("the backlog is too small for this check: %d runs got pods and %d were waiting", served, waiting)
+		case started.IsZero():
+			c.reportf("%s got no pod, behind %d runs of another namespace", only, waiting)
+		default:
+			c.Flood = Flood{Waiting: waiting, Service: service / time.Duration(served), Wait: started.Sub(delivered)}
+			if most := 2 * namespaces * c.Flood.Service; c.Flood.Wait > most {
+				c.reportf("%s got its pod after %s, behind %d runs of another namespace; want at most %s", only, c.Flood.Wait, waiting, most)
 			}
 		}
-	}}
+	})
 }
 
 // missingReferences creates runs that refer to a missing Task and a missing StepAction. Before failing the runs, the controller confirms with an
 // uncached read that the objects are missing.
 func missingReferences(w *World) {
-	w.account("blue")
 	unresolved := Expect{Reason: string(crds.TaskRunReasonFailedResolution)}
-	w.creates(soon, "blue", "task", func(draw) (crds.TaskRunSpec, Expect) {
-		return crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "nobody's"}}, unresolved
+	w.submits(soon, "blue", "task", manifest{task: &crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "nobody's"}}, expect: unresolved})
+	w.submits(soon, "blue", "action", taskRun(crds.Step{Name: "only", Ref: &crds.Ref{Name: "nobody's"}}).expecting(unresolved))
+}
+
+// settingBecomesInvalid sets an invalid default timeout, and expects runs to keep the last valid value. It then deletes the ConfigMap, and expects
+// runs to get Tekton's default.
+func settingBecomesInvalid(w *World) {
+	w.setsDefaults(soon, "1")
+	w.setsDefaults(soon+10*time.Second, "1 minute")
+	w.submits(soon+20*time.Second, "blue", "mistyped", endless(time.Minute))
+	w.setsDefaults(soon+2*time.Minute, "")
+	w.submits(soon+2*time.Minute+10*time.Second, "blue", "deleted", lasting(3*time.Minute))
+}
+
+const fixedAt = soon + time.Minute
+
+// invalidSettingAtStartup starts the controller with an invalid default timeout, and corrects it at fixedAt.
+func invalidSettingAtStartup(w *World) {
+	w.submits(soon, "blue", "waits", lasting(2*time.Second))
+	w.setsDefaults(0, "soon")
+	w.setsDefaults(fixedAt, "5")
+}
+
+// reportsInvalidSetting checks that an Event on the ConfigMap names the invalid key and value, and that no pod is created before the given time.
+func reportsInvalidSetting(wrong string, until time.Duration) func(checker) {
+	return func(c checker) {
+		reported := false
+		c.on(podCreated, func(e apiserver.Exchange) {
+			if e.At.Sub(c.start) < until {
+				c.reportf("pod %s was created before the default timeout had a valid value", e.Key)
+			}
+		})
+		c.onWrite("events", func(e apiserver.Exchange) {
+			event := apiserver.As[corev1.Event](e.After)
+			reported = reported || event.Namespace == namespace && event.Reason == "InvalidSetting" && event.InvolvedObject.Name == settingsConfigMap &&
+				strings.Contains(event.Message, "default-timeout-minutes") && strings.Contains(event.Message, wrong)
+		})
+		c.onEnd(func() {
+			if !reported {
+				c.reportf("no Event reports the invalid timeout %q", wrong)
+			}
+		})
+	}
+}
+
+// createsSteadily creates n TaskRuns, in two namespaces by turns.
+func (w *World) createsSteadily(prefix string, n int, interval time.Duration) {
+	for i := range n {
+		w.creates(soon+time.Second+time.Duration(i)*interval, []string{"blue", "green"}[i%2], fmt.Sprint(prefix, i), fromTask)
+	}
+}
+
+// oneHangs creates a run whose API requests hang for ten minutes, and 40 normal runs.
+func oneHangs(w *World) {
+	w.definitions("blue", "green")
+	w.afterNext(runCreated, 50*time.Millisecond, func(e apiserver.Exchange) { w.Agenda.After(10*time.Minute, w.hangRequestsFor(e.Key)) })
+	w.creates(soon, "blue", "stuck", oneStep)
+	w.createsSteadily("free-", 40, 14*time.Second)
+}
+
+// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24 in README.md).
+func othersAreNotDelayed(c checker) {
+	c.onEnd(func() {
+		if c.Faults[hangs] < 5 {
+			c.reportf("only %d requests hung, want at least 5", c.Faults[hangs])
+		}
+		for _, run := range c.TaskRuns {
+			if run.Key.Name != "stuck" && !run.completedWithin(run.allowance()) {
+				c.reportf("%s %s while the calls of another run hung, want it to complete within %s", run, run.progress(), run.allowance())
+			}
+		}
 	})
-	w.creates(soon, "blue", "action", func(draw) (crds.TaskRunSpec, Expect) {
-		return embedded(crds.Step{Name: "only", Ref: &crds.Ref{Name: "nobody's"}}), unresolved
+}
+
+// childComesLate kills the controller while it creates a TaskRun, and then cancels the PipelineRun. The server commits
+// the create only after the next process has completed the PipelineRun.
+func childComesLate(w *World) {
+	run := w.submits(soon, "blue", "p", pipelineRun(pipelineTask("a", "sleep=30m")).expecting(Expect{Reason: "Cancelled", Runs: once("a")}))
+	createsChild := func(r apiserver.Request) bool {
+		return isController(r.Actor) && r.Verb == "create" && r.Resource == "taskruns"
+	}
+	over := w.forbid("killed, and what it sent is done later", createsChild, apiserver.Verdict{Kill: apiserver.BeforeActing, Late: 30 * time.Second})
+	w.afterNext(func(e apiserver.Exchange) bool { return createsChild(e.Request) }, 0, func(apiserver.Exchange) {
+		over()
+		run.stops(0, cancelAll)
 	})
 }
 
-// refusedFor creates a run, whose pod is rejected for the given time.
-func refusedFor(err *apierrors.StatusError, lasts time.Duration) func(*World) {
-	return func(w *World) {
-		w.account("blue")
-		end := w.forbid("refused", createsPod, apiserver.Verdict{Reject: err})
-		w.creates(soon, "blue", "a", oneStep)
-		w.Agenda.After(soon+lasts, end)
-	}
+// lateChildIsStopped checks that a TaskRun created after its PipelineRun completed is stopped within a minute.
+func lateChildIsStopped(c checker) {
+	c.onEnd(func() {
+		late := filtered(c.TaskRuns, func(run *Run) bool { return run.late })
+		if len(late) == 0 {
+			c.reportf("the scenario created no child after the PipelineRun completed")
+		}
+		for _, run := range late {
+			if !run.completedWithin(time.Minute) {
+				c.reportf("%s was created after %s completed, and %s; want it stopped within a minute", run, run.parent, run.progress())
+			}
+		}
+	})
 }
 
-// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod (fault 17 in README.md).
-func waitsAndSaysWhy(why string) func(*Facts, report) Check {
-	return func(f *Facts, report report) Check {
-		return Check{OnExchange: func(e apiserver.Exchange) {
-			if !podCreated(e) {
-				return
-			}
-			for _, run := range f.Runs {
-				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
-				if c.Reason == "" || c.Reason == string(crds.TaskRunReasonStarted) || !strings.Contains(c.Message, why) {
-					report("the run did not report why its pod was rejected; got %s: %s", c.Reason, c.Message)
-				}
-			}
-		}}
-	}
+// stallsFor is how long stallsPodHandlers blocks the handlers.
+const stallsFor = 10 * time.Minute
+
+// stallsPodHandlers blocks the pod event handlers while users create runs.
+func stallsPodHandlers(w *World) {
+	w.definitions("blue", "green")
+	w.Agenda.After(soon, func() {
+		for _, pod := range slices.Sorted(maps.Keys(w.alive)) {
+			w.Agenda.After(stallsFor, w.stallHandlers(w.alive[pod], "pods"))
+		}
+	})
+	w.sample(stallsFor)
+	w.createsSteadily("a", 20, 28*time.Second)
 }
 
-// failsAndSaysWhy checks that a run whose pod is persistently rejected fails with the rejection in its message, at most ten seconds after the grace
-// period ends.
-func failsAndSaysWhy(why string, grace time.Duration) func(*Facts, report) Check {
-	return func(f *Facts, report report) Check {
-		return Check{OnEnd: func() {
-			for _, run := range f.Runs {
-				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
-				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) ||
-					!strings.Contains(c.Message, why) || took < grace || took > grace+10*time.Second {
-					report("the pod was rejected, and after %s the run reported %s: %s", took, c.Reason, c.Message)
-				}
+// progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created
+// promptly, because the TaskRun informer still works. Runs must complete within a minute, because a worker reads from the API server when its own pod
+// create or update has not reached the cache for 30 s.
+func progressesWithoutPodEvents(c checker) {
+	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
+		if took := e.At.Sub(run.created); took > 5*time.Second {
+			c.reportf("pod %s was created %s after its run while pod handlers were stalled, want at most 5s", pod, took)
+		}
+	})
+	c.onEnd(func() {
+		if c.Faults[stalls] != 1 || len(c.samples) == 0 {
+			c.reportf("got %d handler stalls and %d metric samples, want exactly 1 and at least 1", c.Faults[stalls], len(c.samples))
+		}
+		for _, run := range c.TaskRuns {
+			limit := min(run.allowance()+time.Minute, c.start.Add(soon+stallsFor+30*time.Second).Sub(run.created)) // also at most 30 s after the stall
+			if !run.completedWithin(limit) {
+				c.reportf("%s %s while pod handlers were stalled, want it to complete within %s", run, run.progress(), limit)
 			}
-		}}
-	}
+		}
+	})
 }

@@ -110,7 +110,7 @@ func (l *lines) runOf(o object, is *apiserver.Object) string {
 func (w *World) notef(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.lines.note(time.Since(w.begun), fmt.Sprintf(format, args...))
+	w.lines.note(w.now(), fmt.Sprintf(format, args...))
 }
 
 // Timeline prints the timeline. If the filter is not nil, it prints just the matching lines.

@@ -10,165 +10,230 @@ import (
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/simulation/schedule"
 )
 
-// creates schedules the creation of a TaskRun by a user.
-func (w *World) creates(at time.Duration, ns, name string, what runTemplate) {
-	w.does(at, "user run", ns+"/"+name, func() { w.create(ns, name, what) })
+// This file holds the actions from which workloads are built. They ignore API errors, because a fault may have removed any object.
+
+// dice makes the random choices for one name. Each choice depends only on the seed, that name and what the choice is for.
+type dice struct {
+	seed schedule.Seed
+	name string
 }
 
-func (w *World) create(ns, name string, what runTemplate) {
-	spec, expect := what(drawer(w.Plan.Seed, ns+"/"+name))
-	run := &crds.TaskRun{Spec: spec}
-	run.Namespace, run.Name, run.Annotations = ns, name, expect.annotation()
-	_, _ = w.user.Create("taskruns", run)
+func (w *World) dice(name string) dice { return dice{w.Plan.Seed, name} }
+
+func (d dice) happens(chance float64, what string) bool { return d.seed.Happens(chance, what, d.name) }
+func (d dice) below(n int, what string) int             { return d.seed.Below(n, what, d.name) }
+
+func (d dice) delay(low, high time.Duration, what string) time.Duration {
+	return d.seed.Between(low, high, what, d.name)
 }
 
-// createsPipeline schedules the creation of a PipelineRun by a user.
-func (w *World) createsPipeline(at time.Duration, ns, name string, what pipelineTemplate) {
-	w.does(at, "user run", ns+"/"+name, func() { w.createPipeline(ns, name, ns+"/"+name, what) })
-}
+func pick[T any](d dice, what string, options ...T) T { return options[d.below(len(options), what)] }
 
-func (w *World) createPipeline(ns, name, drawn string, what pipelineTemplate) {
-	spec, expect := what(drawer(w.Plan.Seed, drawn))
-	run := &crds.PipelineRun{Spec: spec}
-	run.Namespace, run.Name, run.Annotations = ns, name, expect.annotation()
-	_, _ = w.user.Create("pipelineruns", run)
+// drawn returns the run that a template gives for this name.
+func (w *World) drawn(ns, name string, what template) manifest {
+	return what(func(low, high time.Duration, purpose string) time.Duration {
+		return w.Plan.Seed.Between(low, high, "recipe", ns+"/"+name, purpose)
+	})
 }
 
 // does schedules a user action, unless Plan.Only excludes it. It adds up to a millisecond of jitter, so that no two actions are simultaneous.
 func (w *World) does(at time.Duration, kind, name string, do func()) {
 	w.Agenda.After(at+w.Plan.Seed.Between(0, time.Millisecond, kind, name), func() {
-		if w.Plan.Only != nil && !w.Plan.Only[kind+": "+name] {
-			return
-		}
-		w.draws.fires(kind, kind+": "+name)
-		do()
-	})
-}
-
-// account creates the default ServiceAccount of a namespace.
-func (w *World) account(ns string) {
-	account := &corev1.ServiceAccount{}
-	account.Namespace, account.Name = ns, "default"
-	_, _ = w.Server.Actor("cluster").Create("serviceaccounts", account)
-}
-
-// tasks creates the ServiceAccount, Task, StepAction, Pipeline and PVC that runs in these namespaces refer to.
-func (w *World) tasks(namespaces ...string) {
-	for _, ns := range namespaces {
-		w.account(ns)
-		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "action", ns), func() { _, _ = w.user.Create("stepactions", greet(ns)) })
-		w.claims(0, ns)
-		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "pipeline", ns), func() { _, _ = w.user.Create("pipelines", releasePipeline(ns)) })
-		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "task", ns), func() { _, _ = w.user.Create("tasks", buildTask(ns, 1)) })
-	}
-}
-
-func (w *World) editsTask(at time.Duration, ns string, edition int) {
-	w.does(at, "user edits a Task", fmt.Sprint(ns, " edition ", edition), func() {
-		key := types.NamespacedName{Namespace: ns, Name: "build"}
-		_, err := apiserver.Change(w.user.Actor, "tasks", "", key, func(t *crds.Task) { t.Spec = buildTask(ns, edition).Spec })
-		if err != nil {
-			_, _ = w.user.Create("tasks", buildTask(ns, edition))
+		if w.draws.fires(kind, name) {
+			do()
 		}
 	})
 }
 
-// claims schedules the creation of the PVC "shared" in a namespace.
-func (w *World) claims(at time.Duration, ns string) {
-	w.Agenda.After(at+w.Plan.Seed.Between(0, time.Millisecond, "claim", ns), func() {
-		claim := &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}
-		claim.Namespace, claim.Name = ns, "shared"
-		_, _ = w.user.Create("persistentvolumeclaims", claim)
-	})
+// A userRun names a run for the actions that a user takes on it.
+type userRun struct {
+	w        *World
+	resource string
+	key      types.NamespacedName
 }
 
-// fullQuota answers a duplicate PVC create with a quota error instead of AlreadyExists. A real server does that when
-// the quota is full, because it checks the quota first.
-func (w *World) fullQuota() {
-	again := func(r apiserver.Request) bool {
-		return r.Verb == "create" && r.Resource == "persistentvolumeclaims" && w.facts.claims[r.Key]
+func (w *World) run(resource, ns, name string) userRun { return userRun{w, resource, keyOf(ns, name)} }
+
+func keyOf(ns, name string) types.NamespacedName {
+	return types.NamespacedName{Namespace: ns, Name: name}
+}
+func named(ns, name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: ns, Name: name} }
+
+// creates schedules the creation of a run from a template.
+func (w *World) creates(at time.Duration, ns, name string, what template) userRun {
+	return w.submits(at, ns, name, w.drawn(ns, name, what))
+}
+
+// submits schedules the creation of a run, followed by the callbacks. It prepares the namespace at once.
+func (w *World) submits(at time.Duration, ns, name string, m manifest, then ...func()) userRun {
+	w.namespace(ns)
+	w.does(at, "user run", ns+"/"+name, func() {
+		w.create(ns, name, m)
+		for _, do := range then {
+			do()
+		}
+	})
+	return w.run(m.resource(), ns, name)
+}
+
+// create creates a run now.
+func (w *World) create(ns, name string, m manifest) userRun {
+	_, _ = w.user.Create(m.resource(), m.object(ns, name))
+	return w.run(m.resource(), ns, name)
+}
+
+func (r userRun) does(at time.Duration, kind string, do func()) {
+	r.w.does(at, kind, r.key.String(), do)
+}
+
+func (r userRun) patch(patch string) { _, _ = r.w.user.Patch(r.resource, "", r.key, patch) }
+func (r userRun) dropFinalizers()    { r.patch(`{"metadata":{"finalizers":null}}`) }
+
+func (r userRun) delete() { _, _ = r.w.user.Delete(r.resource, r.key, metav1.DeleteOptions{}) }
+
+func (r userRun) deletes(at time.Duration) { r.does(at, "user deletes a run", r.delete) }
+
+// cancels cancels a TaskRun.
+func (r userRun) cancels(at time.Duration) { r.stops(at, string(crds.TaskRunSpecStatusCancelled)) }
+
+// The values of spec.status that stop a PipelineRun.
+const (
+	cancelAll        = string(crds.PipelineRunSpecStatusCancelled)
+	cancelRunFinally = string(crds.PipelineRunSpecStatusCancelledRunFinally)
+	stopRunFinally   = string(crds.PipelineRunSpecStatusStoppedRunFinally)
+)
+
+// stops sets the run's spec.status.
+func (r userRun) stops(at time.Duration, status string) {
+	r.does(at, "user cancels a run", func() { r.patch(fmt.Sprintf(`{"spec":{"status":%q}}`, status)) })
+}
+
+// interrupts cancels a PipelineRun (choice 0), cancels it with finally (1), stops it (2) or deletes it (3). A higher choice does nothing.
+func (r userRun) interrupts(at time.Duration, choice int) {
+	switch statuses := []string{cancelAll, cancelRunFinally, stopRunFinally}; {
+	case choice < len(statuses):
+		r.stops(at, statuses[choice])
+	case choice == len(statuses):
+		r.deletes(at)
 	}
-	w.forbid("the quota is used up", again, apiserver.Verdict{Reject: statusError(403, metav1.StatusReasonForbidden,
-		`persistentvolumeclaims "x" is forbidden: exceeded quota: claims, requested: persistentvolumeclaims=1, `+
-			`used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`)})
 }
 
-func (w *World) cancels(at time.Duration, ns, name string) {
-	w.does(at, "user cancels a run", ns+"/"+name, func() {
-		_, _ = w.user.Patch("taskruns", "", types.NamespacedName{Namespace: ns, Name: name}, `{"spec":{"status":"TaskRunCancelled"}}`)
-	})
-}
-
-func (w *World) cancelsPipeline(at time.Duration, ns, name string, how crds.PipelineRunSpecStatus) {
-	w.does(at, "user cancels a run", ns+"/"+name, func() {
-		_, _ = w.user.Patch("pipelineruns", "", types.NamespacedName{Namespace: ns, Name: name}, fmt.Sprintf(`{"spec":{"status":%q}}`, how))
-	})
-}
-
-func (w *World) deletes(at time.Duration, ns, name string) { w.deletesA("taskruns", at, ns, name) }
-
-func (w *World) deletesA(resource string, at time.Duration, ns, name string) {
-	w.does(at, "user deletes a run", ns+"/"+name, func() {
-		_, _ = w.user.Delete(resource, types.NamespacedName{Namespace: ns, Name: name}, metav1.DeleteOptions{})
-	})
-}
-
-// recreatesPipeline deletes a PipelineRun and immediately recreates it, while the old TaskRuns still exist.
-func (w *World) recreatesPipeline(at time.Duration, ns, name string, what pipelineTemplate) {
-	w.does(at, "user recreates a run", ns+"/"+name, func() {
-		if _, err := w.user.Delete("pipelineruns", types.NamespacedName{Namespace: ns, Name: name}, metav1.DeleteOptions{}); err == nil {
-			w.createPipeline(ns, name, ns+"/"+name+"/again", what)
+// recreates deletes the run and immediately creates m under its name, while the old run's pods and children still exist.
+func (r userRun) recreates(at time.Duration, m manifest) {
+	r.does(at, "user recreates a run", func() {
+		if _, err := r.w.user.Delete(r.resource, r.key, metav1.DeleteOptions{}); err == nil {
+			r.w.create(r.key.Namespace, r.key.Name, m)
 		}
 	})
 }
 
 // orphans deletes a TaskRun and leaves its pod without an owner.
-func (w *World) orphans(at time.Duration, ns, name string) {
-	w.does(at, "user orphans a pod", ns+"/"+name, func() {
-		key := types.NamespacedName{Namespace: ns, Name: name}
-		run, ok := w.Server.Object("taskruns", key)
-		if !ok {
-			return
+func (r userRun) orphans(at time.Duration) {
+	r.does(at, "user orphans a pod", func() {
+		if run, ok := r.w.Server.Object(r.resource, r.key); ok {
+			_ = r.w.user.Release("pods", podOf(run), run.GetUID())
+			r.delete()
 		}
-		_ = w.user.Release("pods", podOf(run), run.GetUID())
-		_, _ = w.user.Delete("taskruns", key, metav1.DeleteOptions{})
 	})
 }
 
-// recreates deletes a TaskRun and immediately recreates it with the same name.
-func (w *World) recreates(at time.Duration, ns, name string, what runTemplate) {
-	w.does(at, "user recreates a run", ns+"/"+name, func() {
-		key := types.NamespacedName{Namespace: ns, Name: name}
-		if _, err := w.user.Delete("taskruns", key, metav1.DeleteOptions{}); err != nil {
-			return
-		}
-		spec, expect := what(drawer(w.Plan.Seed, ns+"/"+name+"/again"))
-		run := &crds.TaskRun{Spec: spec}
-		run.Namespace, run.Name, run.Annotations = ns, name, expect.annotation()
-		_, _ = w.user.Create("taskruns", run)
-	})
-}
-
-// podOf is the pod of a run's current attempt.
-func podOf(run *apiserver.Object) types.NamespacedName {
-	return types.NamespacedName{Namespace: run.GetNamespace(), Name: podName(run.GetName(), len(apiserver.As[crds.TaskRun](run).Status.RetriesStatus))}
-}
-
-// deletesPod deletes a run's pod.
-func (w *World) deletesPod(at time.Duration, ns, name string) {
-	w.does(at, "user deletes a pod", ns+"/"+name, func() {
-		run, ok := w.Server.Object("taskruns", types.NamespacedName{Namespace: ns, Name: name})
+// deletesPod deletes a TaskRun's pod.
+func (r userRun) deletesPod(at time.Duration) {
+	r.does(at, "user deletes a pod", func() {
+		run, ok := r.w.Server.Object(r.resource, r.key)
 		if !ok {
 			return
 		}
-		key := podOf(run)
-		if o, ok := w.Server.Object("pods", key); ok {
-			w.mu.Lock()
-			w.facts.disturbOwner(o, "its pod was deleted")
-			w.mu.Unlock()
-			_, _ = w.user.Delete("pods", key, metav1.DeleteOptions{})
+		if pod, ok := r.w.Server.Object("pods", podOf(run)); ok {
+			r.w.record(func(f *Facts) { f.ownerOf(pod).disturb("its pod was deleted") })
+			_, _ = r.w.user.Delete("pods", pod.Key(), metav1.DeleteOptions{})
+		}
+	})
+}
+
+// afterUpdate calls do once, some time after the controller has written a state of the run that matches.
+func (r userRun) afterUpdate(matches func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
+	r.w.afterNext(func(e apiserver.Exchange) bool {
+		return e.Resource == r.resource && e.Key == r.key && runUpdated(e) && matches(e)
+	}, wait, do)
+}
+
+// afterCompletion calls do once, some time after the run has completed.
+func (r userRun) afterCompletion(wait time.Duration, do func(apiserver.Exchange)) {
+	r.afterUpdate(func(e apiserver.Exchange) bool { return stateOf(e.After).done }, wait, do)
+}
+
+// namespace creates the default ServiceAccount of a namespace, unless the workload already has.
+func (w *World) namespace(ns string) {
+	if !w.namespaces[ns] {
+		w.namespaces[ns] = true
+		w.createAccount(ns)
+	}
+}
+
+func (w *World) createAccount(ns string) {
+	_, _ = w.Server.Actor("cluster").Create("serviceaccounts", &corev1.ServiceAccount{ObjectMeta: named(ns, "default")})
+}
+
+// definitions creates the Task, StepAction, Pipeline and PVC that runs in these namespaces refer to.
+func (w *World) definitions(namespaces ...string) {
+	for _, ns := range namespaces {
+		w.namespace(ns)
+		w.provides(0, "action", ns, "stepactions", greetAction(ns))
+		w.providesSharedPVC(0, ns)
+		w.provides(0, "pipeline", ns, "pipelines", releasePipeline(ns))
+		w.provides(0, "task", ns, "tasks", buildTask(ns, 1))
+	}
+}
+
+// provides schedules the creation of an object that runs refer to. Plan.Only does not apply to it.
+func (w *World) provides(at time.Duration, what, ns, resource string, object any) {
+	w.Agenda.After(at+w.dice(ns).delay(0, time.Millisecond, what), func() { _, _ = w.user.Create(resource, object) })
+}
+
+func (w *World) providesSharedPVC(at time.Duration, ns string) {
+	w.provides(at, "claim", ns, "persistentvolumeclaims", &corev1.PersistentVolumeClaim{ObjectMeta: named(ns, "shared"), Spec: minimalPVC().Spec})
+}
+
+func (w *World) editsTask(at time.Duration, ns string, edition int) {
+	w.does(at, "user edits a Task", fmt.Sprint(ns, " edition ", edition), func() {
+		edited := buildTask(ns, edition)
+		if _, err := apiserver.Change(w.user.Actor, "tasks", "", keyOf(ns, edited.Name), func(t *crds.Task) { t.Spec = edited.Spec }); err != nil {
+			_, _ = w.user.Create("tasks", edited)
+		}
+	})
+}
+
+// editsPod schedules a change to the pod of the TaskRun blue/a.
+func (w *World) editsPod(at time.Duration, kind string, change func(*corev1.Pod)) {
+	key := keyOf("blue", "a-pod")
+	w.does(at, kind, key.String(), func() { _, _ = apiserver.Change(w.user.Actor, "pods", "", key, change) })
+}
+
+func (w *World) configMap(ns, name string, data map[string]string) {
+	_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{ObjectMeta: named(ns, name), Data: data})
+}
+
+// flag sets a feature flag before the controller starts. Only the first call has an effect.
+func (w *World) flag(name, value string) {
+	w.configMap(namespace, "feature-flags", map[string]string{name: value})
+}
+
+func (w *World) allowNestedPipelines() { w.flag("enable-api-fields", "alpha") }
+
+const settingsConfigMap = "config-defaults"
+
+// setsDefaults schedules a write of config-defaults with only default-timeout-minutes. An empty value deletes the ConfigMap.
+func (w *World) setsDefaults(at time.Duration, minutes string) {
+	key, data := keyOf(namespace, settingsConfigMap), map[string]string{"default-timeout-minutes": minutes}
+	w.does(at, "user changes a setting", "default-timeout-minutes "+minutes, func() {
+		if minutes == "" {
+			_, _ = w.user.Delete("configmaps", key, metav1.DeleteOptions{})
+		} else if _, err := apiserver.Change(w.user.Actor, "configmaps", "", key, func(c *corev1.ConfigMap) { c.Data = data }); err != nil {
+			_, _ = w.user.Create("configmaps", &corev1.ConfigMap{ObjectMeta: named(namespace, key.Name), Data: data})
 		}
 	})
 }

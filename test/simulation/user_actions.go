@@ -1,9 +1,7 @@
 package simulation
 
 import (
-	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"millrace/test/simulation/apiserver"
@@ -31,17 +29,13 @@ func UserActions(p Plan) ([]UserAction, error) {
 	var actions []UserAction
 	w.listen(func(e apiserver.Exchange) {
 		if e.Actor == "user" && e.Committed() {
-			actions = append(actions, actionOf(e, time.Since(w.begun)))
+			actions = append(actions, actionOf(e, w.now()))
 		}
 	})
-	ctx, stop := context.WithCancel(context.Background())
-	var parts sync.WaitGroup
-	parts.Go(func() { w.Agenda.Run(ctx) })
-	parts.Go(func() { _ = w.Server.Run(ctx) })
+	stop := w.startCluster()
 	w.workload.Users(w)
 	sleep(w.workload.Duration)
 	stop()
-	parts.Wait()
 	return actions, nil
 }
 

@@ -1,0 +1,183 @@
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/simulation/kubelet"
+)
+
+const labelTaskRun = "tekton.dev/taskRun"
+
+// A Pod is the history of one pod. Its name identifies the attempt.
+type Pod struct {
+	key       types.NamespacedName
+	last      *corev1.Pod // the latest version, also after the deletion
+	run       *Run        // the TaskRun that created or adopted it, or nil
+	bound     time.Time   // when it got a node, or zero
+	deletedBy string      // the first client that asked for its deletion
+	deleted   bool
+	damaged   bool // another API client changed its labels or owner reference
+
+	commands    []kubelet.StepStart  // the commands that its steps have started
+	started     bool                 // the kubelet has reported the start of the first step
+	deliveredTo map[string]time.Time // when each controller process first received a watch event that shows this start
+	inStatus    bool                 // the run's status records the start of a step
+
+	// A prestarted pod was created before its TaskRun. It waits until the TaskRun adopts it by becoming its owner.
+	prestarted   bool
+	prestartedBy *Run     // the PipelineRun that created it
+	faults       []string // the faults injected into it before the adoption
+}
+
+// String returns the pod's namespace and name.
+func (p *Pod) String() string { return p.key.String() }
+
+// owned reports whether the pod's TaskRun is still its controller owner.
+func (p *Pod) owned() bool {
+	owner := metav1.GetControllerOf(p.last)
+	return owner != nil && owner.UID == p.run.UID
+}
+
+// live reports whether the pod has unfinished steps and is not being deleted. Lowering activeDeadlineSeconds also stops a pod.
+func (p *Pod) live() bool {
+	stopped := p.last.Spec.ActiveDeadlineSeconds != nil && *p.last.Spec.ActiveDeadlineSeconds <= 1
+	return !p.deleted && p.last.DeletionTimestamp == nil && !stopped && !stepsEnded(p.last)
+}
+
+// waiting reports whether the pod exists and no TaskRun has adopted it yet.
+func (p *Pod) waiting() bool { return !p.deleted && p.last.Labels[crds.LabelWaiting] != "" }
+
+// startKnownTo reports whether a watch event or the TaskRun's status has shown the sender of a request that the pod's first step started.
+// An event that arrives after the process has sent its request is too late.
+func (p *Pod) startKnownTo(e apiserver.Exchange) bool {
+	at, delivered := p.deliveredTo[e.Actor]
+	return p.started && (delivered && !at.After(e.Sent) || p.inStatus)
+}
+
+// seePod records a committed write of a pod.
+func (f *Facts) seePod(e apiserver.Exchange) {
+	if e.Before == nil {
+		f.addPod(e.After)
+	}
+	pod := f.podsByUID[cmp.Or(e.After, e.Before).GetUID()]
+	pod.damaged = pod.damaged || e.Actor == foreignWriter
+	if e.Verb == "delete" {
+		f.seePodDeletion(pod, e)
+	}
+	if pod.deleted = e.After == nil; pod.deleted {
+		return
+	}
+	pod.last = apiserver.As[corev1.Pod](e.After)
+	pod.started = pod.started || !pod.waiting() && firstStepRan(pod.last)
+	if pod.bound.IsZero() && pod.last.Spec.NodeName != "" {
+		pod.bound = e.At
+	}
+	if run := f.ownerOf(pod.last); givesPodToRun(e) && run != nil && run.resource == "taskruns" {
+		pod.run, run.Pods = run, append(run.Pods, pod)
+		if pod.prestarted {
+			f.Counts["adopted"]++
+			run.disturb(pod.faults...)
+		}
+	}
+}
+
+func (f *Facts) addPod(o *apiserver.Object) {
+	pod := &Pod{key: o.Key(), deliveredTo: map[string]time.Time{}, prestarted: isWaiting(o)}
+	if pod.prestarted {
+		pod.prestartedBy = f.ownerOf(o)
+		f.Counts["prestarted"]++
+	}
+	f.pods, f.podsByUID[o.GetUID()] = append(f.pods, pod), pod
+}
+
+// seePodDeletion counts a waiting pod that the controller deletes as replaced if its TaskRun still needs a pod, and otherwise as discarded.
+func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
+	needsIt := func(c *Run) bool { return !c.hasEnded() && podName(c.Key.Name, 0) == pod.key.Name }
+	switch {
+	case pod.deletedBy != "" || !isController(e.Actor) || !pod.waiting():
+	case pod.prestartedBy != nil && slices.ContainsFunc(pod.prestartedBy.children, needsIt):
+		f.Counts["replaced"]++
+	default:
+		f.Counts["discarded"]++
+	}
+	pod.deletedBy = cmp.Or(pod.deletedBy, e.Actor)
+}
+
+func (p *Pod) seeEvent(e apiserver.Event) {
+	if p.deliveredTo[e.Watch.Actor].IsZero() && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
+		p.deliveredTo[e.Watch.Actor] = time.Now()
+	}
+}
+
+// disturbPod records a fault on a pod, which allows the pod's TaskRun to have an unexpected outcome.
+func (f *Facts) disturbPod(o metav1.Object, kind string) {
+	switch pod := f.podsByUID[o.GetUID()]; {
+	case !pod.prestarted:
+		f.ownerOf(o).disturb(kind)
+	case pod.run == nil:
+		pod.faults = append(pod.faults, kind)
+	default:
+		pod.run.disturb(kind)
+	}
+}
+
+func isWaiting(pod *apiserver.Object) bool {
+	return pod != nil && pod.GetLabels()[crds.LabelWaiting] != ""
+}
+
+// givesPodToRun reports whether the API call creates the pod of a TaskRun, or makes a TaskRun the owner of a prestarted pod.
+func givesPodToRun(e apiserver.Exchange) bool {
+	return e.Resource == "pods" && e.Committed() && e.After != nil && (e.Before == nil || isWaiting(e.Before)) && !isWaiting(e.After)
+}
+
+// stepsEnded reports whether all steps and regular sidecars have terminated. The kubelet stops native sidecars itself.
+func stepsEnded(pod *corev1.Pod) bool {
+	ended := count(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Terminated != nil })
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed || ended > 0 && ended == len(pod.Spec.Containers)
+}
+
+// firstStepRan reports whether the first step has started.
+func firstStepRan(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return s.Name == pod.Spec.Containers[0].Name && hasStarted(s.State)
+	})
+}
+
+// hasStarted reports whether a container runs or has run. A container that was terminated without starting does not count.
+func hasStarted(s corev1.ContainerState) bool {
+	return s.Running != nil || s.Terminated != nil && !s.Terminated.StartedAt.IsZero()
+}
+
+// stepStatuses returns the statuses of a pod's step containers.
+func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
+	return filtered(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return strings.HasPrefix(s.Name, "step-") })
+}
+
+// podName returns the name of an attempt's pod. Simulated names are short enough to need no truncation.
+func podName(run string, attempt int) string {
+	if attempt == 0 {
+		return run + "-pod"
+	}
+	return fmt.Sprint(run, "-pod-retry", attempt)
+}
+
+// podOf returns the pod of a TaskRun's current attempt.
+func podOf(run *apiserver.Object) types.NamespacedName {
+	return types.NamespacedName{Namespace: run.GetNamespace(), Name: podName(run.GetName(), len(apiserver.As[crds.TaskRun](run).Status.RetriesStatus))}
+}
+
+// runOf returns the TaskRun that a request for a TaskRun or one of its pods concerns.
+func runOf(r apiserver.Request) types.NamespacedName {
+	name, _, _ := strings.Cut(r.Key.Name, "-pod")
+	return types.NamespacedName{Namespace: r.Key.Namespace, Name: name}
+}

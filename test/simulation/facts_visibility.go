@@ -1,0 +1,178 @@
+package simulation
+
+import (
+	"slices"
+
+	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+)
+
+// visibility records what the controller processes could know about a run. The invariants excuse only what no process could have known.
+type visibility struct {
+	// The first fields apply to a PipelineRun.
+	shownTo map[string]bool // processes that have received any version of the run
+	// failedUnobserved lists the tasks that failed during a controller restart: the controller crashed right after creating the TaskRun, and the
+	// new process marked the TaskRun as failed before receiving the PipelineRun from the API server.
+	failedUnobserved []string
+
+	// The remaining fields apply to a child run.
+	creator         string
+	creatorSurvived bool     // the creator lived to make another write for the PipelineRun
+	responseLost    bool     // the create response was dropped, and the controller did not read or write the PipelineRun while the child ran
+	unlisted        bool     // the create response was dropped, and no list of children or write of the PipelineRun succeeded while the child existed
+	listFailed      bool     // the creator tried such a list, so its read of the PipelineRun showed it nothing
+	noticed         bool     // the child was updated, or its creator received its watch event
+	met             []string // the other processes that could have seen the child before it was deleted
+	// forgotten is true if a child run was deleted without a trace: status.childReferences never listed the child, and the restarted controller
+	// never saw the child. The controller may then run the task again, which is a documented limitation.
+	forgotten bool
+}
+
+// seeCreation is called before a new child run joins the children of its parent.
+func (f *Facts) seeCreation(child *Run, e apiserver.Exchange) {
+	child.creator, child.responseLost, child.unlisted = e.Actor, e.Lost, e.Lost
+	child.parent.shownTo[e.Actor] = true
+	child.parent.writtenBy(e.Actor)
+	f.forgetUnseenBy(child.parent, e.Actor)
+}
+
+// seeCompletion is called before the update that completes a run is recorded.
+func (f *Facts) seeCompletion(run *Run, e apiserver.Exchange) {
+	if !isController(e.Actor) {
+		return
+	}
+	f.forgetUnseenBy(run, e.Actor)
+	if p := run.parent; p != nil && run.resource == "taskruns" && stateOf(e.After).failed &&
+		!run.creatorSurvived && e.Actor != run.creator && !p.shownTo[e.Actor] {
+		p.failedUnobserved = append(p.failedUnobserved, run.task)
+	}
+}
+
+// seeChange is called after the update or deletion of a run has been recorded.
+func (f *Facts) seeChange(run *Run, e apiserver.Exchange) {
+	run.writtenBy(e.Actor)
+	for _, c := range run.children {
+		// An entry in childReferences proves that the controller saw the child, even if the simulation recorded no such read.
+		if c.forgotten && !c.replaced() && c.referenced() {
+			c.forgotten = false
+		}
+	}
+	run.noticed = run.noticed || !run.Deleted
+	if run.Deleted && run.parent != nil {
+		run.forgotten = f.leftNoRecord(run) && len(run.met) == 0
+	}
+}
+
+// seeAccess records which runs a controller process has seen through a list, get or write request.
+func (f *Facts) seeAccess(e apiserver.Exchange) {
+	if !isController(e.Actor) || !isRunResource(e.Resource) {
+		return
+	}
+	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
+	// A reconciler lists the runs of one namespace when its cache may be stale.
+	listsChildren := e.Verb == "list" && e.Key.Namespace != "" && e.OnlyName == ""
+	accesses := e.Resource == "pipelineruns" && (answered || e.IsWrite())
+	for _, p := range f.PipelineRuns {
+		if listsChildren && p.Key.Namespace == e.Key.Namespace {
+			p.childrenListedBy(e.Actor, answered)
+		}
+		if accesses && (e.Verb == "list" || e.Key == p.Key) {
+			p.shownTo[e.Actor] = true
+		}
+		if accesses && e.Key == p.Key {
+			p.accessedBy(e.Actor, e.IsWrite())
+		}
+	}
+}
+
+func (r *Run) childrenListedBy(actor string, answered bool) {
+	if answered {
+		r.accessedBy(actor, true)
+		return
+	}
+	for _, c := range r.children {
+		c.listFailed = c.listFailed || c.creator == actor
+	}
+}
+
+// accessedBy records that a controller process read the PipelineRun, after which it is assumed to have seen the existing child runs.
+// listed is true if it certainly has, because it listed them or wrote the PipelineRun.
+func (r *Run) accessedBy(actor string, listed bool) {
+	for _, c := range r.children {
+		c.responseLost = c.responseLost && c.hasEnded()
+		c.unlisted = c.unlisted && (c.Deleted || !listed)
+		c.metBy(actor)
+	}
+}
+
+// writtenBy records that a controller process was still alive after creating its earlier children of the PipelineRun.
+func (r *Run) writtenBy(actor string) {
+	for _, c := range r.children {
+		c.creatorSurvived = c.creatorSurvived || c.creator == actor
+	}
+}
+
+// deliveredTo records that a controller process received a watch event for the run.
+func (r *Run) deliveredTo(actor string) {
+	r.metBy(actor)
+	r.noticed = r.noticed || r.creator == actor
+	if r.resource == "pipelineruns" {
+		r.shownTo[actor] = true
+	}
+}
+
+func (r *Run) metBy(actor string) {
+	if !r.Deleted && r.creator != actor && !slices.Contains(r.met, actor) {
+		r.met = append(r.met, actor)
+	}
+}
+
+// forgetUnseenBy marks the deleted children of p that the given controller process had no way to discover. The invariants allow that process to
+// create these runs again.
+func (f *Facts) forgetUnseenBy(p *Run, actor string) {
+	for _, c := range p.children {
+		c.forgotten = c.forgotten || c.Deleted && !slices.Contains(c.met, actor) && (f.leftNoRecord(c) || c.looksUncreated())
+	}
+}
+
+// leftNoRecord reports whether the controller process that created a child run has exited, and status.childReferences does not list the child.
+func (f *Facts) leftNoRecord(child *Run) bool { return f.gone[child.creator] && !child.referenced() }
+
+// looksUncreated reports whether the controller has no evidence that it created a child run, because it received neither the create response nor
+// a watch event. Such a child never started, so creating it again repeats no work.
+func (r *Run) looksUncreated() bool {
+	return (r.responseLost || r.unlisted && r.listFailed) && !r.noticed
+}
+
+// referenced reports whether the parent's status.childReferences lists the child run.
+func (r *Run) referenced() bool {
+	return slices.ContainsFunc(r.parent.pipelineRun().Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == r.Key.Name })
+}
+
+// replaced reports whether a sibling has the child run's name and task.
+func (r *Run) replaced() bool {
+	return slices.ContainsFunc(r.parent.childrenOf(r.task), func(other *Run) bool { return other != r && other.Key == r.Key })
+}
+
+// excusedFromReferences reports whether childReferences may lack the child run, because it was deleted before any process saw it or was
+// created after the PipelineRun completed.
+func (r *Run) excusedFromReferences() bool {
+	return r.forgotten || (r.responseLost && r.hasEnded() || r.late) && !r.referenced()
+}
+
+// excusedTasks returns the tasks that legitimately have no TaskRun, because another task failed during a controller restart and stopped the
+// pipeline. Finally tasks must still run, so they are not included.
+func (r *Run) excusedTasks() (names []string) {
+	stopped := func(t crds.PipelineTask) bool {
+		return slices.Contains(r.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue
+	}
+	if !r.state().resolved || !slices.ContainsFunc(r.spec().Tasks, stopped) {
+		return nil
+	}
+	for _, t := range r.spec().Tasks {
+		if r.expect.Runs[t.Name] > 0 && r.childCounts()[t.Name] == 0 {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

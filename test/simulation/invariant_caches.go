@@ -1,0 +1,208 @@
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"millrace/test/simulation/apiserver"
+)
+
+// cachesConverge checks invariant I7 through the metrics: in the end, the caches match the server and the queues are empty.
+func cachesConverge(c checker) {
+	c.onFinalMetrics(func(pod string, m metrics) {
+		for resource := range c.objectCounts {
+			if slices.Contains(m.resources(), resource) {
+				c.checkCache(pod, resource, m.cached(resource), m.version(resource))
+			} else {
+				c.reportf("%s has no cache of %s", pod, resource)
+			}
+		}
+		c.checkDrained(pod, m, m.leading() == 1)
+	})
+}
+
+// shardCachesConverge checks invariant I7s through the metrics: the object counts of all shards add up to the server's, and at least one cache has
+// the latest resourceVersion. Nodes are not sharded, so each replica that watches pods caches them all. A replica without a shard has no caches.
+func shardCachesConverge(c checker) {
+	total, newest := map[string]float64{}, map[string]float64{}
+	c.onFinalMetrics(func(pod string, m metrics) {
+		c.checkDrained(pod, m, true)
+		for resource := range c.objectCounts {
+			total[resource], newest[resource] = total[resource]+m.cached(resource), max(newest[resource], m.version(resource))
+		}
+		if _, counted := c.objectCounts["nodes"]; counted && slices.Contains(m.resources(), "pods") {
+			c.checkCache(pod, "nodes", m.cached("nodes"), m.version("nodes"))
+		}
+	})
+	c.onEnd(func() {
+		for resource := range c.objectCounts {
+			if resource != "nodes" {
+				c.checkCache("the set of all shards", resource, total[resource], newest[resource])
+			}
+		}
+	})
+}
+
+// onFinalMetrics calls do at the end with the metrics of each controller pod, and reports a pod that has none.
+func (c checker) onFinalMetrics(do func(pod string, m metrics)) {
+	c.onEnd(func() {
+		for pod, text := range c.Metrics {
+			if text == "" {
+				c.reportf("%s has no metrics", pod)
+			} else {
+				do(pod, metrics(text))
+			}
+		}
+	})
+}
+
+// checkCache compares the size and the resourceVersion of a cache with the server's.
+func (c checker) checkCache(holder, resource string, cached, version float64) {
+	if cached != float64(c.objectCounts[resource]) {
+		c.reportf("%s caches %g %s, but the server has %d", holder, cached, resource, c.objectCounts[resource])
+	}
+	if version < float64(c.latestVersions[resource]) && c.objectCounts[resource] > 0 {
+		c.reportf("%s caches %s at resourceVersion %g, want at least %d", holder, resource, version, c.latestVersions[resource])
+	}
+}
+
+// checkDrained checks that the FIFOs and the quarantine of a process are empty, and also its work queues if it has workers.
+func (c checker) checkDrained(pod string, m metrics, hasWorkers bool) {
+	for resource := range c.objectCounts {
+		c.checkInformerQueues(pod, m, resource, 0)
+	}
+	for queue := range queues() {
+		if got := m.depth(queue); hasWorkers && got > 0 {
+			c.reportf("%s has %g keys in its queue of %ss, want 0", pod, got, queue)
+		}
+	}
+}
+
+func (c checker) checkInformerQueues(who string, m metrics, resource string, most float64) {
+	if got := m.of("informer_queued_items", resource); got > most {
+		c.reportf("%s has %g %s in its FIFO, want at most %g", who, got, resource, most)
+	}
+	if got := m.of("quarantined_keys", resource); got > most {
+		c.reportf("%s has %g %s in quarantine, want at most %g", who, got, resource, most)
+	}
+}
+
+// memoryIsBounded checks invariant I10: cache and queue sizes are bounded by the number of objects. Recently deleted objects count too, because their
+// watch events may still be in flight.
+func memoryIsBounded(c checker) {
+	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
+	var checks []func()
+	boundNewSamples := func() { // this must run before a later request changes the history
+		for _, s := range c.samples[len(checks):] {
+			cacheable := h.mayBeCached(s, h.version)
+			queueable := cacheable
+			if s.leaderAwaitsFirstList() {
+				queueable = h.mayBeCached(s, h.starts[s.pod].version-listLag)
+			}
+			checks = append(checks, func() { c.checkSizes(s, cacheable, queueable) })
+		}
+	}
+	c.onExchange(func(e apiserver.Exchange) {
+		boundNewSamples()
+		h.see(e)
+	})
+	c.onEnd(func() {
+		boundNewSamples()
+		for _, check := range checks {
+			check()
+		}
+		for pod, text := range c.Metrics {
+			c.checkSizes(sample{metrics: metrics(text), pod: pod, at: c.end}, c.objectCounts, c.objectCounts)
+		}
+	})
+}
+
+// leaderAwaitsFirstList reports whether the leader is still waiting for an informer's initial list. Its workers have not started then, so the keys of
+// deleted runs stay in its work queues.
+func (m metrics) leaderAwaitsFirstList() bool {
+	return m.leading() != 0 && slices.ContainsFunc(m.resources(), func(resource string) bool {
+		return m.value(`informer_relists_total{cause="start",resource="`+resource+`"}`) < 1
+	})
+}
+
+// checkSizes compares a sample with the numbers of objects that may be in its caches and in its work queues.
+func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
+	who := fmt.Sprintf("%s, %s after the start,", s.pod, s.at.Sub(c.start).Round(time.Second))
+	for queue, resource := range queues() {
+		runs := float64(queueable[resource])
+		for _, state := range []string{"waiting", "backing_off", "ready", "processing"} {
+			if got := s.value(`workqueue_keys{name="` + queue + `",state="` + state + `"}`); got > runs {
+				c.reportf("%s has %g work queue keys in state %s, but there are only %g %s", who, got, state, runs, resource)
+			}
+		}
+		if got := s.depth(queue); got > runs {
+			c.reportf("%s has %g keys in its work queue, but there are only %g %s", who, got, runs, resource)
+		}
+	}
+	for _, resource := range s.resources() {
+		const least, each, huge = 64 << 10, 24 << 10, 2 << 20
+		objects := float64(cacheable[resource])
+		if got := s.cached(resource); got > objects {
+			c.reportf("%s caches %g %s, want at most %g", who, got, resource, objects)
+		}
+		if size, most := s.inCache("informer_store_bytes", resource), least+each*objects+huge*float64(c.Faults["object of 1.5 MB"]); size > most {
+			c.reportf("%s uses %g bytes to cache %g %s, want at most %g", who, size, s.cached(resource), resource, most)
+		}
+		c.checkInformerQueues(who, s.metrics, resource, objects)
+	}
+}
+
+// A deletionHistory records every deletion, and what may have kept a controller process from learning of it.
+type deletionHistory struct {
+	version   int                     // the server's latest resourceVersion
+	deletions map[string][]deletion   // by resource
+	slowReads map[[2]string]time.Time // when an informer opened a list or watch that "slow network" delays, by controller pod and resource
+	starts    map[string]processStart // by controller pod
+}
+
+type deletion struct {
+	at      time.Time
+	version int
+}
+
+// A processStart holds the server's resourceVersion at the time that a process sent its first request.
+type processStart struct {
+	actor   string
+	version int
+}
+
+func (h *deletionHistory) see(e apiserver.Exchange) {
+	pod := replicaOf(e.Actor)
+	switch {
+	case e.Committed() && e.After != nil:
+		h.version = int(e.After.Version())
+	case e.Committed():
+		h.version++
+		h.deletions[e.Resource] = append(h.deletions[e.Resource], deletion{e.At, h.version})
+	case e.Verb != "watch" && (e.Verb != "list" || e.Key.Namespace != ""):
+	case e.Fault == "slow network":
+		h.slowReads[[2]string{pod, e.Resource}] = e.At
+	default:
+		delete(h.slowReads, [2]string{pod, e.Resource})
+	}
+	if h.starts[pod].actor != e.Actor {
+		h.starts[pod] = processStart{e.Actor, h.version}
+	}
+}
+
+// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects, plus objects whose
+// delete event may still be undelivered: those deleted in the last 15 minutes (enough for a network partition), after the given resourceVersion,
+// or during a slow list or watch.
+func (h *deletionHistory) mayBeCached(s sample, from int) map[string]int {
+	counts := maps.Clone(s.objects)
+	for resource, all := range h.deletions {
+		opened, isSlow := h.slowReads[[2]string{s.pod, resource}]
+		cached := int(s.version(resource))
+		counts[resource] += count(all, func(d deletion) bool {
+			return s.at.Sub(d.at) < 15*time.Minute || d.version > from || isSlow && (d.at.After(opened) || cached > 0 && d.version > cached)
+		})
+	}
+	return counts
+}

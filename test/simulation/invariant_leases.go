@@ -1,0 +1,138 @@
+package simulation
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/sharding"
+
+	"millrace/test/simulation/apiserver"
+)
+
+// onLeaseWrite calls do when a client has written a Lease whose name starts with prefix. The holder is "" if the Lease has been released.
+func (m *monitor) onLeaseWrite(prefix string, do func(e apiserver.Exchange, holder string)) {
+	m.onWrite("leases", func(e apiserver.Exchange) {
+		if strings.HasPrefix(e.Key.Name, prefix) {
+			do(e, *cmp.Or(apiserver.As[coordinationv1.Lease](e.After).Spec.HolderIdentity, new("")))
+		}
+	})
+}
+
+// writesHavePreconditions checks part of invariants I8 and I8s: the controller writes with UID or resourceVersion preconditions.
+func writesHavePreconditions(c checker) {
+	c.on(workWritten, func(e apiserver.Exchange) {
+		// A UID precondition is not enough to delete a waiting pod, because a pod keeps its UID when a TaskRun adopts it.
+		needsVersion := isReconciled(e.Resource) || e.Verb == "delete" && isWaiting(e.Before)
+		switch {
+		case e.Verb == "create":
+		case e.Resource == "pods" && e.UID == "":
+			c.reportf("%s has no UID precondition", e.Request)
+		case needsVersion && e.ResourceVersion == "":
+			c.reportf("%s has no resourceVersion precondition", e.Request)
+		}
+	})
+}
+
+// onlyLeaderWrites checks part of invariant I8: no process sends a write after its leader Lease has expired or passed to another replica.
+func onlyLeaderWrites(c checker) {
+	maxDelay := c.config.RenewDeadline + c.config.RetryPeriod
+	renewed := map[string]time.Time{} // when each controller process last sent a Lease renewal
+	var leader string
+	var since time.Time
+	c.onLeaseWrite(leaseName, func(e apiserver.Exchange, holder string) {
+		if holder != leader {
+			leader, since = holder, e.At
+		}
+		renewed[e.Actor] = e.Sent
+	})
+	c.on(workWritten, func(e apiserver.Exchange) {
+		if last, ok := renewed[e.Actor]; !ok {
+			c.reportf("%s was sent by a process that never held the Lease", e.Request)
+		} else if late := e.Sent.Sub(last); late > maxDelay {
+			c.reportf("%s was sent %s after the last Lease renewal", e.Request, late)
+		}
+		if leader != replicaOf(e.Actor) && e.Sent.After(since.Add(maxDelay)) {
+			c.reportf("%s was sent while %q held the Lease", e.Request, leader)
+		}
+	})
+}
+
+// An assignment is a namespace range that the holder of a shard Lease owned for some time.
+type assignment struct {
+	pod, text string
+	to        time.Time // when the range or the Lease holder changed; zero while the assignment is current
+	renewed   time.Time // when the last renewal was sent
+}
+
+// holds hashes the namespace with the Kubernetes library instead of the controller's code.
+func (a *assignment) holds(namespace string) bool {
+	from, to, _ := strings.Cut(a.text, "-")
+	hash := "0x" + sharding.HashField(namespace)
+	return !sharding.HexLess(hash, from) && sharding.HexLess(hash, to)
+}
+
+// shardsWriteOwnNamespaces checks part of invariant I8s: the sender of a write owned the namespace when it sent the write.
+func shardsWriteOwnNamespaces(c checker) {
+	var history []*assignment
+	current := map[string]*assignment{} // by Lease
+	c.onLeaseWrite("millrace-shard-", func(e apiserver.Exchange, holder string) {
+		if !isController(e.Actor) {
+			return
+		}
+		a, text := current[e.Key.Name], e.After.GetAnnotations()["millrace/claim"]
+		if a == nil || a.pod != holder || a.text != text {
+			if a != nil {
+				a.to = e.At
+			}
+			a = &assignment{pod: holder, text: text}
+			history, current[e.Key.Name] = append(history, a), a
+		}
+		a.renewed = e.Sent
+	})
+	c.on(workWritten, func(e apiserver.Exchange) {
+		allows := func(a *assignment) bool {
+			return a.pod == replicaOf(e.Actor) && a.text != "" && a.holds(e.Key.Namespace) && (a.to.IsZero() || !e.Sent.After(a.to)) &&
+				e.Sent.Sub(a.renewed) <= c.config.RenewDeadline
+		}
+		if !slices.ContainsFunc(history, allows) {
+			c.reportf("%s was sent although %s does not own the namespace", e.Request, e.Actor)
+		}
+	})
+}
+
+// noUnexpectedExit checks invariant I9b: a controller process exits only on SIGTERM, after losing its Lease, or during startup. An API error must
+// never cause an exit.
+func noUnexpectedExit(c checker) {
+	type renewal struct {
+		at     time.Time
+		holder string
+	}
+	var renewals []renewal
+	renewed := map[string]time.Time{} // when each controller process last sent a Lease renewal
+	begun := map[string]bool{}        // processes that have sent a list or watch
+	c.on(func(e apiserver.Exchange) bool { return listsOrWatches(e.Request) }, func(e apiserver.Exchange) { begun[e.Actor] = true })
+	c.onLeaseWrite(leaseName, func(e apiserver.Exchange, holder string) {
+		if holder != "" && !e.Lost { // otherwise the leader released the Lease, or never received the response
+			renewals, renewed[e.Actor] = append(renewals, renewal{e.At, holder}), e.Sent
+		}
+	})
+	c.onEnd(func() {
+		for _, x := range filtered(c.exits, func(x exit) bool { return x.terminated.IsZero() && begun[x.actor] }) {
+			sent, earlier := renewed[x.actor], filtered(renewals, func(r renewal) bool { return r.at.Before(x.at) })
+			for _, stall := range c.stalls {
+				if stall.to.Equal(renewed[x.actor]) { // the stall held the renewal back, and the leader counts from when it sent it
+					sent = stall.from
+				}
+			}
+			// Allow the leader to exit up to one RetryPeriod plus a second before RenewDeadline. After a delayed request or a lost response,
+			// the leader's own deadline timer starts earlier than the Lease renewal recorded here.
+			held := len(earlier) > 0 && earlier[len(earlier)-1].holder == replicaOf(x.actor)
+			if age := x.at.Sub(sent); held && age < c.config.RenewDeadline-c.config.RetryPeriod-time.Second {
+				c.reportf("%s exited %s while it held the Lease, %s after its last renewal", x.actor, exitStatus(x.err), age)
+			}
+		}
+	})
+}
