@@ -6,7 +6,7 @@ handler: [indexer, predicate, wire, workqueue]
 indexer: [fifo, wire]
 predicate: [indexer, wire]
 reconcile: [internal/base/hook, internal/base/pure, workqueue]
-reflector: [internal/base/hook, wire]
+reflector: [internal/base/hook, test/simulation/apiserver, test/util/testserver, wire]
 shard: [fifo, reflector, wire]
 transform: [wire]
 wire: [internal/base/deepcopy, internal/base/fastjson, wire/internal/compress, wire/internal/facet, wire/internal/fieldpath, wire/internal/input,
@@ -39,8 +39,9 @@ internal/files/layers: [internal/files/archive, internal/network/plainhttp, test
 internal/files/uploads: [internal/files/archive, test/util/filetest]
 internal/network/logins: []
 internal/network/plainhttp: []
-webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, webhook/certificate]
-webhook/certificate: [crds]
+webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
+  test/util/testserver, webhook/certificate]
+webhook/certificate: [crds, test/simulation/apiserver, test/util/testserver]
 
 # The reconcilers. walls_test.go has further rules for them.
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
@@ -127,6 +128,7 @@ test/simulation/schedule: []
 test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, transform, wire,
   workqueue]
 test/util/testcluster: [crds]
+test/util/testserver: [test/simulation/apiserver]
 test/util/tracetest: []
 test/util/verdicts: []
 
@@ -134,23 +136,26 @@ test/util/verdicts: []
 internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/local, internal/cli/logs,
   internal/cli/man, internal/cli/preflight, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why, internal/controller/config,
   internal/controller/config/option, internal/controller/inspect, internal/controller/leader, internal/controller/manager, internal/controller/prune,
-  internal/controller/runs, internal/controller/settings, reconcile, reflector, test/simulation/apiserver, test/util/released, wire, workqueue]
-internal/cli/complete: [crds]
-internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait]
+  internal/controller/runs, internal/controller/settings, reconcile, reflector, test/simulation/apiserver, test/util/released, test/util/testserver, wire,
+  workqueue]
+internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
+internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
+  test/simulation/apiserver, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   reconcile/variables, test/util/cputime, webhook]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/files/uploads, reconcile/call,
-  reconcile/rerun, reconcile/variables]
-internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait]
+  reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/testserver]
+internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/testserver]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
-  internal/remote/resolver/git, reconcile/rerun, reconcile/resolution]
+  internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/testserver]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
 internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/lint, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables]
+  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver, test/util/testserver]
 internal/cli/terminal: []
-internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, workqueue]
+internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/testserver,
+  workqueue]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
   internal/network/egress, reconcile/taskrun, shard, test/util/released]
 internal/controller/config/option: []
@@ -188,7 +193,7 @@ internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, 
 internal/remote/trust: [crds, crds/defaulting, reconcile/resolution]
 internal/base/yamlread: []
 
-# The course. Each demonstration may use the earlier ones, and the controller stands alone.
+# The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
   examples/learn/controller, examples/learn/lab]
 examples/learn/ch1: [examples/learn/lab]
@@ -199,7 +204,7 @@ examples/learn/ch5: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch4,
 examples/learn/ch6: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5, examples/learn/lab]
 examples/learn/ch7: [examples/learn/ch6, examples/learn/controller, examples/learn/lab]
 examples/learn/cluster: [examples/learn/controller]
-examples/learn/controller: []
+examples/learn/controller: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5]
 examples/learn/exercises: []
 examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver]
 examples/learn/lab: [test/simulation/apiserver]
@@ -218,7 +223,7 @@ test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
 test/lint: [crds, test/util/released]
 test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
-test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, transform, wire, workqueue]
+test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]

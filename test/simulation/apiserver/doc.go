@@ -6,7 +6,8 @@
 //	                                                              Exchange ─▶ invariants
 //
 // It serves HTTP/1.1 to an unmodified client. It uses pipes because a real socket would stop the
-// clock of a testing/synctest bubble. To add a resource, add a line to resources.go.
+// clock of a testing/synctest bubble. To add a resource, add a line to resources.go. Package
+// test/util/testserver runs the model for a single unit test.
 //
 // # Modelled
 //

@@ -264,14 +264,14 @@ func jsonList(a call, p page) []byte {
 		if i > 0 {
 			out.WriteByte(',')
 		}
-		raw := a.inRequestedVersion(o).JSON()
-		if r.builtIn() {
-			bare := o.DeepCopy()
-			delete(bare.Object, "kind")
-			delete(bare.Object, "apiVersion")
-			raw = must(json.Marshal(bare.Object))
+		if !r.builtIn() {
+			out.Write(a.inRequestedVersion(o).JSON())
+			continue
 		}
-		out.Write(raw)
+		bare := maps.Clone(o.Object)
+		delete(bare, "kind")
+		delete(bare, "apiVersion")
+		out.Write(must(json.Marshal(bare)))
 	}
 	out.WriteString("]}\n")
 	return out.Bytes()

@@ -40,6 +40,12 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
+// ServeHTTP answers a request of the link's actor that arrived through another HTTP server. It needs no [Server.Run], and
+// bypasses the link's partitions and stalls.
+func (l *Link) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	l.server.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), linkKey{}, l)))
+}
+
 // call is a parsed HTTP request.
 type call struct {
 	Request

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -37,6 +38,8 @@ type watcher struct {
 	marks   bool                          // allowWatchBookmarks is set
 	broken  *apierrors.StatusError        // if set, sent as the only event
 	skipped map[types.NamespacedName]bool // objects whose ADDED event was skipped
+
+	bookmarkNow atomic.Bool // set by SendBookmarks
 
 	// Guarded by the server's lock:
 	position uint64   // the last resourceVersion read from the history
@@ -143,6 +146,9 @@ func (f *watcher) stream() {
 		}
 		if len(missed) > 0 {
 			continue // more changes may have arrived while sending
+		}
+		if f.bookmarkNow.Swap(false) && !f.sendBookmark(f.bookmarked(), false) {
+			return
 		}
 		if over, bookmark := due.take(time.Now(), f.pause()); over || bookmark && !f.bookmark(f.bookmarked(), false) {
 			return
@@ -326,6 +332,10 @@ func (f *watcher) bookmark(version uint64, initialEventsEnd bool) bool {
 	if !f.marks || f.verdict.Bookmarks == NoBookmarks && !initialEventsEnd {
 		return true
 	}
+	return f.sendBookmark(version, initialEventsEnd)
+}
+
+func (f *watcher) sendBookmark(version uint64, initialEventsEnd bool) bool {
 	u := &unstructured.Unstructured{Object: map[string]any{}}
 	u.SetAPIVersion(f.resource.apiVersion())
 	u.SetKind(f.resource.Kind)
