@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,10 +14,10 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
-	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"millrace/internal/controller/config"
+	"millrace/test/simulation/apiserver"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -51,7 +48,7 @@ func compareGolden(t *testing.T, golden, text string) {
 func TestHelpListsEveryCommandAndFlag(t *testing.T) {
 	code, out, errOut := runCLI(t, nil, "--help")
 	if code != 0 || errOut != "" {
-		t.Errorf("%d %q", code, errOut)
+		t.Errorf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
 	compareGolden(t, "help.txt", out)
 	if _, again, _ := runCLI(t, nil, "help"); again != out {
@@ -104,14 +101,14 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 	} {
 		code, out, errOut := runCLI(t, c.env, c.args...)
 		if code != exitUsage || out != "" || strings.Count(errOut, "\n") != 1 || !strings.Contains(errOut, c.want) || !strings.HasPrefix(errOut, "millrace: ") {
-			t.Errorf("%s: %d, %q, %q", name, code, out, errOut)
+			t.Errorf("%s: exit code %d, stdout %q, stderr %q; want a usage error of one line with %q", name, code, out, errOut, c.want)
 		}
 	}
 }
 
 func TestVersionIsPrintedAsTextJSONOrYAML(t *testing.T) {
 	if code, out, errOut := runCLI(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+version+" (go1.") || errOut != "" {
-		t.Errorf("%d %q %q", code, out, errOut)
+		t.Errorf("version: exit code %d, stdout %q, stderr %q; want only the version", code, out, errOut)
 	}
 	_, text, _ := runCLI(t, nil, "version")
 	if code, out, errOut := runCLI(t, map[string]string{"WORKERS": "invalid"}, "--version"); code != 0 || out != text || errOut != "" {
@@ -130,7 +127,7 @@ func TestVersionIsPrintedAsTextJSONOrYAML(t *testing.T) {
 func TestManPageIsUpToDate(t *testing.T) {
 	code, out, errOut := runCLI(t, nil, "man")
 	if code != 0 || errOut != "" {
-		t.Errorf("%d %q", code, errOut)
+		t.Errorf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
 	compareGolden(t, "../../../docs/millrace.1", out)
 	for _, r := range new(config.Config).Rows() {
@@ -142,7 +139,7 @@ func TestManPageIsUpToDate(t *testing.T) {
 
 func TestShellCompletesCommandsAndValues(t *testing.T) {
 	if code, out, _ := runCLI(t, nil, "completion", "bash"); code != 0 || !strings.Contains(out, "__start_millrace") {
-		t.Errorf("%d %.200q", code, out)
+		t.Errorf("completion bash: exit code %d and stdout %.200q, want a completion script", code, out)
 	}
 	for words, want := range map[string]string{
 		"con":                        "config\t",
@@ -161,17 +158,10 @@ func TestShellCompletesCommandsAndValues(t *testing.T) {
 
 // Completion lists run names from the cluster, as kubectl does. Without a cluster it offers no names.
 func TestShellCompletesRunNames(t *testing.T) {
-	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build",
-		"/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
-	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if listed[r.URL.Path] == "" {
-			http.NotFound(w, r)
-			return
-		}
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},`+
-			`"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path])
-	}))
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("namespaces/ci")
+	server.Apply("taskruns/ci/build")
+	server.Apply("pipelineruns/ci/bump")
 	const noSpace, done = ":6\n", ":4\n" // cobra's ShellCompDirectives
 	for words, want := range map[string]string{
 		"logs FROM ":                     "taskrun/\npipelinerun/\nci/\n" + noSpace,
@@ -199,48 +189,18 @@ func TestShellCompletesRunNames(t *testing.T) {
 	}
 }
 
-// kubeconfigOf starts a test server for handler and returns the path of a kubeconfig that points to it.
-func kubeconfigOf(t *testing.T, handler http.Handler) string {
-	t.Helper()
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
-	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-	text := "apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: " + server.URL + "}}]\n" +
-		"contexts: [{name: a, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {}}]\ncurrent-context: a\n"
-	must(t, os.WriteFile(kubeconfig, []byte(text), 0o600))
-	return kubeconfig
-}
-
-// configMapServer returns a kubeconfig for a server that has the feature-flags and config-defaults ConfigMaps.
-func configMapServer(t *testing.T, flags, defaults map[string]string) string {
-	t.Helper()
-	return kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		data := map[string]map[string]string{
-			"/api/v1/namespaces/tekton-pipelines/configmaps/feature-flags":   flags,
-			"/api/v1/namespaces/tekton-pipelines/configmaps/config-defaults": defaults,
-		}[r.URL.Path]
-		w.Header().Set("Content-Type", "application/json")
-		if data == nil {
-			w.WriteHeader(http.StatusNotFound)
-			_, _ = w.Write([]byte(`{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`))
-			return
-		}
-		configMap := corev1.ConfigMap{Data: data}
-		configMap.APIVersion, configMap.Kind = "v1", "ConfigMap"
-		json.NewEncoder(w).Encode(configMap) //nolint:errcheck // the client reports an incomplete response
-	}))
-}
-
 // The output includes the cluster's ConfigMap settings, and marks those that are invalid, unsupported or unknown.
 func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	t.Chdir(t.TempDir())
 	must(t, os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600))
-	kubeconfig := configMapServer(t, map[string]string{"keep-pod-on-cancel": "true", "enable-concise-resolver-syntax": "true", "enable-magic": "true"},
-		map[string]string{"default-timeout-minutes": "1h", "default-pod-template": "nodeSelector: {disk: ssd}\nhostNetwork: true\n"})
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("configmaps/tekton-pipelines/feature-flags", `data: {keep-pod-on-cancel: "true", enable-concise-resolver-syntax: "true", enable-magic: "true"}`)
+	server.Apply("configmaps/tekton-pipelines/config-defaults",
+		`data: {default-timeout-minutes: 1h, default-pod-template: "nodeSelector: {disk: ssd}\nhostNetwork: true\n"}`)
 	env := map[string]string{"KUBECONFIG": kubeconfig, "RESYNC_PERIOD": "1h"}
 	code, out, errOut := runCLI(t, env, "config", "--config=millrace.yaml", "--bind-address=:8080")
 	if code != 0 || errOut != "" {
-		t.Fatalf("%d %q", code, errOut)
+		t.Fatalf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
 	for _, want := range []string{
 		"--namespace tekton-pipelines default",

@@ -1,24 +1,21 @@
 package cli
 
 import (
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"millrace/test/simulation/apiserver"
 )
 
 func TestFullLogHintSelectsTheSameCluster(t *testing.T) {
-	c := &rerunCluster{t: t, objects: map[string][]byte{}}
-	c.put("pods/p")
-	c.put("taskruns/a", ranAt(1, "False"),
+	server, original := startCluster(t, apiserver.Config{PodLog: "oops\n"})
+	server.Apply("pods/ci/p", "metadata: {labels: {tekton.dev/taskRun: a}}")
+	server.Apply("taskruns/ci/a", ranAt(1, "False"),
 		`status: {podName: p, steps: [{name: s, container: step-s, terminated: {exitCode: 1, containerID: id, startedAt: "2026-01-01T01:00:00Z"}}]}`)
-	server := http.NewServeMux()
-	server.Handle("/", c)
-	server.HandleFunc("/api/v1/namespaces/ci/pods/p/log", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "oops\n") })
 	kubeconfig := filepath.Join(t.TempDir(), "my config")
-	must(t, os.Rename(kubeconfigOf(t, server), kubeconfig))
+	must(t, os.Rename(original, kubeconfig))
 	t.Setenv("KUBECONFIG", kubeconfig)
 	for want, flags := range map[string][]string{
 		"":            nil,

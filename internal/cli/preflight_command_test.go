@@ -8,13 +8,21 @@ import (
 	"testing"
 
 	"millrace/internal/cli/preflight"
+	"millrace/test/simulation/apiserver"
 )
+
+// clusterWithoutTekton returns the kubeconfig of a server that has nothing but a version.
+func clusterWithoutTekton(t *testing.T, version string) string {
+	t.Helper()
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Handle("", http.NotFound)
+	server.Handle("^GET /version$", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintf(w, `{"gitVersion":%q}`, version) })
+	return kubeconfig
+}
 
 func TestPreflightExitsWithCode1IfItFindsABlockingProblem(t *testing.T) {
 	for version, want := range map[string]int{"v1.33.0-gke.1": 0, "v1.32.0": 1} {
-		mux := http.NewServeMux()
-		mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintf(w, `{"gitVersion":%q}`, version) })
-		code, stdout, stderr := runCLI(t, nil, "preflight", "--kubeconfig", kubeconfigOf(t, mux), "-o", "json")
+		code, stdout, stderr := runCLI(t, nil, "preflight", "--kubeconfig", clusterWithoutTekton(t, version), "-o", "json")
 		out := stdout + stderr
 		var report preflight.Report
 		if err := json.Unmarshal([]byte(out), &report); err != nil || code != want || report.Blockers != want || report.Kubernetes != version {
@@ -24,9 +32,7 @@ func TestPreflightExitsWithCode1IfItFindsABlockingProblem(t *testing.T) {
 }
 
 func TestPreflightExitCodeAnswersForTheStepThatModeNames(t *testing.T) {
-	mux := http.NewServeMux() // a cluster without Tekton
-	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, `{"gitVersion":"v1.34.0"}`) })
-	kubeconfig := kubeconfigOf(t, mux)
+	kubeconfig := clusterWithoutTekton(t, "v1.34.0")
 	for mode, want := range map[string]struct {
 		code int
 		text string

@@ -2,72 +2,35 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path"
 	"strings"
 	"testing"
 
-	jsonpatch "gopkg.in/evanphx/json-patch.v4"
-	"sigs.k8s.io/yaml"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
-// A rerunCluster is a fake API server with objects keyed by RESOURCE/NAME. Lists return one object per page.
+// A rerunCluster is an API server that lists one object per page, and whose controller starts each new PipelineRun.
 type rerunCluster struct {
-	t         *testing.T
-	objects   map[string][]byte
-	order     []string
-	forbidden string
-	created   int
+	*testserver.Server
+
+	kubeconfig string
 }
 
-// put merges YAML documents into an object.
+// put merges YAML documents into the object RESOURCE/NAME in the namespace ci. Its UID is its name.
 func (c *rerunCluster) put(key string, documents ...string) {
-	c.t.Helper()
-	if c.objects[key] == nil {
-		c.objects[key], c.order = []byte("{}"), append(c.order, key)
-	}
-	for _, document := range append(documents, fmt.Sprintf("metadata: {namespace: ci, name: %s, uid: %[1]s}", path.Base(key))) {
-		patch, err := yaml.YAMLToJSON([]byte(document))
-		if err == nil {
-			c.objects[key], err = jsonpatch.MergePatch(c.objects[key], patch)
-		}
-		if err != nil {
-			c.t.Fatal(err)
-		}
-	}
+	resource, name, _ := strings.Cut(key, "/")
+	c.Apply(resource+"/ci/"+name, append(documents, "metadata: {uid: "+name+"}")...)
 }
 
-func (c *rerunCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "application/json")
-	_, key, _ := strings.Cut(r.URL.Path, "/namespaces/ci/")
-	fail := func(code int, reason string) {
-		w.WriteHeader(code)
-		_, _ = fmt.Fprintf(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":%q,"message":%[1]q,"code":%d}`, reason, code)
-	}
-	switch {
-	case c.forbidden != "" && strings.HasPrefix(key, c.forbidden):
-		fail(http.StatusForbidden, "Forbidden")
-	case r.Method == http.MethodPost, key == "pipelineruns/copy":
-		if r.Method == http.MethodPost {
-			c.created++
-		}
-		_, _ = io.WriteString(w,
-			`{"kind":"PipelineRun","metadata":{"name":"copy"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}}`)
-	case !strings.Contains(key, "/"):
-		for _, name := range c.order {
-			if strings.HasPrefix(name, key+"/") && name > r.URL.Query().Get("continue") && c.objects[name] != nil {
-				_, _ = fmt.Fprintf(w, `{"metadata":{"continue":%q},"items":[%s]}`, name, c.objects[name])
-				return
-			}
-		}
-		_, _ = io.WriteString(w, "{}")
-	case c.objects[key] == nil:
-		fail(http.StatusNotFound, "NotFound")
-	default:
-		_, _ = w.Write(c.objects[key])
-	}
+// rerun runs `millrace rerun ci/a`, and also returns how many PipelineRuns it created.
+func (c *rerunCluster) rerun(t *testing.T, flags ...string) (code int, out, errOut string, created int) {
+	t.Helper()
+	before := len(c.Objects("pipelineruns"))
+	code, out, errOut = runCLI(t, nil, append([]string{"rerun", "--kubeconfig=" + c.kubeconfig, "ci/a"}, flags...)...)
+	return code, out, errOut, len(c.Objects("pipelineruns")) - before
 }
 
 func ranAt(hour int, status string) string {
@@ -84,7 +47,9 @@ func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
 	run += `status:
   pipelineSpec: {tasks: [{name: clone}, {name: deploy, runAfter: [clone]}]}
   childReferences: [{kind: TaskRun, name: a-clone, pipelineTaskName: clone}, {kind: TaskRun, name: a-deploy, pipelineTaskName: deploy}]`
-	c = &rerunCluster{t: t, objects: map[string][]byte{}}
+	c = &rerunCluster{}
+	c.Server, c.kubeconfig = startCluster(t, apiserver.Config{PageCap: 1})
+	reconcileNewRuns(c.Server, "pipelineruns", "status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}")
 	c.put("persistentvolumeclaims/shared", claim)
 	c.put("pipelineruns/0-old", run, ranAt(1, "True"))
 	c.put("pipelineruns/a", run, ranAt(2, "False"))
@@ -96,6 +61,7 @@ func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
 
 const (
 	usesShared = "{kind: TaskRun, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: shared}}]}}"
+	rerunName  = "ci/a-r-00001\n"
 	rerunList  = "TASK    ACTION  REASON\nclone   reuse   it succeeded in PipelineRun a\ndeploy  run     it failed\n"
 )
 
@@ -148,20 +114,17 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 			`Warning: cannot check whether the Pipeline from resolver "git" has changed; ` +
 				`the rerun uses the version that a ran. Omit --failed to run the current version` + "\n",
 		},
-		"no permission": {func(c *rerunCluster, _ string) { c.forbidden = "persistentvolumeclaims" },
-			`Warning: cannot check whether PVC "shared" exists: Forbidden` + "\n"},
+		"no permission": {func(c *rerunCluster, _ string) { c.Forbid("/persistentvolumeclaims") },
+			`Warning: cannot check whether PVC "shared" exists: no RBAC rule` + "\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, run := sharedPVC(t)
 			test.change(c, run)
-			kubeconfig := "--kubeconfig=" + kubeconfigOf(t, c)
-			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed", "--dry-run"); code != 0 ||
-				out != rerunList || errOut != test.want || c.created != 0 {
-				t.Errorf("dry run: exit %d, created %d\n%s%s", code, c.created, out, errOut)
+			if code, out, errOut, created := c.rerun(t, "--failed", "--dry-run"); code != 0 || out != rerunList || errOut != test.want || created != 0 {
+				t.Errorf("dry run: exit %d, created %d\n%s%s\nwant the list of tasks and the warning %q", code, created, out, errOut, test.want)
 			}
-			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed"); code != 0 ||
-				out != "ci/copy\n" || errOut != rerunList+test.want || c.created != 1 {
-				t.Errorf("exit %d, created %d\n%s%s", code, c.created, out, errOut)
+			if code, out, errOut, created := c.rerun(t, "--failed"); code != 0 || out != rerunName || errOut != rerunList+test.want || created != 1 {
+				t.Errorf("exit %d, created %d\n%s%s\nwant one run, the list of tasks and the warning %q", code, created, out, errOut, test.want)
 			}
 		})
 	}
@@ -169,21 +132,21 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 
 func TestDryRunFailsIfTheRealRerunWouldFail(t *testing.T) {
 	c, _ := sharedPVC(t)
-	delete(c.objects, "persistentvolumeclaims/shared")
-	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
+	c.Delete("persistentvolumeclaims/ci/shared")
+	code, out, errOut, _ := c.rerun(t, "--failed", "--dry-run")
 	const want = `millrace: RerunUnavailable: cannot reuse PipelineRun "a": PVC "shared" of workspace "w" has been deleted; rerun all tasks instead` + "\n"
 	if code != exitFailed || out != "" || errOut != want {
-		t.Errorf("exit %d\n%s%s", code, out, errOut)
+		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }
 
 func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
 	c, _ := sharedPVC(t)
-	c.forbidden = "taskruns"
-	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed")
-	if want := "Warning: cannot check whether a later TaskRun has used the same PVC: Forbidden\n" +
-		"Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: Forbidden\n"; code != 0 || out != "ci/copy\n" || errOut != want {
-		t.Errorf("exit %d\n%s%s", code, out, errOut)
+	c.Forbid("/taskruns")
+	code, out, errOut, _ := c.rerun(t, "--failed")
+	if want := "Warning: cannot check whether a later TaskRun has used the same PVC: no RBAC rule\n" +
+		"Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: no RBAC rule\n"; code != 0 || out != rerunName || errOut != want {
+		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }
 
@@ -200,22 +163,23 @@ func withWarning(next http.Handler, method, text string) http.Handler {
 func TestRerunPrintsAdmissionWarningsAsPlainLines(t *testing.T) {
 	const warning = "spec.pipelineSpec.tasks[0].taskSpec.steps[0].script: $(params.who) in a script allows command injection"
 	c, _ := sharedPVC(t)
-	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, withWarning(c, http.MethodPost, warning)), "ci/a", "--failed")
-	if code != 0 || out != "ci/copy\n" || errOut != rerunList+"Warning: "+warning+"\n" {
-		t.Errorf("exit %d\n%s%s", code, out, errOut)
+	c.Model = withWarning(c.Model, http.MethodPost, warning)
+	code, out, errOut, _ := c.rerun(t, "--failed")
+	if code != 0 || out != rerunName || errOut != rerunList+"Warning: "+warning+"\n" {
+		t.Errorf("exit %d\n%s%s\nwant the warning on its own line after the list of tasks", code, out, errOut)
 	}
 }
 
 func TestSubcommandsPrintEachAPIWarningOnceAndEscaped(t *testing.T) {
 	c, _ := sharedPVC(t)
-	kubeconfig := "--kubeconfig=" + kubeconfigOf(t, withWarning(c, http.MethodGet, "deprecated\u202e"))
+	c.Model = withWarning(c.Model, http.MethodGet, "deprecated\u202e")
 	original := os.Stderr
 	t.Cleanup(func() { os.Stderr = original })
 	for _, args := range [][]string{{"describe", "ci/a"}, {"logs", "ci/a"}, {"prune", "ci", "--dry-run"}} {
 		stderr, err := os.Create(path.Join(t.TempDir(), "stderr"))
 		must(t, err)
 		os.Stderr = stderr
-		runCLI(t, nil, append(args, kubeconfig)...)
+		runCLI(t, nil, append(args, "--kubeconfig="+c.kubeconfig)...)
 		must(t, stderr.Close())
 		if got, err := os.ReadFile(stderr.Name()); err != nil || string(got) != `Warning: deprecated\u202e`+"\n" {
 			t.Errorf("%s: got %q and %v", args[0], got, err)
@@ -225,9 +189,9 @@ func TestSubcommandsPrintEachAPIWarningOnceAndEscaped(t *testing.T) {
 
 func TestRerunWithoutFailedFlagPlansToRunEveryTask(t *testing.T) {
 	c, _ := sharedPVC(t)
-	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--dry-run")
+	code, out, errOut, _ := c.rerun(t, "--dry-run")
 	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 ||
 		out != want || errOut != "" {
-		t.Errorf("exit %d\n%s%s", code, out, errOut)
+		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }

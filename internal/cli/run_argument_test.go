@@ -2,63 +2,47 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"net/http"
-	"os"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
-// runArgumentCluster returns a kubeconfig whose current namespace is "team". The namespace "pr"
+// runArgumentCluster returns a cluster whose current namespace is "team". The namespace "pr"
 // holds the TaskRun "old", and the user may not read the namespace "tr".
-func runArgumentCluster(t *testing.T, requests *atomic.Int32) string {
+func runArgumentCluster(t *testing.T) (server *testserver.Server, kubeconfig string) {
 	t.Helper()
-	const meta, group = `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata`, "/apis/tekton.dev/v1/namespaces/"
-	item := func(name string, second int) string {
-		return fmt.Sprintf(meta+`","metadata":{"name":%q,"creationTimestamp":"2026-01-01T00:00:%02dZ"}}`, name, second)
+	server, kubeconfig = startCluster(t, apiserver.Config{})
+	server.Apply("namespaces/pr")
+	server.Apply("taskruns/pr/old")
+	server.Apply("pipelineruns/tr/old")
+	server.Forbid("/api/v1/namespaces/tr$")
+	for run, second := range map[string]int{
+		"taskruns/team/a": 1, "taskruns/team/b": 9, "taskruns/team/c": 2, "taskruns/team/child": 10, "pipelineruns/team/p": 5, "pipelineruns/team/q": 4,
+	} {
+		server.Apply(run, fmt.Sprintf(`metadata: {creationTimestamp: "2026-01-01T00:00:%02dZ"}`, second))
 	}
-	list := func(items ...string) string { return meta + `List","items":[` + strings.Join(items, ",") + `]}` }
-	const topLevel = "?labelSelector=%21tekton.dev%2FpipelineTask"
-	bodies := map[string]string{
-		"/api/v1/namespaces/pr":                 item("pr", 0),
-		group + "pr/taskruns/old":               item("old", 0),
-		group + "tr/pipelineruns/old":           item("old", 0),
-		group + "team/taskruns" + topLevel:      list(item("a", 1), item("b", 9), item("c", 2)),
-		group + "team/pipelineruns" + topLevel:  list(item("p", 5), item("q", 4)),
-		group + "empty/taskruns" + topLevel:     list(),
-		group + "empty/pipelineruns" + topLevel: list(),
-	}
-	path := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		switch body, ok := bodies[r.URL.RequestURI()]; {
-		case r.URL.Path == "/api/v1/namespaces/tr":
-			w.WriteHeader(http.StatusForbidden)
-		case !ok || !strings.Contains(r.Header.Get("Accept"), "as=PartialObjectMetadata"):
-			w.WriteHeader(http.StatusNotFound)
-		default:
-			w.Header().Set("Content-Type", "application/json")
-			_, _ = io.WriteString(w, body)
-		}
-	}))
-	text, err := os.ReadFile(path)
-	if err == nil {
-		err = os.WriteFile(path, []byte(strings.Replace(string(text), "user: a}", "user: a, namespace: team}", 1)), 0o600)
-	}
-	must(t, err)
-	return path
+	server.Apply("taskruns/team/child", "metadata: {labels: {tekton.dev/pipelineTask: t}}") // --last skips the runs of a pipeline
+	return server, kubeconfig
 }
 
 func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
-	var requests atomic.Int32
-	kubeconfig := runArgumentCluster(t, &requests)
+	server, kubeconfig := runArgumentCluster(t)
+	model := server.Model
+	server.Model = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if accept := r.Header.Get("Accept"); !strings.Contains(accept, "as=PartialObjectMetadata") {
+			t.Errorf("the request %s accepts %s, want only metadata", r.URL, accept)
+		}
+		model.ServeHTTP(w, r)
+	})
 	for _, test := range []struct {
 		args, onlyKind, want string
-		requests             int32
+		requests             int
 	}{
 		{"x", "", "{ team/x}", 0},
 		{"x -n ci", "", "{ ci/x}", 0},
@@ -75,7 +59,6 @@ func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
 		{"--last", "", "Using TaskRun team/b\n{TaskRun team/b}", 2},
 		{"--last", crds.KindPipelineRun, "Using PipelineRun team/p\n{PipelineRun team/p}", 1},
 	} {
-		requests.Store(0)
 		c, target := &cobra.Command{}, runFlags{onlyKind: test.onlyKind}
 		var got strings.Builder
 		c.SetErr(&got)
@@ -83,14 +66,15 @@ func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
 		target.addFlags(c.Flags())
 		must(t, c.ParseFlags(append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)))
 		ref, err := target.resolve(c, c.Flags().Args())
-		if fmt.Fprint(&got, ref); err != nil || got.String() != test.want || requests.Load() != test.requests {
-			t.Errorf("%s: got %q, %v after %d requests; want %q after %d", test.args, got.String(), err, requests.Load(), test.want, test.requests)
+		requests := server.TakeRequests()
+		if fmt.Fprint(&got, ref); err != nil || got.String() != test.want || len(requests) != test.requests {
+			t.Errorf("%s: got %q, %v after the requests %q; want %q after %d", test.args, got.String(), err, requests, test.want, test.requests)
 		}
 	}
 }
 
 func TestInvalidRunArgumentsAreRejected(t *testing.T) {
-	kubeconfig := runArgumentCluster(t, new(atomic.Int32))
+	_, kubeconfig := runArgumentCluster(t)
 	for _, test := range []struct {
 		args string
 		code int
@@ -118,10 +102,7 @@ func TestInvalidRunArgumentsAreRejected(t *testing.T) {
 }
 
 func TestWhyCommandNamespaceFlagIsBackwardCompatible(t *testing.T) {
-	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = io.WriteString(w, `{"apiVersion":"v1","kind":"PodList"}`)
-	}))
+	_, kubeconfig := startCluster(t, apiserver.Config{})
 	for args, want := range map[string]string{
 		"ci/x --namespace=system":               "system",
 		"x -n ci":                               "tekton-pipelines",

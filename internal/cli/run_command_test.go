@@ -1,14 +1,12 @@
 package cli
 
 import (
-	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"millrace/test/simulation/apiserver"
 )
 
 const localTask = `apiVersion: tekton.dev/v1
@@ -69,23 +67,12 @@ func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
 // The command's exit code reports whether the run succeeded, even if the run's logs cannot be read.
 func TestRunCommandExitCodeReflectsTheRunOutcome(t *testing.T) {
 	for status, want := range map[string]int{"True": 0, "False": exitFailed} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			if !strings.Contains(r.URL.Path, "/namespaces/ci/taskruns") {
-				w.WriteHeader(http.StatusForbidden)
-				_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"denied"}`)
-				return
-			}
-			_, _ = fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},`+
-				`"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
-				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed",`+
-				`"startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
-		}))
-		kubeconfig := writeInput(t, fmt.Sprintf(
-			`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
+		server, kubeconfig := startCluster(t, apiserver.Config{})
+		server.Forbid("/pods|/pipelineruns")
+		reconcileNewRuns(server, "taskruns", `status: {podName: p, taskSpec: {steps: [{name: s}]}, conditions: [{type: Succeeded, status: "`+status+`"}],
+			steps: [{name: s, container: step-s, terminated: {exitCode: 0, reason: Completed, startedAt: "2026-01-01T00:00:00Z", containerID: c}}]}`)
 		code, out, errOut := runCLI(t, nil, "run", "-f", writeInput(t, localTask), "--kubeconfig", kubeconfig)
-		server.Close()
-		if code != want || !strings.HasPrefix(errOut, "Created TaskRun ci/t-1\nmillrace: warning: ") || !strings.Contains(out, "TaskRun ci/t-1") {
+		if code != want || !strings.HasPrefix(errOut, "Created TaskRun team/t-00001\nmillrace: warning: ") || !strings.Contains(out, "TaskRun team/t-00001") {
 			t.Errorf("Succeeded=%s: exit code %d, want %d; stderr %q, stdout %q", status, code, want, errOut, out)
 		}
 	}

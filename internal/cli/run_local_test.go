@@ -2,12 +2,12 @@ package cli
 
 import (
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"millrace/test/simulation/apiserver"
 )
 
 func TestRunRefusesACloneThatWouldReplaceTheUpload(t *testing.T) {
@@ -68,16 +68,14 @@ func TestRunWarnsOfADefinitionThatTwoFilesHave(t *testing.T) {
 }
 
 func TestRunRepeatsItsDoubtsAfterTheSummary(t *testing.T) {
-	server := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = io.WriteString(w, `{"kind":"TaskRun","metadata":{"name":"r-1","namespace":"ci"},"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
-	})
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	reconcileNewRuns(server, "taskruns", `status: {conditions: [{type: Succeeded, status: "True"}]}`)
 	used := writeInput(t, localTask+"---\n{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}}}")
 	other := writeInput(t, strings.Replace(localTask, "image: i", "image: j", 1))
-	code, _, errOut := runCLI(t, nil, "run", "-f", used, "-f", other, "-n", "ci", "--kubeconfig="+kubeconfigOf(t, server))
+	code, _, errOut := runCLI(t, nil, "run", "-f", used, "-f", other, "-n", "ci", "--kubeconfig="+kubeconfig)
 	warning := fmt.Sprintf(`millrace: warning: Task "t" is defined in %s:1, which the run uses, and differently in %s:1; `, used, other) +
 		"remove one, or leave it out of -f\n"
-	if want := warning + "Created TaskRun ci/r-1\n" + warning; code != 0 || errOut != want {
+	if want := warning + "Created TaskRun ci/r-00001\n" + warning; code != 0 || errOut != want {
 		t.Errorf("exit code %d, stderr %q, want %q", code, errOut, want)
 	}
 }
@@ -88,7 +86,7 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 		`Warning: the workspace "w" holds an earlier upload, which earlier tasks may have changed; ` +
 			"to test your local files, use millrace run\n": func(*rerunCluster) {},
 		fmt.Sprintf(refusal, `the PVC of the uploaded workspace "w" has been deleted`): func(c *rerunCluster) {
-			delete(c.objects, "persistentvolumeclaims/shared")
+			c.Delete("persistentvolumeclaims/ci/shared")
 		},
 		fmt.Sprintf(refusal, "its upload did not complete"): func(c *rerunCluster) {
 			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/uploading: "true"}}`)
@@ -98,10 +96,10 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 			c, _ := sharedPVC(t)
 			c.put("pipelineruns/a", "metadata: {annotations: {millrace.dev/local-source: w}}")
 			change(c)
-			code, _, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", flag)
+			code, _, errOut, created := c.rerun(t, flag)
 			refused := strings.HasPrefix(want, "millrace:")
-			if !strings.HasSuffix(errOut, want) || refused != (code == exitFailed) || refused != (c.created == 0) {
-				t.Errorf("%s: exit code %d, created %d, stderr %q, want %q", flag, code, c.created, errOut, want)
+			if !strings.HasSuffix(errOut, want) || refused != (code == exitFailed) || refused != (created == 0) {
+				t.Errorf("%s: exit code %d, created %d, stderr %q, want %q", flag, code, created, errOut, want)
 			}
 		}
 	}

@@ -3,10 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
-	"io"
-	"log"
 	"net/http"
-	"net/http/httputil"
 	"os"
 	"os/exec"
 	"strings"
@@ -32,46 +29,23 @@ import (
 	"millrace/workqueue"
 )
 
-// A blockingServer is a fake API server that blocks pod creation until its unblock channel is closed.
-type blockingServer struct {
-	http.Handler
-
-	reached, unblock chan struct{}
-	testDone         <-chan struct{} // closed when the test ends
-	once             sync.Once
-}
-
-func (d *blockingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/pods") {
-		d.once.Do(func() { close(d.reached) })
-		select {
-		case <-d.unblock:
-		case <-d.testDone:
-			return
-		}
-	}
-	d.Handler.ServeHTTP(w, r)
-}
-
-// newBlockingServer starts a blockingServer that holds one TaskRun.
-func newBlockingServer(t *testing.T) *blockingServer {
+// startBlockingCluster starts an API server that holds one TaskRun. A request to create a pod closes reached, and waits until the
+// test closes unblock.
+func startBlockingCluster(t *testing.T) (kubeconfig string, reached, unblock chan struct{}) {
 	t.Helper()
-	server := apiserver.New(apiserver.Config{})
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build"}}
-	run.Spec.TaskSpec = &crds.TaskSpec{Steps: []crds.Step{{Name: "s", Image: "busybox", Script: "true"}}}
-	if _, err := server.Actor("user").Create(crds.ResourceTaskRuns, run); err != nil {
-		t.Fatal(err)
-	}
-	var serving sync.WaitGroup
-	serving.Go(func() { _ = server.Run(t.Context()) })
-	t.Cleanup(serving.Wait)
-	proxy := &httputil.ReverseProxy{
-		Rewrite:       func(r *httputil.ProxyRequest) { r.Out.URL.Scheme, r.Out.URL.Host = "http", "apiserver" },
-		Transport:     &http.Transport{DialContext: server.Connect("millrace").Dial},
-		FlushInterval: -1,
-		ErrorLog:      log.New(io.Discard, "", 0), // Dropped connections are expected at shutdown.
-	}
-	return &blockingServer{Handler: proxy, reached: make(chan struct{}), unblock: make(chan struct{}), testDone: t.Context().Done()}
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("taskruns/ci/build", `spec: {taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}`)
+	reached, unblock = make(chan struct{}), make(chan struct{})
+	reach := sync.OnceFunc(func() { close(reached) })
+	server.Handle("^POST .*/pods$", func(w http.ResponseWriter, r *http.Request) {
+		reach()
+		select {
+		case <-unblock:
+			server.Model.ServeHTTP(w, r)
+		case <-t.Context().Done():
+		}
+	})
+	return kubeconfig, reached, unblock
 }
 
 // createPods wires a controller that creates a pod for each TaskRun.
@@ -135,9 +109,9 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 		"SIGTERM once":                      {syscall.SIGTERM, 0, 0, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := newBlockingServer(t)
+			kubeconfig, reached, unblock := startBlockingCluster(t)
 			address := reservePort(t)
-			flags := "--kubeconfig=" + kubeconfigOf(t, d) + " --bind-address=" + address + " --webhook-bind-address= --debug-bind-address=" +
+			flags := "--kubeconfig=" + kubeconfig + " --bind-address=" + address + " --webhook-bind-address= --debug-bind-address=" +
 				" --entrypoint-image=registry.example.com/millrace --leader-elect=false --drain-timeout=1h"
 			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSecondSignalExitsImmediately$")
 			cmd.Env = append(os.Environ(), child+"="+flags)
@@ -165,7 +139,7 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			}()
 			waitForStatus(t, "http://"+address+"/readyz", http.StatusOK, ended)
 			select {
-			case <-d.reached:
+			case <-reached:
 			case <-ended:
 				t.Fatal("the process exited before creating a pod")
 			}
@@ -175,7 +149,7 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			sendSignal(t, cmd, c.first)
 			waitForStatus(t, "http://"+address+"/readyz", http.StatusServiceUnavailable, ended) // Graceful shutdown has started.
 			if c.second == 0 {
-				close(d.unblock)
+				close(unblock)
 			} else {
 				sendSignal(t, cmd, c.second)
 			}

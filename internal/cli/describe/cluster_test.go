@@ -1,31 +1,27 @@
 package describe
 
 import (
-	"cmp"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -43,68 +39,54 @@ func compareGolden(t *testing.T, name, got string) {
 	}
 }
 
-// A cluster is a read-only API server for the namespace ci.
+// A cluster is an API server with runs in the namespace ci. Tests edit the objects in place, and store copies them to the server.
 type cluster struct {
-	t      *testing.T
-	config *rest.Config
+	*testserver.Server
 
-	mu          sync.Mutex
-	objects     map[string][]metav1.Object // by resource
-	errors      map[string]*apierrors.StatusError
-	log         string
-	requests    []string
-	logRequests []string
+	t       *testing.T
+	objects map[string][]metav1.Object // by resource
+	log     string                     // of every container
 }
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{t: t, objects: map[string][]metav1.Object{}, errors: map[string]*apierrors.StatusError{},
+	c := &cluster{Server: testserver.Start(t, apiserver.Config{}), t: t, objects: map[string][]metav1.Object{},
 		log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
-	server := httptest.NewServer(c)
-	t.Cleanup(server.Close)
-	c.config = &rest.Config{Host: server.URL, QPS: -1}
+	c.Handle("", func(w http.ResponseWriter, r *http.Request) {
+		if isList := !strings.Contains(r.URL.Path, "runs/"); r.Method != http.MethodGet || isList && r.FormValue("labelSelector") == "" {
+			t.Errorf("got the request %s %s, want only reads by name or by label", r.Method, r.URL)
+		}
+		c.Model.ServeHTTP(w, r)
+	})
+	c.Handle("/log$", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, c.log) })
 	return c
 }
 
-func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	_, path, _ := strings.Cut(r.URL.Path, "/namespaces/ci/")
-	resource, name, _ := strings.Cut(path, "/")
-	selector, err := labels.Parse(r.URL.Query().Get("labelSelector"))
-	if r.Method != http.MethodGet || err != nil || name == "" && selector.Empty() {
-		c.t.Errorf("unexpected request %s %s: %v", r.Method, r.URL, err)
-		return
+// store replaces the server's objects with the test's, and returns the server's client configuration.
+func (c *cluster) store() *rest.Config {
+	for _, resource := range []string{"pipelineruns", "taskruns", "customruns", "pods"} {
+		for _, stored := range c.Objects(resource) {
+			c.Remove(resource, stored.Key())
+		}
+		for _, object := range c.objects[resource] {
+			object.SetNamespace("ci")
+			c.Put(resource, object)
+		}
 	}
-	if strings.HasSuffix(name, "/log") {
-		resource, c.logRequests = "pods/log", append(c.logRequests, name+"?"+r.URL.RawQuery)
-	} else {
-		c.requests = append(c.requests, path)
-	}
-	matches := slices.DeleteFunc(slices.Clone(c.objects[resource]), func(o metav1.Object) bool {
-		return name != "" && o.GetName() != name || !selector.Matches(labels.Set(o.GetLabels()))
-	})
-	w.Header().Set("Content-Type", "application/json")
-	var body any = map[string]any{"items": matches}
-	switch failure := c.errors[resource]; {
-	case failure == nil && resource == "pods/log":
-		_, _ = io.WriteString(w, c.log) // the client may stop reading
-		return
-	case failure != nil || name != "" && len(matches) == 0:
-		status := cmp.Or(failure, apierrors.NewNotFound(schema.GroupResource{Resource: resource}, name)).Status()
-		status.Kind, status.APIVersion = "Status", "v1"
-		w.WriteHeader(int(status.Code))
-		body = status
-	case name != "":
-		body = matches[0]
-	}
-	if err := json.NewEncoder(w).Encode(body); err != nil {
-		c.t.Error(err)
-	}
+	return c.Config()
 }
 
-func (c *cluster) forbid(resource string) {
-	c.errors[resource] = apierrors.NewForbidden(schema.GroupResource{Resource: resource}, "", fmt.Errorf("no RBAC rule"))
+// takeRequests returns the paths of the requests since its previous call, and separately the URLs of the requests for logs.
+func (c *cluster) takeRequests() (objects, logs []string) {
+	for _, request := range c.TakeRequests() {
+		_, request, _ = strings.Cut(request, "/namespaces/ci/")
+		if path, _, _ := strings.Cut(request, "?"); strings.HasSuffix(path, "/log") {
+			logs = append(logs, request)
+		} else {
+			objects = append(objects, path)
+		}
+	}
+	return objects, logs
 }
 
 // epoch is the base time. Fixtures give their timestamps in seconds after it.
@@ -116,7 +98,7 @@ func at(second int) metav1.Time {
 
 func (c *cluster) summary(name string, now int) *Summary {
 	c.t.Helper()
-	client, err := newClient(c.config, DefaultLogLines)
+	client, err := newClient(c.store(), DefaultLogLines)
 	if err != nil {
 		c.t.Fatal(err)
 	}

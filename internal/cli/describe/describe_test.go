@@ -171,7 +171,7 @@ func TestTextMatchesGoldenFiles(t *testing.T) {
 
 func TestJSONMatchesGoldenFile(t *testing.T) {
 	var out strings.Builder
-	if err := Print(t.Context(), scenario(t, "fail-fast").config, Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out); err != nil {
+	if err := Print(t.Context(), scenario(t, "fail-fast").store(), Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out); err != nil {
 		t.Fatal(err)
 	}
 	compareGolden(t, "fail-fast.json", out.String())
@@ -254,7 +254,7 @@ func TestFailureSummaryNamesTheFailedSidecarOrInitContainer(t *testing.T) {
 	b.Status.CompletionTime = new(at(6))
 	b.pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "ok"}, {Name: "prepare", State: corev1.ContainerState{Terminated: exit}}}
 	if f := c.summary("run", 10).Failures; len(f) != 2 || f[0].Container != "sidecar-db" || f[1].Container != "prepare" {
-		t.Errorf("got %+v", f)
+		t.Errorf("got the failures %+v, want those of the containers sidecar-db and prepare", f)
 	}
 }
 
@@ -270,12 +270,13 @@ func TestDescribeOfALargeRunMakesABoundedNumberOfRequests(t *testing.T) {
 		}
 	}
 	s := c.summary("run", 100)
-	slices.Sort(c.requests)
-	if want := []string{"customruns", "pipelineruns", "pipelineruns/run", "pods", "taskruns"}; !slices.Equal(c.requests, want) {
-		t.Errorf("got the requests %q, want %q", c.requests, want)
+	requests, logRequests := c.takeRequests()
+	slices.Sort(requests)
+	if want := []string{"customruns", "pipelineruns", "pipelineruns/run", "pods", "taskruns"}; !slices.Equal(requests, want) {
+		t.Errorf("got the requests %q, want %q", requests, want)
 	}
-	if len(s.Failures) != 500 || len(c.logRequests) != 5 || !strings.HasSuffix(c.logRequests[0], "/log?container=step-main&limitBytes=262144&tailLines=10") {
-		t.Errorf("got %d failures and the log requests %q", len(s.Failures), c.logRequests)
+	if len(s.Failures) != 500 || len(logRequests) != 5 || !strings.HasSuffix(logRequests[0], "/log?container=step-main&limitBytes=262144&tailLines=10") {
+		t.Errorf("got %d failures and the log requests %q", len(s.Failures), logRequests)
 	}
 	if log := s.Failures[0].Log; len(log) != 2 || len(log[0]) != maxLogBytes || !strings.HasPrefix(log[1], "[truncated") {
 		t.Errorf("got a log of %d lines, want one truncated line and a note", len(log))
@@ -287,17 +288,17 @@ func TestDescribeOfALargeRunMakesABoundedNumberOfRequests(t *testing.T) {
 
 func TestDescribeReportsMissingRBACPermissions(t *testing.T) {
 	c := scenario(t, "failed")
-	c.forbid("pods/log")
+	c.Forbid("/log$")
 	if got := c.text("run", 100); !strings.Contains(got, "exited with code 1\n  No log: you need the permission to get pods/log\n") {
 		t.Errorf("without pods/log:\n%s", got)
 	}
-	c.forbid("pods")
+	c.Forbid("/pods$")
 	if s := c.summary("run", 100); len(s.Warnings) != 1 || *s.Tasks[2].Seconds != (Seconds{0, 16, 24}) {
 		t.Errorf("without pods: warnings %q, seconds %+v", s.Warnings, s.Tasks[2].Seconds)
 	}
-	c.forbid("taskruns")
-	err := Print(t.Context(), c.config, Target{Namespace: "ci", Name: "run"}, Options{}, &strings.Builder{})
-	if want := "list taskruns in namespace ci: taskruns is forbidden: no RBAC rule"; fmt.Sprint(err) != want {
+	c.Forbid("/taskruns$")
+	err := Print(t.Context(), c.store(), Target{Namespace: "ci", Name: "run"}, Options{}, &strings.Builder{})
+	if want := "list taskruns in namespace ci: no RBAC rule"; fmt.Sprint(err) != want {
 		t.Errorf("without taskruns: got %v, want %s", err, want)
 	}
 }
@@ -306,10 +307,10 @@ func TestNotFoundErrorNamesTheRun(t *testing.T) {
 	c := scenario(t, "failed")
 	for target, want := range map[Target]string{
 		{"", "ci", "typo"}:                        `namespace "ci" has no PipelineRun or TaskRun named "typo"`,
-		{crds.KindPipelineRun, "ci", "run-clone"}: `get pipelineruns/run-clone in namespace ci: pipelineruns "run-clone" not found`,
-		{crds.KindTaskRun, "ci", "run"}:           `get taskruns/run in namespace ci: taskruns "run" not found`,
+		{crds.KindPipelineRun, "ci", "run-clone"}: `get pipelineruns/run-clone in namespace ci: pipelineruns.tekton.dev "run-clone" not found`,
+		{crds.KindTaskRun, "ci", "run"}:           `get taskruns/run in namespace ci: taskruns.tekton.dev "run" not found`,
 	} {
-		if err := Print(t.Context(), c.config, target, Options{}, &strings.Builder{}); fmt.Sprint(err) != want {
+		if err := Print(t.Context(), c.store(), target, Options{}, &strings.Builder{}); fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -319,7 +320,7 @@ func TestOutputIsTheSameWhetherAFailedAttemptIsInStatusOrRetriesStatus(t *testin
 	c := scenario(t, "waiting")
 	describe := func() string {
 		var out strings.Builder
-		if err := Print(t.Context(), c.config, Target{Namespace: "ci", Name: "run"}, Options{}, &out); err != nil {
+		if err := Print(t.Context(), c.store(), Target{Namespace: "ci", Name: "run"}, Options{}, &out); err != nil {
 			t.Fatal(err)
 		}
 		return out.String()
@@ -363,7 +364,7 @@ func mutate(v reflect.Value, change func(reflect.Value)) {
 func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, name := range []string{"failed", "waiting", "nested", "rerun", "limited-matrix"} {
-		client, _ := newClient(scenario(t, name).config, 0)
+		client, _ := newClient(scenario(t, name).store(), 0)
 		snap, err := client.fetch(t.Context(), Target{Namespace: "ci", Name: "run"})
 		if err != nil {
 			t.Fatal(err)

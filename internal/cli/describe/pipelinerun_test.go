@@ -135,10 +135,10 @@ func TestHintNamesTheSettingThatKeepsTheLogOfAStoppedTask(t *testing.T) {
 		"terminating pod": {func(f *taskFixture) { timeOut(f).pod.DeletionTimestamp = new(at(9)) }, true},
 		"cancellation":    {func(f *taskFixture) { f.cancelled(1, 9, "") }, true},
 		"cannot list pods": {func(f *taskFixture) {
-			timeOut(f).cluster.forbid("pods")
-			f.cluster.errors["pods/log"] = apierrors.NewNotFound(corev1.Resource("pods"), f.pod.Name)
+			timeOut(f).cluster.Forbid("/pods$")
+			f.cluster.Fail("/log$", apierrors.NewNotFound(corev1.Resource("pods"), f.pod.Name))
 		}, true},
-		"cannot list the kept pod": {func(f *taskFixture) { timeOut(f).cluster.forbid("pods") }, false},
+		"cannot list the kept pod": {func(f *taskFixture) { timeOut(f).cluster.Forbid("/pods$") }, false},
 		"kept pod":                 {func(f *taskFixture) { timeOut(f) }, false},
 		"kept and pruned pod": {func(f *taskFixture) {
 			timeOut(f).podDeleted().Status.Provenance = &crds.Provenance{FeatureFlags: map[string]any{"enableKeepPodOnCancel": true}}

@@ -16,7 +16,7 @@ import (
 
 // watch runs `describe --watch` on the PipelineRun "run". Between polls, watch advances the clock 10s and calls the next function in events.
 func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
-	client, err := newClient(c.config, DefaultLogLines)
+	client, err := newClient(c.store(), DefaultLogLines)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -25,12 +25,11 @@ func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, err
 	w := &watcher{client: client, opts: opts, screen: screen, out: &stdout, errOut: &stderr, display: display{out: &stdout}}
 	w.now = func() time.Time { return at(10 * polls).Time }
 	w.sleep = func(context.Context, time.Duration) error {
-		c.mu.Lock()
-		defer c.mu.Unlock()
 		if polls++; polls > len(events) {
 			return context.Canceled
 		}
 		events[polls-1]()
+		c.store()
 		return nil
 	}
 	err = w.run(c.t.Context(), Target{Namespace: "ci", Name: "run"})
@@ -55,11 +54,19 @@ func progressing(t *testing.T) (*cluster, []func()) {
 	}
 }
 
+// outage returns the events that make the list of TaskRuns fail for a number of polls.
+func (c *cluster) outage(polls int) []func() {
+	var restore func()
+	events := slices.Repeat([]func(){func() {}}, polls)
+	events[0] = func() { restore = c.Fail("/taskruns$", apierrors.NewServiceUnavailable("restarting")) }
+	return append(events, func() { restore() })
+}
+
 func TestWatchPrintsChangesAndThenASummaryWhenOutputIsNotATerminal(t *testing.T) {
 	c, events := progressing(t)
 	out, _, err := c.watch(Options{Width: 90}, nil, events...)
-	if err != nil || len(c.logRequests) != 1 {
-		t.Errorf("got %v and %d log requests, want one", err, len(c.logRequests))
+	if _, logRequests := c.takeRequests(); err != nil || len(logRequests) != 1 {
+		t.Errorf("got %v and %d log requests, want one", err, len(logRequests))
 	}
 	compareGolden(t, "watch.txt", out)
 	if out, _, err := c.watch(Options{Width: 90}, nil); err != nil || out != c.text("run", 100) {
@@ -151,8 +158,7 @@ func TestWatchOfATallRunLeavesOnlyItsLastFrameOnTheMainScreen(t *testing.T) {
 
 func TestWatchReportsAnOutageOnTheMainScreen(t *testing.T) {
 	c, events := progressing(t)
-	outage := []func(){func() { c.errors["taskruns"] = apierrors.NewServiceUnavailable("restarting") }, func() { clear(c.errors) }}
-	out, errOut, err := c.watch(Options{}, func() (int, int) { return 90, 24 }, append(outage, events...)...)
+	out, errOut, err := c.watch(Options{}, func() (int, int) { return 90, 24 }, append(c.outage(1), events...)...)
 	if _, main := splitScreens(t, out); err != nil || strings.Count(out, "\x1b[?1049l") != 2 || main != c.text("run", 100) || errOut == "" {
 		t.Errorf("got %v, %q and %q", err, errOut, out)
 	}
@@ -167,15 +173,14 @@ func TestWatchOfACompletedRunStaysOnTheMainScreen(t *testing.T) {
 
 func TestWatchRetriesDuringAShortAPIOutage(t *testing.T) {
 	c, events := progressing(t)
-	outage := []func(){func() { c.errors["taskruns"] = apierrors.NewServiceUnavailable("restarting") }, func() {}, func() { clear(c.errors) }}
-	out, errOut, err := c.watch(Options{}, nil, append(outage, events...)...)
+	out, errOut, err := c.watch(Options{}, nil, append(c.outage(2), events...)...)
 	if err != nil || errOut != "millrace: list taskruns in namespace ci: restarting; retrying\n" || !strings.Contains(out, "failed after 35s") {
 		t.Errorf("got %v, %q and\n%s", err, errOut, out)
 	}
 
 	c, _ = progressing(t)
-	if _, _, err := c.watch(Options{}, nil, slices.Repeat(outage[:1], 40)...); !apierrors.IsServiceUnavailable(err) {
-		t.Errorf("an outage of 400 s: got %v", err)
+	if _, _, err := c.watch(Options{}, nil, c.outage(40)...); !apierrors.IsServiceUnavailable(err) {
+		t.Errorf("an outage of 400 s: got %v, want the server's 503", err)
 	}
 }
 
@@ -186,7 +191,7 @@ func TestWatchEndsWhenTheRunIsDeletedOrReplaced(t *testing.T) {
 	} {
 		c, _ := progressing(t)
 		if _, _, err := c.watch(Options{}, nil, func() { change(c) }); fmt.Sprint(err) != "PipelineRun ci/run was deleted before it completed" {
-			t.Errorf("got %v", err)
+			t.Errorf("got %v, want an error that the run was deleted", err)
 		}
 	}
 }

@@ -1,42 +1,17 @@
 package local
 
 import (
-	"io"
-	"net/http"
 	"strings"
 	"testing"
-
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 )
 
-// tektonsWebhook rejects a change of a run's workspaces, and removes the annotation for Chains from a new run.
-type tektonsWebhook struct{ *fakeCluster }
-
-func (w tektonsWebhook) RoundTrip(r *http.Request) (*http.Response, error) {
-	response, err := w.fakeCluster.RoundTrip(r)
-	if err != nil || r.Body == nil {
-		return response, err
-	}
-	switch sent := w.sent[len(w.sent)-1]; {
-	case strings.Contains(sent, "/spec/workspaces"):
-		response.StatusCode = http.StatusBadRequest
-	case strings.HasSuffix(r.URL.Path, "/pipelineruns"):
-		response.Body = io.NopCloser(strings.NewReader(strings.Replace(sent, `"metadata":{`, `"metadata":{"name":"r-2","uid":"new-uid",`, 1)))
-	case r.URL.Query().Has("dryRun"):
-		response.Body = io.NopCloser(strings.NewReader(`{"kind":"TaskRun"}`))
-	}
-	return response, nil
-}
-
 func newSessionBesideTekton(t *testing.T, state string) (*Session, *fakeCluster, *crds.PipelineRun) {
 	t.Helper()
 	s, f, run := newTestSession(t, "source:app=out")
-	s.API = typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: tektonsWebhook{f}, QPS: -1}).RESTClient()
 	delete(run.Annotations, crds.AnnotationChainsSigned)
-	run.Kind, f.run = crds.KindPipelineRun, state
+	run.Kind, f.run, f.besideTekton = crds.KindPipelineRun, state, true
 	return s, f, run
 }
 
@@ -46,7 +21,7 @@ func TestAdoptedRunIsReplacedByOneThatBindsItsPVC(t *testing.T) {
 	const want = "GET r-1; PATCH r-1; DELETE r-1; POST pipelineruns; GET persistentvolumeclaims; POST persistentvolumeclaims; " +
 		"POST taskruns; GET helper; unpack /workspace/source/app; DELETE helper; start the run"
 	if got := strings.Join(f.requests, "; "); got != want {
-		t.Errorf("got the requests %s", got)
+		t.Errorf("got the requests %s, want %s", got, want)
 	}
 	claim := s.plan.claims[0]
 	if run.Name != "r-2" || !run.IsPending() || run.Spec.Workspaces[0].PersistentVolumeClaim.ClaimName != claim.Name ||

@@ -15,8 +15,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
@@ -58,14 +56,12 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 	t.Helper()
 	plan, _, err := NewPlan([]string{"source=" + source}, outputs, false)
 	must(t, err)
-	f := &fakeCluster{volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
-	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: f, QPS: -1})
+	s, f := newFakeSession(t, plan)
 	tr := &trip{
-		Session: NewSession(plan, Config{API: client.RESTClient(), Namespace: "ci", Stderr: &f.stderr}), cluster: f,
+		Session: s, cluster: f,
 		run:       decode[crds.PipelineRun](t, `{metadata: {name: r}, spec: {workspaces: [{name: source, persistentVolumeClaim: {claimName: c}}]}}`),
 		workspace: filepath.Join(f.volumes, "workspace/source"),
 	}
-	tr.exec = f.exec
 	must(t, os.MkdirAll(tr.workspace, 0o755))
 	// The file system's clock advances in steps. From here on, it shows that an edit came after the plan.
 	for tick := filepath.Join(f.volumes, "tick"); ; {

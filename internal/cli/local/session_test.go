@@ -22,31 +22,53 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// A fakeCluster answers a session's requests. Its pod keeps the workspaces in a directory.
+// A fakeCluster records a session's requests, and answers with the statuses that a controller would have set. Its pod keeps the
+// workspaces in a directory.
 type fakeCluster struct {
 	requests     []string
 	sent         []string // the requests' bodies
 	run          string   // the run "r-1", as JSON
 	denied       bool
+	besideTekton bool // Tekton's webhook admits the requests
 	helperStatus string
 	volumes      string
 	stderr       strings.Builder
+}
+
+// newFakeSession returns a session for plan, whose helper pod is running.
+func newFakeSession(t *testing.T, plan *Plan) (*Session, *fakeCluster) {
+	t.Helper()
+	f := &fakeCluster{run: "{}", volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
+	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: f, QPS: -1})
+	s := NewSession(plan, Config{API: client.RESTClient(), Namespace: "ci", Stderr: &f.stderr})
+	s.exec = f.exec
+	return s, f
 }
 
 func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
-	request, body := r.Method+" "+path.Base(r.URL.Path), "{}"
+	request, sent := r.Method+" "+path.Base(r.URL.Path), ""
 	if r.Body != nil {
-		sent, _ := io.ReadAll(r.Body)
-		if f.sent = append(f.sent, string(sent)); strings.Contains(string(sent), "run-uid") {
-			request += " owned by the run"
-		} else if strings.Contains(string(sent), `"/spec/status"`) {
-			request = "start the run"
-		}
+		raw, _ := io.ReadAll(r.Body)
+		sent = string(raw)
+		f.sent = append(f.sent, sent)
 	}
+	if strings.Contains(sent, "run-uid") {
+		request += " owned by the run"
+	} else if strings.Contains(sent, `"/spec/status"`) {
+		request = "start the run"
+	}
+	f.requests = append(f.requests, request)
+	code, body := http.StatusOK, "{}"
 	switch {
+	case f.besideTekton && strings.Contains(sent, "/spec/workspaces"): // Tekton rejects a change of a run's workspaces
+		code = http.StatusBadRequest
+	case f.besideTekton && r.URL.Query().Has("dryRun"): // Tekton removes the annotation for Chains from a new run
+		body = `{"kind":"TaskRun"}`
+	case request == "POST pipelineruns":
+		body = strings.Replace(sent, `"metadata":{`, `"metadata":{"name":"r-2","uid":"new-uid",`, 1)
 	case strings.HasSuffix(request, "accessreviews"):
 		body = fmt.Sprintf(`{"kind":"SelfSubjectAccessReview","status":{"allowed":%t}}`, !f.denied)
 	case strings.HasSuffix(request, "r-1"):
@@ -54,9 +76,7 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	case strings.Contains(r.URL.Path, "taskruns"):
 		body = `{"kind":"TaskRun","metadata":{"name":"helper"},"status":` + f.helperStatus + `}`
 	}
-	f.requests = append(f.requests, request)
-	header := http.Header{"Content-Type": {"application/json"}}
-	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(strings.NewReader(body))}, nil
+	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body))}, nil
 }
 
 func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand.StreamOptions, args ...string) error {
@@ -78,14 +98,11 @@ func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand
 func newTestSession(t *testing.T, outputs ...string) (*Session, *fakeCluster, *crds.PipelineRun) {
 	t.Helper()
 	inNewDir(t, "src/main.go=package main")
-	f := &fakeCluster{run: "{}", volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
 	plan, _, err := NewPlan([]string{"source=./src,into=app"}, outputs, false)
 	must(t, err)
 	run := decode[crds.PipelineRun](t, `{metadata: {generateName: r-, name: r-1, uid: run-uid}, spec: {workspaces: [{name: source, volumeClaimTemplate: {}}]}}`)
 	must(t, plan.Apply(run, run))
-	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: f, QPS: -1})
-	s := NewSession(plan, Config{API: client.RESTClient(), Namespace: "ci", Stderr: &f.stderr})
-	s.exec = f.exec
+	s, f := newFakeSession(t, plan)
 	must(t, s.Prepare(t.Context(), run))
 	f.requests = nil
 	return s, f, run
@@ -156,7 +173,7 @@ func TestDownloadThatEndsEarlyIsAnError(t *testing.T) {
 	must(t, s.Start(t.Context(), run))
 	s.exec = func(context.Context, container, remotecommand.StreamOptions, ...string) error { return nil }
 	if err := s.Download(t.Context(), run); !errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("got %v", err)
+		t.Errorf("Download of an empty stream returned %v, want an unexpected EOF", err)
 	}
 }
 
@@ -164,7 +181,7 @@ func TestMissingExecPermissionIsReportedBeforeTheRunExists(t *testing.T) {
 	s, f, run := newTestSession(t)
 	f.denied = true
 	if err := s.Prepare(t.Context(), run); err == nil || !strings.Contains(err.Error(), "permission to create pods/exec in namespace ci") {
-		t.Errorf("got %v", err)
+		t.Errorf("Prepare returned %v, want an error that names the permission", err)
 	}
 }
 

@@ -1,62 +1,60 @@
 package logs_test
 
 import (
-	"context"
-	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/internal/cli/logs"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
-// Following logs should only get the run, watch it by name from its resourceVersion, and request each step's log.
-func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
-	const begun = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"namespace":"ci","name":"build","resourceVersion":"%s"},"status":{%s}}`
-	var asked []string
-	watched := false
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked = append(asked, strings.TrimPrefix(r.URL.String(), "/ap"))
-		switch {
-		case strings.HasSuffix(r.URL.Path, "/log"):
-			_, _ = io.WriteString(w, "2026-01-02T03:04:05.000000006Z hello\n")
-		case r.URL.Query().Get("watch") == "true":
-			watched = true
-			_, _ = io.WriteString(w, `{"type":"MODIFIED"}`)
-		case !strings.Contains(r.URL.Path, "/taskruns/"):
-			w.WriteHeader(http.StatusNotFound)
-			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)
-		case watched:
-			_, _ = fmt.Fprintf(w, begun, "8", `"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]`)
-		default:
-			_, _ = fmt.Fprintf(w, begun, "7", "")
-		}
-	}))
-	defer server.Close()
-	cluster, err := logs.NewAPI(&rest.Config{Host: server.URL, QPS: -1})
+const (
+	started   = `status: {podName: p, taskSpec: {steps: [{name: s}]}}`
+	succeeded = `status: {conditions: [{type: Succeeded, status: "True"}]}`
+)
+
+// follow follows the log of the run ci/build, and compares it with want.
+func follow(t *testing.T, server *testserver.Server, want string) {
+	t.Helper()
+	cluster, err := logs.NewAPI(server.Config())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err = logs.Print(context.Background(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
-	if err != nil || out.String() != "[s] hello\n" {
-		t.Errorf("%q %v", out.String(), err)
+	err = logs.Print(t.Context(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
+	if err != nil || out.String() != want {
+		t.Errorf("following the log printed %q and returned %v, want %q", &out, err, want)
 	}
-	const run = "is/tekton.dev/v1/namespaces/ci/taskruns/build"
+}
+
+// Following logs should only get the run, watch it by name from its resourceVersion, and request each step's log.
+func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
+	server := testserver.Start(t, apiserver.Config{PodLog: "2026-01-02T03:04:05.000000006Z hello\n"})
+	server.Apply("pods/ci/p")
+	server.Apply("taskruns/ci/build", `metadata: {resourceVersion: "7000"}`)
+	server.Handle("/taskruns$", func(w http.ResponseWriter, r *http.Request) { // the run completes when the watch starts
+		server.Apply("taskruns/ci/build", started, succeeded)
+		server.Model.ServeHTTP(w, r)
+	})
+	follow(t, server, "[s] hello\n")
+	const get = "GET /apis/tekton.dev/v1/namespaces/ci/"
 	want := []string{
-		run, "is/tekton.dev/v1/namespaces/ci/pipelineruns/build",
-		"is/tekton.dev/v1/namespaces/ci/taskruns?fieldSelector=metadata.name%3Dbuild&resourceVersion=7&watch=true",
-		run, "i/v1/namespaces/ci/pods/p/log?container=step-s&timestamps=true",
+		get + "taskruns/build",
+		get + "pipelineruns/build",
+		get + "taskruns?fieldSelector=metadata.name%3Dbuild&resourceVersion=7000&watch=true",
+		get + "taskruns/build",
+		"GET /api/v1/namespaces/ci/pods/p/log?container=step-s&timestamps=true",
 	}
-	if !slices.Equal(asked, want) {
-		t.Errorf("asked\n  %s\nwant\n  %s", strings.Join(asked, "\n  "), strings.Join(want, "\n  "))
+	if diff := cmp.Diff(want, server.TakeRequests()); diff != "" {
+		t.Errorf("requests (-want +got):\n%s", diff)
 	}
 }
 
@@ -69,45 +67,22 @@ func TestLogStreamResumesAfterConnectionDropsAndWatchExpires(t *testing.T) {
 		three = "2026-01-02T03:04:06.000000001Z three\n"
 		four  = "2026-01-02T03:04:07Z without an end"
 	)
-	var mu sync.Mutex
+	server := testserver.Start(t, apiserver.Config{})
+	server.Apply("taskruns/ci/build", started)
 	var since []string
-	running := true
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
-		switch {
-		case strings.HasSuffix(r.URL.Path, "/log"):
-			if since = append(since, r.URL.Query().Get("follow")+" "+r.URL.Query().Get("sinceTime")); len(since) == 1 {
-				_, _ = io.WriteString(w, one+two+three[:36])
-				w.(http.Flusher).Flush()
-				panic(http.ErrAbortHandler)
-			}
-			_, _ = io.WriteString(w, one+two+three+four)
-		case r.URL.Query().Get("watch") == "true":
-			running = false
-			w.WriteHeader(http.StatusGone)
-			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Expired","code":410}`)
-		case !strings.Contains(r.URL.Path, "/taskruns/"):
-			w.WriteHeader(http.StatusNotFound)
-			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)
-		case running:
-			_, _ = io.WriteString(w,
-				`{"metadata":{"namespace":"ci","name":"build","resourceVersion":"7"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]}}}`)
-		default:
-			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"8"},`+
-				`"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]}}`)
+	server.Handle("/log$", func(w http.ResponseWriter, r *http.Request) {
+		if since = append(since, r.FormValue("follow")+" "+r.FormValue("sinceTime")); len(since) == 1 {
+			_, _ = io.WriteString(w, one+two+three[:36])
+			w.(http.Flusher).Flush()
+			panic(http.ErrAbortHandler)
 		}
-	}))
-	defer server.Close()
-	cluster, err := logs.NewAPI(&rest.Config{Host: server.URL, QPS: -1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var out strings.Builder
-	err = logs.Print(t.Context(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
-	if err != nil || out.String() != "[s] one\n[s] two\n[s] three\n[s] without an end\n" {
-		t.Errorf("%q %v", out.String(), err)
-	}
+		_, _ = io.WriteString(w, one+two+three+four)
+	})
+	server.Handle("/taskruns$", func(w http.ResponseWriter, _ *http.Request) { // the watch
+		server.Apply("taskruns/ci/build", succeeded)
+		testserver.WriteError(w, apierrors.NewResourceExpired("too old resource version"))
+	})
+	follow(t, server, "[s] one\n[s] two\n[s] three\n[s] without an end\n")
 	if want := []string{"true ", "true 2026-01-02T03:04:05Z", "true 2026-01-02T03:04:05Z", " 2026-01-02T03:04:05Z"}; !slices.Equal(since, want) {
 		t.Errorf("requested %q, want %q", since, want)
 	}

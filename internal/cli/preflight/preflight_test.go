@@ -1,10 +1,8 @@
 package preflight
 
 import (
-	"encoding/json"
 	"flag"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
+
+	"millrace/test/util/testserver"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -31,7 +31,8 @@ func readYAML(t *testing.T, file string, into any) {
 	must(t, yaml.Unmarshal(raw, into))
 }
 
-// serve answers GET requests from a file that maps paths to responses or status codes.
+// serve answers GET requests from a file that maps paths to responses or status codes. The model API server would not
+// do, because preflight also reads Deployments, other projects' resources and objects that Millrace's CRDs reject.
 func serve(t *testing.T, file string) *rest.Config {
 	t.Helper()
 	var responses map[string]any
@@ -41,7 +42,7 @@ func serve(t *testing.T, file string) *rest.Config {
 
 func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 	t.Helper()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return testserver.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet {
 			t.Errorf("%s %s: want only GET", r.Method, r.URL)
 		}
@@ -51,13 +52,9 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 		case float64:
 			http.Error(w, http.StatusText(int(response)), int(response))
 		default:
-			if err := json.NewEncoder(w).Encode(response); err != nil {
-				t.Error(err)
-			}
+			testserver.WriteJSON(w, response)
 		}
-	}))
-	t.Cleanup(server.Close)
-	return &rest.Config{Host: server.URL, QPS: -1}
+	})).Config()
 }
 
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {

@@ -1,39 +1,21 @@
 package run
 
 import (
-	"errors"
-	"io"
 	"net/http"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
-
-// An outageServer fails every request until the given time, and then returns a succeeded TaskRun.
-type outageServer struct {
-	until time.Time
-	code  int // 0 for a network error
-}
-
-func (s outageServer) RoundTrip(*http.Request) (*http.Response, error) {
-	code, body := http.StatusOK, `{"kind":"TaskRun","status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`
-	if time.Now().Before(s.until) {
-		if code, body = s.code, ""; code == 0 {
-			return nil, errors.New("no route to host")
-		}
-	}
-	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body))}, nil
-}
 
 func TestWaitRetriesAnOutageForFiveMinutes(t *testing.T) {
 	for _, c := range []struct {
-		code           int
+		code           int // 0 for a refused connection
 		outage, waited time.Duration
 		succeeds       bool
 	}{
@@ -44,8 +26,15 @@ func TestWaitRetriesAnOutageForFiveMinutes(t *testing.T) {
 		{http.StatusForbidden, time.Hour, 0, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			start := time.Now()
-			api := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: outageServer{start.Add(c.outage), c.code}, QPS: -1})
+			server := testserver.Start(t, apiserver.Config{})
+			server.Apply("taskruns/ci/run", `status: {conditions: [{type: Succeeded, status: "True"}]}`)
+			server.SetDown(c.code == 0)
+			restore := server.Handle("", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(c.code) })
+			time.AfterFunc(c.outage-time.Millisecond, func() { // just before a poll
+				server.SetDown(false)
+				restore()
+			})
+			start, api := time.Now(), typedcorev1.NewForConfigOrDie(server.Config())
 			r := &Run{Kind: crds.KindTaskRun, Object: &crds.TaskRun{}}
 			r.Object.SetNamespace("ci")
 			condition, err := r.Wait(t.Context(), api.RESTClient(), "run")

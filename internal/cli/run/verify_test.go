@@ -2,18 +2,17 @@ package run
 
 import (
 	"fmt"
-	"io"
-	"net/http"
 	"path"
 	"strings"
 	"testing"
 
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/internal/cli/lint"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 const (
@@ -158,15 +157,6 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 	}
 }
 
-// A jsonServer answers each request with the YAML that the last element of its path selects.
-type jsonServer map[string]string
-
-func (s jsonServer) RoundTrip(r *http.Request) (*http.Response, error) {
-	body, err := yaml.YAMLToJSON([]byte(s[path.Base(r.URL.Path)]))
-	header := http.Header{"Content-Type": {"application/json"}}
-	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(strings.NewReader(string(body)))}, err
-}
-
 func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 	const (
 		bothRan   = `childReferences: [{name: c, pipelineTaskName: first}, {name: t, pipelineTaskName: test}]`
@@ -214,9 +204,10 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+tc.status+`}`), &completed.Status); err != nil {
 			t.Fatal(err)
 		}
-		r.completed = &completed
-		server := jsonServer{"taskruns": `{items: [{metadata: {name: c}, status: {taskSpec: ` + tc.firstTask + `}}]}`}
-		api := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: server}).RESTClient()
+		completed.Namespace, completed.UID, r.completed = "ci", "u", &completed
+		server := testserver.Start(t, apiserver.Config{})
+		server.Apply("taskruns/ci/c", `metadata: {labels: {tekton.dev/pipelineRunUID: u}}`, `status: {taskSpec: `+tc.firstTask+`}`)
+		api := typedcorev1.NewForConfigOrDie(server.Config()).RESTClient()
 		if got := verdict(r.VerifyCompleted(t.Context(), api)); got != tc.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, tc.want)
 		}

@@ -1,8 +1,8 @@
 package why
 
 import (
-	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -14,7 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	rbac "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/types"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
@@ -28,12 +27,9 @@ import (
 // Two real shard members write the Leases.
 func TestWhyCommandQueriesTheReplicaThatOwnsTheRunsNamespace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, rc := newCluster(t)
+		c := newCluster(t)
 		c.leads("") // the former leader has released its Lease
-		client, err := coordination.NewForConfig(rc)
-		if err != nil {
-			t.Fatal(err)
-		}
+		client := coordination.NewForConfigOrDie(c.Config())
 		var mu sync.Mutex
 		at := map[string]shard.Range{}
 		for _, name := range []string{"millrace-a", "millrace-b"} {
@@ -54,11 +50,10 @@ func TestWhyCommandQueriesTheReplicaThatOwnsTheRunsNamespace(t *testing.T) {
 			for i := 0; namespace == "" || !r.Holds(shard.Hash(namespace)); i++ {
 				namespace = strings.Repeat("n", i+1)
 			}
-			c.asked = nil
 			q := Question{Key: types.NamespacedName{Namespace: namespace, Name: "build"}, Controllers: []string{"taskrun"}}
-			err := In(t.Context(), rc, install(), q, io.Discard)
-			if err == nil || !slices.Equal(c.whoWasAsked(), []string{name}) {
-				t.Errorf("namespace %s: want a query to %s, got queries to %v: %v", namespace, name, c.whoWasAsked(), err)
+			err := In(t.Context(), c.Config(), install(), q, io.Discard)
+			if asked := c.whoWasAsked(); err == nil || !slices.Equal(asked, []string{name}) {
+				t.Errorf("namespace %s: want a query to %s, got queries to %v: %v", namespace, name, asked, err)
 			}
 		}
 	})
@@ -101,7 +96,7 @@ func startShardMember(t *testing.T, leases coordination.LeaseInterface, name str
 
 // Guarantee 2: while a namespace moves between shards, no replica owns it, so `millrace why` queries every controller pod.
 func TestAllPodsAreQueriedIfNoShardOwnsTheNamespace(t *testing.T) {
-	c, rc := newCluster(t)
+	c := newCluster(t)
 	c.leads("")
 	for lease, claim := range map[string]string{
 		"millrace-shard-0": shard.Range{From: shard.Hash("ci") + 1}.String(),
@@ -110,9 +105,9 @@ func TestAllPodsAreQueriedIfNoShardOwnsTheNamespace(t *testing.T) {
 	} {
 		c.claims(lease, map[string]string{"millrace-shard-2": "millrace-c"}[lease], claim)
 	}
-	err := In(t.Context(), rc, install(), question("build"), io.Discard)
-	if err != nil || !slices.Equal(c.whoWasAsked(), []string{"millrace-a", "millrace-b"}) {
-		t.Errorf("queried %v, want both pods: %v", c.whoWasAsked(), err)
+	_, err := c.ask(t, "build")
+	if asked := c.whoWasAsked(); err != nil || !slices.Equal(asked, []string{"millrace-a", "millrace-b"}) {
+		t.Errorf("queried %v, want both pods: %v", asked, err)
 	}
 }
 
@@ -145,26 +140,24 @@ func TestWhyCommandQueriesTheOldShardUntilTheNewLeaderTakesOver(t *testing.T) {
 	}{
 		"waiting leader has the run cached": {standbyReplica(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
 		"waiting leader has empty caches":   {unassignedReplica(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
-		"shard Leases are forbidden":        {standbyReplica(), []string{"/leases"}, []string{"millrace-a", "millrace-c", "millrace-b"}, "create →7"},
+		"shard Leases are forbidden":        {standbyReplica(), []string{"/leases"}, []string{"millrace-a", "millrace-0", "millrace-b"}, "create →7"},
 		"leader Lease is forbidden":         {standbyReplica(), []string{"/leases/millrace-controller"}, []string{"millrace-b"}, "create →7"},
 		"only the active leader is queried": {respondWith(http.StatusOK, report), nil, []string{"millrace-a"}, report},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, rc := newCluster(t)
-			c.behind("millrace-a", s.leader)
-			c.behind("millrace-c", standbyReplica())
-			third := c.pods[0]
-			third.Name = "millrace-c" // owns a different namespace range
-			c.pods = []corev1.Pod{third, c.pods[0], c.pods[1]}
+			c := newCluster(t)
+			c.addReplica("millrace-a", s.leader)
+			c.addReplica("millrace-0", standbyReplica()) // is listed first, and owns a different namespace range
 			c.leads("millrace-a")
 			c.claims("millrace-shard-0", "millrace-b", shard.Range{To: shard.Hash("ci") + 1}.String())
-			c.claims("millrace-shard-1", "millrace-c", shard.Range{From: shard.Hash("ci") + 1}.String())
-			c.forbidden = s.hidden
-			var out bytes.Buffer
-			err := In(t.Context(), rc, install(), question("build"), &out)
+			c.claims("millrace-shard-1", "millrace-0", shard.Range{From: shard.Hash("ci") + 1}.String())
+			for _, path := range s.hidden {
+				c.Forbid(path + "$")
+			}
+			out, err := c.ask(t, "build")
 			asked := c.whoWasAsked()
-			if err != nil || !strings.Contains(out.String(), s.want) || strings.Contains(out.String(), "does not lead") || !slices.Equal(asked, s.asked) {
-				t.Errorf("queried %v, want %v: %v\n%s", asked, s.asked, err, out.String())
+			if err != nil || !strings.Contains(out, s.want) || strings.Contains(out, "does not lead") || !slices.Equal(asked, s.asked) {
+				t.Errorf("queried %v, want %v: %v\n%s", asked, s.asked, err, out)
 			}
 		})
 	}
@@ -186,14 +179,13 @@ func TestAllPodsAreQueriedIfReadingLeasesIsForbidden(t *testing.T) {
 		"no pod has a shard":               {unassignedReplica(), unassignedReplica(), "", "no taskrun or pipelinerun of that name is known: ci/build"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, rc := newCluster(t)
-			c.forbidden = []string{"/leases/millrace-controller", "/leases"}
-			c.behind("millrace-a", s.a)
-			c.behind("millrace-b", s.b)
-			var out bytes.Buffer
-			err := In(t.Context(), rc, install(), question("build"), &out)
-			if (err != nil) != (s.wantErr != "") || err != nil && !strings.Contains(err.Error(), s.wantErr) || !strings.Contains(out.String(), s.want) {
-				t.Errorf("%v\n%s\nwant %s%s", err, out.String(), s.wantErr, s.want)
+			c := newCluster(t)
+			c.Forbid("/leases")
+			c.addReplica("millrace-a", s.a)
+			c.addReplica("millrace-b", s.b)
+			out, err := c.ask(t, "build")
+			if (err != nil) != (s.wantErr != "") || err != nil && !strings.Contains(err.Error(), s.wantErr) || !strings.Contains(out, s.want) {
+				t.Errorf("got the error %v and the output %q, want %q and %q", err, out, s.wantErr, s.want)
 			}
 		})
 	}
@@ -201,12 +193,12 @@ func TestAllPodsAreQueriedIfReadingLeasesIsForbidden(t *testing.T) {
 
 // A missing pods/proxy permission applies to every pod, so the command stops after the first one.
 func TestMissingPodProxyPermissionIsReportedOnceForAllPods(t *testing.T) {
-	c, rc := newCluster(t)
+	c := newCluster(t)
 	c.leads("")
-	c.forbidden = []string{"/proxy/debug/key"}
-	err := In(t.Context(), rc, install(), question("build"), io.Discard)
-	if err == nil || strings.Count(err.Error(), "you need permission to get pods/proxy") != 1 || len(c.whoWasAsked()) != 1 {
-		t.Errorf("got %v after querying %v, want one permission error from one pod", err, c.whoWasAsked())
+	c.Forbid("/proxy/debug/key$")
+	_, err := c.ask(t, "build")
+	if asked := c.whoWasAsked(); strings.Count(fmt.Sprint(err), "you need permission to get pods/proxy") != 1 || len(asked) != 1 {
+		t.Errorf("got %v after querying %v, want one permission error from one pod", err, asked)
 	}
 }
 
@@ -214,14 +206,17 @@ func TestMissingPodProxyPermissionIsReportedOnceForAllPods(t *testing.T) {
 func TestDocumentedRBACRoleAllowsExactlyTheRequestsOfTheWhyCommand(t *testing.T) {
 	rules := roleInTheDocs(t).Rules
 	used := make([]bool, len(rules))
-	c, rc := newCluster(t)
+	c := newCluster(t)
 	for _, holder := range []string{"millrace-b", ""} {
 		c.leads(holder)
-		if err := In(t.Context(), rc, install(), question("build"), io.Discard); err != nil {
+		if _, err := c.ask(t, "build"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, asked := range c.asked {
+	for _, asked := range c.TakeRequests() {
+		if asked, _, _ = strings.Cut(asked, "?"); strings.HasSuffix(asked, "reviews") {
+			continue // Token and access reviews come from the replicas, not the CLI.
+		}
 		i := slices.IndexFunc(rules, func(r rbac.PolicyRule) bool { return allows(r, asked) })
 		if i < 0 {
 			t.Errorf("the documented Role does not allow %s", asked)
