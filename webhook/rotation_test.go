@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -21,19 +20,21 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 	"millrace/webhook"
 	"millrace/webhook/certificate"
 )
 
 const dnsName = "millrace-webhook.tekton-pipelines.svc"
 
-// A cluster stores the certificate Secret and the history of caBundle writes, which API servers see after a delay.
+// A cluster has the certificate Secret, and the history of caBundle writes, which API servers see after a delay.
 type cluster struct {
+	secrets certificate.Secrets
+
 	mu      sync.Mutex
-	version int
-	secret  *corev1.Secret
 	bundle  []byte
 	written []bundleWrite
 }
@@ -41,35 +42,6 @@ type cluster struct {
 type bundleWrite struct {
 	at  time.Time
 	pem []byte
-}
-
-func (c *cluster) Get(_ context.Context, name string, _ metav1.GetOptions) (*corev1.Secret, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.secret == nil {
-		return nil, apierrors.NewNotFound(corev1.Resource("secrets"), name)
-	}
-	return c.secret.DeepCopy(), nil
-}
-
-func (c *cluster) Create(_ context.Context, s *corev1.Secret, _ metav1.CreateOptions) (*corev1.Secret, error) {
-	return c.put(s, "")
-}
-
-func (c *cluster) Update(_ context.Context, s *corev1.Secret, _ metav1.UpdateOptions) (*corev1.Secret, error) {
-	return c.put(s, s.ResourceVersion)
-}
-
-func (c *cluster) put(s *corev1.Secret, version string) (*corev1.Secret, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if is := c.secret; is == nil && version != "" || is != nil && is.ResourceVersion != version {
-		return nil, apierrors.NewConflict(corev1.Resource("secrets"), s.Name, errors.New("another was faster"))
-	}
-	c.version++
-	c.secret = s.DeepCopy()
-	c.secret.ResourceVersion = fmt.Sprint(c.version)
-	return c.secret.DeepCopy(), nil
 }
 
 func (c *cluster) List() ([]certificate.Holder, error) {
@@ -105,44 +77,17 @@ func (c *cluster) bundleAsOf(late time.Duration) (pem []byte) {
 // A replica is a webhook server with its own certificate keeper and listener.
 type replica struct {
 	*certificate.Keeper
-	pipeListener
+	*testserver.Listener
 }
-
-// A pipeListener is an in-memory net.Listener. Real network I/O would keep synctest's clock from advancing.
-type pipeListener chan net.Conn
-
-func (d pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	near, far := net.Pipe()
-	select {
-	case d <- far:
-		return near, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
-func (d pipeListener) Accept() (net.Conn, error) {
-	if conn, open := <-d; open {
-		return conn, nil
-	}
-	return nil, net.ErrClosed
-}
-
-func (d pipeListener) Close() error {
-	close(d)
-	return nil
-}
-
-func (d pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "pipe"} }
 
 func (c *cluster) replica(ctx context.Context, t *testing.T, parts *sync.WaitGroup, cfg certificate.Config, trace webhook.Trace) replica {
 	t.Helper()
-	listener := make(pipeListener)
-	k := certificate.New(cfg, c, c)
+	listener := testserver.NewListener()
+	k := certificate.New(cfg, c.secrets, c)
 	parts.Go(func() {
 		for ctx.Err() == nil {
 			after, err := k.Reconcile(ctx)
-			if err != nil && !apierrors.IsConflict(err) {
+			if err != nil && !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) && ctx.Err() == nil {
 				t.Errorf("reconcile: %v", err)
 			}
 			wait := time.NewTimer(min(after, 100*time.Millisecond) + time.Millisecond)
@@ -184,9 +129,9 @@ const admissionRequest = `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionR
 	"kind":{"group":"tekton.dev","version":"v1","kind":"TaskRun"},"object":{"metadata":{"name":"build"},"spec":{"taskRef":{"name":"build"}}}}}`
 
 // admit sends an admission request, and returns the serving certificate's serial number and the key ID of its CA.
-func (a *apiServer) admit(replica pipeListener) (serving, authority string, err error) {
+func (a *apiServer) admit(to replica) (serving, authority string, err error) {
 	client := http.Client{Transport: &http.Transport{
-		DialContext:       replica.dial,
+		DialContext:       to.Dial,
 		DisableKeepAlives: true, // Force a TLS handshake for every request.
 		TLSClientConfig:   &tls.Config{RootCAs: a.trusted(), ServerName: dnsName, MinVersion: tls.VersionTLS12},
 	}}
@@ -213,7 +158,7 @@ func TestNoRequestFailsDuringCertificateRotation(t *testing.T) {
 }
 
 func rotateUnderLoad(t *testing.T) {
-	c := &cluster{}
+	c := &cluster{secrets: typedcorev1.NewForConfigOrDie(testserver.Start(t, apiserver.Config{}).Config()).Secrets("tekton-pipelines")}
 	cfg := certificate.Config{
 		DNSName: dnsName, SecretName: "certs",
 		ServingLifetime: 24 * time.Second, AuthorityLifetime: 24 * time.Second,
@@ -230,7 +175,7 @@ func rotateUnderLoad(t *testing.T) {
 	began := time.Now()
 	for replicas[0].Ready() != nil || replicas[1].Ready() != nil || c.bundleAsOf(time.Second) == nil {
 		if time.Sleep(10 * time.Millisecond); time.Since(began) > time.Minute {
-			t.Fatal(replicas[0].Ready(), replicas[1].Ready())
+			t.Fatalf("after a minute, the replicas' Ready returns %v and %v, want nil", replicas[0].Ready(), replicas[1].Ready())
 		}
 	}
 
@@ -249,7 +194,7 @@ func rotateUnderLoad(t *testing.T) {
 		clients.Go(func() {
 			for i := n; !rotated() && time.Since(began) < 3*time.Minute; i++ {
 				time.Sleep(pauseUnderRotation)
-				serving, authority, err := servers[i%2].admit(replicas[i/2%2].pipeListener)
+				serving, authority, err := servers[i%2].admit(replicas[i/2%2])
 				mu.Lock()
 				asked++
 				if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strconv"
 	"testing"
@@ -11,25 +12,31 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 const (
-	service = "millrace-webhook.tekton-pipelines.svc"
-	secret  = "millrace-webhook-certs"
+	service   = "millrace-webhook.tekton-pipelines.svc"
+	namespace = "tekton-pipelines"
+	secret    = "millrace-webhook-certs"
 )
 
-// A cluster is a fake API server with the Secret, the objects that have a caBundle, and a manual clock.
+var errUnavailable = apierrors.NewServiceUnavailable("the API server is restarting")
+
+// A cluster has an API server for the Secret, the objects that have a caBundle, and a manual clock.
 type cluster struct {
 	t           *testing.T
 	clock       time.Time
 	version     int
-	secret      *corev1.Secret
+	server      *testserver.Server
 	holders     []Holder
-	history     []bundleAt // every caBundle write, oldest first
-	injectError func() error
-	writes      int
+	history     []bundleAt  // every caBundle write, oldest first
+	unavailable func() bool // decides whether a request fails
+	writes      int         // of the Secret
 }
 
 type bundleAt struct {
@@ -40,7 +47,19 @@ type bundleAt struct {
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{t: t, clock: time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC), injectError: func() error { return nil }}
+	c := &cluster{t: t, clock: time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC), unavailable: func() bool { return false }}
+	c.server = testserver.Start(t, apiserver.Config{OnExchange: func(e apiserver.Exchange) {
+		if e.Committed() {
+			c.writes++
+		}
+	}})
+	c.server.Handle("", func(w http.ResponseWriter, r *http.Request) {
+		if c.unavailable() {
+			testserver.WriteError(w, errUnavailable)
+			return
+		}
+		c.server.Model.ServeHTTP(w, r)
+	})
 	for _, name := range []string{"mutating", "validating", "tasks", "taskruns"} {
 		c.holders = append(c.holders, Holder{Resource: "holders", Name: name, ResourceVersion: c.next(), Bundles: []Bundle{{Path: "/" + name}}})
 	}
@@ -52,46 +71,16 @@ func (c *cluster) next() string {
 	return strconv.Itoa(c.version)
 }
 
-func conflict() error {
-	return apierrors.NewConflict(schema.GroupResource{Resource: "objects"}, "x", errors.New("resourceVersion mismatch"))
+// secret returns a copy of the stored Secret, or nil.
+func (c *cluster) secret() *corev1.Secret {
+	stored, exists := c.server.Object("secrets", types.NamespacedName{Namespace: namespace, Name: secret})
+	if !exists {
+		return nil
+	}
+	return apiserver.As[corev1.Secret](stored).DeepCopy()
 }
 
-func (c *cluster) Get(_ context.Context, name string, _ metav1.GetOptions) (*corev1.Secret, error) {
-	if err := c.injectError(); err != nil {
-		return nil, err
-	}
-	if c.secret == nil {
-		return nil, apierrors.NewNotFound(corev1.Resource("secrets"), name)
-	}
-	return c.secret.DeepCopy(), nil
-}
-
-func (c *cluster) Create(_ context.Context, s *corev1.Secret, _ metav1.CreateOptions) (*corev1.Secret, error) {
-	if err := c.injectError(); err != nil {
-		return nil, err
-	}
-	if c.secret != nil {
-		return nil, apierrors.NewAlreadyExists(corev1.Resource("secrets"), s.Name)
-	}
-	return c.put(s), nil
-}
-
-func (c *cluster) Update(_ context.Context, s *corev1.Secret, _ metav1.UpdateOptions) (*corev1.Secret, error) {
-	if err := c.injectError(); err != nil {
-		return nil, err
-	}
-	if c.secret == nil || c.secret.ResourceVersion != s.ResourceVersion {
-		return nil, conflict()
-	}
-	return c.put(s), nil
-}
-
-func (c *cluster) put(s *corev1.Secret) *corev1.Secret {
-	c.writes++
-	c.secret = s.DeepCopy()
-	c.secret.ResourceVersion = c.next()
-	return c.secret.DeepCopy()
-}
+func (c *cluster) deleteSecret() { c.server.Delete("secrets/" + namespace + "/" + secret) }
 
 // overwrite replaces the named object's caBundle without checking its resourceVersion.
 func (c *cluster) overwrite(name string, pem []byte) {
@@ -125,7 +114,7 @@ type replica struct {
 func (c *cluster) replica(cfg Config, skew time.Duration) *replica {
 	r := &replica{cluster: c}
 	cfg.DNSName, cfg.SecretName = service, secret
-	r.Keeper = New(cfg, c, r)
+	r.Keeper = New(cfg, typedcorev1.NewForConfigOrDie(c.server.Config()).Secrets(namespace), r)
 	r.now = func() time.Time { return c.clock.Add(skew) }
 	r.sync()
 	return r
@@ -137,12 +126,12 @@ func (r *replica) sync() { r.cache = slices.Clone(r.holders) }
 func (r *replica) List() ([]Holder, error) { return r.cache, nil }
 
 func (r *replica) Publish(_ context.Context, h Holder, pem []byte) error {
-	if err := r.injectError(); err != nil {
-		return err
+	if r.unavailable() {
+		return errUnavailable
 	}
 	i := slices.IndexFunc(r.holders, func(x Holder) bool { return x.Name == h.Name })
 	if r.holders[i].ResourceVersion != h.ResourceVersion {
-		return conflict()
+		return apierrors.NewConflict(corev1.Resource(h.Resource), h.Name, errors.New("resourceVersion mismatch"))
 	}
 	r.overwrite(h.Name, pem)
 	return nil

@@ -2,9 +2,7 @@ package certificate
 
 import (
 	"encoding/json"
-	"io"
-	"net/http"
-	"net/http/httptest"
+	"regexp"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -15,6 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 var ours = types.NamespacedName{Namespace: "tekton-pipelines", Name: "millrace-webhook"}
@@ -73,38 +74,33 @@ func TestCABundlesOfOtherServicesAreIgnored(t *testing.T) {
 }
 
 func TestCABundleUpdateUsesResourceVersionPrecondition(t *testing.T) {
-	var requests []string
-	code := http.StatusOK
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, err := io.ReadAll(r.Body)
-		must(t, err)
-		requests = append(requests, r.Method+" "+r.URL.Path+" "+r.Header.Get("Content-Type")+" "+string(body))
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(code)
-		_, err = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Conflict","code":409}`)
-		must(t, err)
-	}))
-	defer server.Close()
+	server := testserver.Start(t, apiserver.Config{})
+	server.Apply(ResourceMutating+"/m", `webhooks: [{clientConfig: {}}, {clientConfig: {caBundle: b2xk}}, {clientConfig: {caBundle: b2xk}}]`)
+	server.Apply(ResourceCRDs+"/c", `spec: {}`)
 	client := func(group string) rest.Interface {
-		c, err := rest.RESTClientFor(&rest.Config{Host: server.URL, APIPath: "/apis", ContentConfig: rest.ContentConfig{
-			GroupVersion: &schema.GroupVersion{Group: group, Version: "v1"}, NegotiatedSerializer: scheme.Codecs.WithoutConversion(),
-		}})
+		rc := server.Config()
+		rc.APIPath, rc.GroupVersion, rc.NegotiatedSerializer = "/apis", &schema.GroupVersion{Group: group, Version: "v1"}, scheme.Codecs.WithoutConversion()
+		c, err := rest.RESTClientFor(rc)
 		must(t, err)
 		return c
 	}
 	p := Published{Registration: client("admissionregistration.k8s.io"), Extensions: client("apiextensions.k8s.io")}
-	must(t, p.Publish(t.Context(), Holder{ResourceMutating, "m", "7", []Bundle{{"/a", nil}, {"/b", []byte("x")}}}, []byte("new")))
-	code = http.StatusConflict
-	if err := p.Publish(t.Context(), Holder{ResourceCRDs, "c", "8", []Bundle{{"/a", nil}}}, []byte("new")); !apierrors.IsConflict(err) {
-		t.Errorf("Publish with a stale resourceVersion returned %v, want a conflict", err)
-	}
-	want := []string{
-		`PATCH /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/m application/json-patch+json ` +
-			`[{"op":"replace","path":"/metadata/resourceVersion","value":"7"},{"op":"add","path":"/a","value":"bmV3"},{"op":"add","path":"/b","value":"bmV3"}]`,
-		`PATCH /apis/apiextensions.k8s.io/v1/customresourcedefinitions/c application/json-patch+json ` +
-			`[{"op":"replace","path":"/metadata/resourceVersion","value":"8"},{"op":"add","path":"/a","value":"bmV3"}]`,
-	}
-	if diff := cmp.Diff(want, requests); diff != "" {
-		t.Error(diff)
+	for _, c := range []struct {
+		resource string
+		bundles  []Bundle
+		want     string // matches the stored object; "bmV3" is "new", and "b2xk" is "old"
+	}{
+		{ResourceMutating, []Bundle{{"/webhooks/0/clientConfig/caBundle", nil}, {"/webhooks/2/clientConfig/caBundle", []byte("old")}}, `bmV3.*b2xk.*bmV3`},
+		{ResourceCRDs, []Bundle{{"/spec/caBundle", nil}}, `"spec":{"caBundle":"bmV3"}`},
+	} {
+		before := server.Objects(c.resource)[0]
+		holder := Holder{c.resource, before.GetName(), before.GetResourceVersion(), c.bundles}
+		must(t, p.Publish(t.Context(), holder, []byte("new")))
+		if err := p.Publish(t.Context(), holder, []byte("newer")); !apierrors.IsConflict(err) {
+			t.Errorf("Publish to %s with a stale resourceVersion returned %v, want a conflict", holder, err)
+		}
+		if got := server.Objects(c.resource)[0].JSON(); !regexp.MustCompile(c.want).Match(got) {
+			t.Errorf("after Publish, the server has %s, want a match of %s", got, c.want)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -38,11 +37,11 @@ func TestFirstReplicaCreatesTheCertificateSecretAndSetsCABundles(t *testing.T) {
 	if refused := r.rejectedBy(); len(refused) > 0 {
 		t.Errorf("the caBundles of %v reject the serving certificate", refused)
 	}
-	if got := parseSecret(c.secret); got.signingCA == nil || got.servingCert == nil || len(got.trustedCAs) != 1 || !got.publishedAt.Equal(c.clock) {
+	if got := parseSecret(c.secret()); got.signingCA == nil || got.servingCert == nil || len(got.trustedCAs) != 1 || !got.publishedAt.Equal(c.clock) {
 		t.Errorf("Secret = %+v, want one published CA, its key and a serving certificate", got)
 	}
-	if c.secret.Type != corev1.SecretTypeTLS {
-		t.Errorf("Secret type = %s, want kubernetes.io/tls", c.secret.Type)
+	if c.secret().Type != corev1.SecretTypeTLS {
+		t.Errorf("Secret type = %s, want kubernetes.io/tls", c.secret().Type)
 	}
 	if want := c.clock.Add(7 * 24 * time.Hour); !r.Expires().Equal(want) {
 		t.Errorf("the certificate expires at %s, want %s", r.Expires(), want)
@@ -66,7 +65,7 @@ func TestReplicasStartingConcurrentlyShareOneCertificate(t *testing.T) {
 	c := newCluster(t)
 	one, two := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	// The first replica creates the Secret just after the second replica finds it missing.
-	two.secrets = &racingSecrets{cluster: c, afterGet: func() { must(t, one.step()) }}
+	two.secrets = &racingSecrets{Secrets: two.secrets, afterGet: func() { must(t, one.step()) }}
 	if err := two.step(); !apierrors.IsAlreadyExists(err) {
 		t.Fatalf("the second replica's reconcile returned %v, want AlreadyExists", err)
 	}
@@ -81,13 +80,13 @@ func TestReplicasStartingConcurrentlyShareOneCertificate(t *testing.T) {
 
 // racingSecrets calls afterGet after the first read of the Secret, to simulate a concurrent writer.
 type racingSecrets struct {
-	*cluster
+	Secrets
 
 	afterGet func()
 }
 
 func (r *racingSecrets) Get(ctx context.Context, name string, o metav1.GetOptions) (*corev1.Secret, error) {
-	s, err := r.cluster.Get(ctx, name, o)
+	s, err := r.Secrets.Get(ctx, name, o)
 	if hook := r.afterGet; hook != nil {
 		r.afterGet = nil
 		hook()
@@ -114,12 +113,7 @@ func simulate90Days(t *testing.T, seed uint64) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 7))
 	c := newCluster(t)
-	c.injectError = func() error {
-		if random.IntN(20) == 0 {
-			return errors.New("the API server is unavailable")
-		}
-		return nil
-	}
+	c.unavailable = func() bool { return random.IntN(20) == 0 }
 	slowResync := Config{LookAgain: 6 * time.Hour}
 	skews := []time.Duration{0, 29 * time.Minute, -29 * time.Minute}
 	var replicas []*replica
@@ -164,11 +158,11 @@ func simulate90Days(t *testing.T, seed uint64) {
 			case 1: // partition a replica, possibly until its certificate has expired
 				partitionedUntil[replicas[which]] = c.clock.Add(randomDuration(random, 10*24*time.Hour))
 			case 2:
-				c.secret = nil
+				c.deleteSecret()
 			case 3:
-				corrupt(random, c.secret)
+				c.corruptSecret(random)
 			case 4: // replace the Secret with one from another CA, as restoring a backup would
-				c.put(parseSecret(c.secret).secretWithOtherCA(t))
+				c.server.Put("secrets", parseSecret(c.secret()).secretWithOtherCA(t))
 			}
 		}
 		c.clock = nextTick(random, c.clock, replicas)
@@ -201,12 +195,13 @@ func (c certState) secretWithOtherCA(t *testing.T) *corev1.Secret {
 	must(t, err)
 	serving, err := issueServingCert(signer, c.servingCert.cert.NotBefore, cfg)
 	must(t, err)
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: secret}}
+	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret}, Type: corev1.SecretTypeTLS}
 	must(t, certState{[]*x509.Certificate{signer.cert}, signer, serving, c.publishedAt}.writeTo(s))
 	return s
 }
 
-func corrupt(random *rand.Rand, s *corev1.Secret) {
+func (c *cluster) corruptSecret(random *rand.Rand) {
+	s := c.secret()
 	if s == nil {
 		return
 	}
@@ -219,6 +214,7 @@ func corrupt(random *rand.Rand, s *corev1.Secret) {
 	default:
 		s.Data[key] = raw[:len(raw)/2]
 	}
+	c.server.Put("secrets", s)
 }
 
 func TestSlowReplicaDoesNotPublishStaleBundle(t *testing.T) {
@@ -229,7 +225,7 @@ func TestSlowReplicaDoesNotPublishStaleBundle(t *testing.T) {
 	c.advanceDays(13, fast, slow)
 	c.overwrite("tasks", nil) // gives the slow replica a caBundle to repair
 	slow.sync()
-	slow.secrets = &racingSecrets{cluster: c, afterGet: func() {
+	slow.secrets = &racingSecrets{Secrets: slow.secrets, afterGet: func() {
 		c.advanceDays(1, fast) // the fast replica rotates the CA on day 14
 	}}
 	if err := slow.step(); !apierrors.IsConflict(err) {
@@ -247,22 +243,22 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	r, other := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	r.settle()
 	other.settle()
-	before := parseSecret(c.secret)
-	c.secret = nil
+	before := parseSecret(c.secret())
+	c.deleteSecret()
 	r.settle()
-	got := parseSecret(c.secret)
+	got := parseSecret(c.secret())
 	if !got.servingCert.cert.Equal(before.servingCert.cert) || len(got.trustedCAs) != 2 || got.signingCA.cert.Equal(before.signingCA.cert) {
 		t.Fatalf("recreated Secret = %+v, want the old serving certificate, both CAs and a new signing key", got)
 	}
 	c.clock = c.clock.Add(5 * time.Minute)
 	r.settle()
 	other.settle() // this replica first sees the new CA now, and starts waiting for API servers to load it
-	if got = parseSecret(c.secret); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.rejectedBy()) > 0 || len(other.rejectedBy()) > 0 {
+	if got = parseSecret(c.secret()); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.rejectedBy()) > 0 || len(other.rejectedBy()) > 0 {
 		t.Error("after the propagation delay, want a new serving certificate and both replicas trusted")
 	}
 	c.clock = c.clock.Add(29 * 24 * time.Hour)
 	other.settle()
-	if got = parseSecret(c.secret); slices.ContainsFunc(got.trustedCAs, before.signingCA.cert.Equal) {
+	if got = parseSecret(c.secret()); slices.ContainsFunc(got.trustedCAs, before.signingCA.cert.Equal) {
 		t.Error("the old CA is still trusted after it expired")
 	}
 }
@@ -273,7 +269,7 @@ func TestNewReplicaKeepsExistingCAsInCABundlesIfTheSecretIsMissing(t *testing.T)
 	c := newCluster(t)
 	old := c.replica(Config{}, 0)
 	old.settle()
-	c.secret = nil
+	c.deleteSecret()
 	added := c.replica(Config{}, 0)
 	added.settle()
 	if refused := old.rejectedBy(); len(refused) > 0 {
@@ -285,9 +281,9 @@ func TestNewReplicaKeepsExistingCAsInCABundlesIfTheSecretIsMissing(t *testing.T)
 	foreign, err := newCA(c.clock, Config{AuthorityLifetime: 10 * 365 * day}.withDefaults())
 	must(t, err)
 	c.overwrite("tasks", encodeBundle([]*x509.Certificate{foreign.cert}))
-	c.secret = nil
+	c.deleteSecret()
 	c.replica(Config{}, 0).settle()
-	if slices.ContainsFunc(parseSecret(c.secret).trustedCAs, foreign.cert.Equal) {
+	if slices.ContainsFunc(parseSecret(c.secret()).trustedCAs, foreign.cert.Equal) {
 		t.Error("the replica adopted a ten-year CA, which no replica could have created")
 	}
 }
@@ -297,7 +293,7 @@ func TestOverwrittenCABundleIsRestored(t *testing.T) {
 	r := c.replica(Config{}, 0)
 	r.settle()
 	want := c.loadedBundle("tasks", 0)
-	extraCA := parseSecret(c.secret).secretWithOtherCA(t).Data[caBundleKey]
+	extraCA := parseSecret(c.secret()).secretWithOtherCA(t).Data[caBundleKey]
 	for name, pem := range map[string][]byte{"empty": nil, "garbage": []byte("x"), "extra CA": slices.Concat(want, extraCA)} {
 		c.overwrite("tasks", pem)
 		r.settle()
@@ -314,7 +310,7 @@ func TestCARotationDelayRestartsIfTheNewCAIsRemovedFromACABundle(t *testing.T) {
 	c.advanceDays(13, r)
 	old := c.loadedBundle("tasks", 0)
 	c.advanceDays(1, r)
-	if len(parseSecret(c.secret).trustedCAs) != 2 {
+	if len(parseSecret(c.secret()).trustedCAs) != 2 {
 		t.Fatal("no second CA was added after 14 days")
 	}
 	c.clock = c.clock.Add(4 * time.Minute)
@@ -322,12 +318,12 @@ func TestCARotationDelayRestartsIfTheNewCAIsRemovedFromACABundle(t *testing.T) {
 	r.settle()
 	c.clock = c.clock.Add(2 * time.Minute)
 	r.settle()
-	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) == nil {
+	if got := parseSecret(c.secret()); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) == nil {
 		t.Error("the new CA signed a certificate two minutes after it was republished, want a five-minute delay")
 	}
 	c.clock = c.clock.Add(3 * time.Minute)
 	r.settle()
-	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) != nil {
+	if got := parseSecret(c.secret()); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) != nil {
 		t.Error("the new CA has not signed a certificate five minutes after it was republished")
 	}
 }
@@ -341,7 +337,7 @@ func TestExpiredCertificatesAreReplacedImmediately(t *testing.T) {
 	if err := r.Ready(); err != nil {
 		t.Error(err)
 	}
-	if got := parseSecret(c.secret); len(got.trustedCAs) != 1 || len(r.rejectedBy()) > 0 {
+	if got := parseSecret(c.secret()); len(got.trustedCAs) != 1 || len(r.rejectedBy()) > 0 {
 		t.Errorf("got %d CAs and rejections by %v, want one CA and no rejections", len(got.trustedCAs), r.rejectedBy())
 	}
 }
