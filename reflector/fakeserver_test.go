@@ -26,6 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
+	"millrace/test/util/testserver"
 	"millrace/wire"
 )
 
@@ -38,18 +39,18 @@ func TestMain(m *testing.M) {
 
 // A scenario runs one reflector against a scripted server, using client-go's REST client over in-memory HTTP
 // connections. Requests, sink calls and trace hooks go into one log with fake-clock timestamps, which tests
-// compare with the expected text.
+// compare with the expected text. Unlike the model API server, a script can send any bytes at any time.
 type scenario struct {
 	t       testing.TB
 	began   time.Time
 	r       *Reflector
 	stop    context.CancelFunc
 	stopped chan error
+	network *testserver.Listener
 
 	mu         sync.Mutex
 	lines      []string
 	script     []response
-	down       bool
 	dialBlocks bool   // dials block instead of connecting or failing
 	refuse     string // name of the object that the sink rejects
 	urls       []url.Values
@@ -59,10 +60,6 @@ type scenario struct {
 	active     int // number of requests in flight
 	most       int // maximum requests in flight when the test ends; 0 means 1
 	commit     func()
-
-	dialed chan net.Conn
-	closed chan struct{}
-	once   sync.Once
 }
 
 // runScenario runs a test function against a scripted server. Unless cfg.Rand is set, backoffs and watch timeouts have no jitter.
@@ -100,18 +97,13 @@ func (s *scenario) beginWith(sink Sink, cfg Config) {
 func serve(t *testing.T, script []response) *scenario {
 	t.Helper()
 	s := newScenario(t, script)
-	server := &http.Server{Handler: s}
-	go func() { _ = server.Serve(s) }()
-	t.Cleanup(func() { _ = server.Close() })
+	s.network = testserver.Serve(t, s)
 	return s
 }
 
 func newScenario(tb testing.TB, script []response) *scenario {
 	tb.Helper()
-	return &scenario{
-		t: tb, began: time.Now(), script: script, refuse: "bad",
-		dialed: make(chan net.Conn), closed: make(chan struct{}), stopped: make(chan error, 1),
-	}
+	return &scenario{t: tb, began: time.Now(), script: script, refuse: "bad", stopped: make(chan error, 1)}
 }
 
 // quietContext returns a context whose logger discards all output.
@@ -124,22 +116,49 @@ func quietContext(tb testing.TB) context.Context {
 func (s *scenario) end() {
 	s.t.Helper()
 	synctest.Wait()
-	s.mu.Lock()
-	if s.active > max(s.most, 1) {
-		s.t.Errorf("%d requests are open", s.active)
+	if got, limit := s.openRequests(), max(s.most, 1); got > limit {
+		s.t.Errorf("%d requests are open at the end of the test, want at most %d", got, limit)
 	}
-	s.mu.Unlock()
 	at := time.Now()
 	s.stop()
 	if err := <-s.stopped; err != nil {
-		s.t.Errorf("Run returned %v", err)
+		s.t.Errorf("Run returned %v after its context ended, want nil", err)
 	}
 	if took := time.Since(at); took != 0 {
 		s.t.Errorf("Run took %v to return after its context ended", took)
 	}
-	if got := s.r.State(); got != Stopped {
-		s.t.Errorf("after Run the state is %v", got)
+	s.wantState(Stopped)
+}
+
+func (s *scenario) wantState(want State) {
+	s.t.Helper()
+	if got := s.r.State(); got != want {
+		s.t.Errorf("after %v the state is %v, want %v", time.Since(s.began), got, want)
 	}
+}
+
+// wantLastError checks the text of the reflector's LastError. An empty text means no error.
+func (s *scenario) wantLastError(want string) {
+	s.t.Helper()
+	if err := s.r.LastError(); (err == nil) != (want == "") || err != nil && err.Error() != want {
+		s.t.Errorf("after %v LastError is %v, want %q", time.Since(s.began), err, want)
+	}
+}
+
+// wantRequests checks the number of requests since the start.
+func (s *scenario) wantRequests(want int) {
+	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if got := len(s.urls); got != want {
+		s.t.Errorf("%d requests in %v, want %d", got, time.Since(s.began), want)
+	}
+}
+
+func (s *scenario) openRequests() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.active
 }
 
 // after advances the clock by d, compares the log with want, and clears the log.
@@ -219,30 +238,23 @@ func clientFor(tb testing.TB, cfg *rest.Config) *rest.RESTClient {
 	return client
 }
 
-// dial connects to the fake server. It returns ECONNREFUSED while the server is down.
-func (s *scenario) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+// dial connects to the fake server, and logs a refused connection.
+func (s *scenario) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	s.mu.Lock()
-	down, dialBlocks := s.down, s.dialBlocks
 	s.dials++
 	s.mu.Unlock()
-	if dialBlocks {
+	if s.dialBlocks {
 		select { // the transport keeps dialing after the request is cancelled
 		case <-ctx.Done():
-		case <-s.closed:
+		case <-s.t.Context().Done():
 		}
 		return nil, context.Canceled
 	}
-	if down {
+	conn, err := s.network.Dial(ctx, network, address)
+	if errors.Is(err, syscall.ECONNREFUSED) {
 		s.logf("connection refused")
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 	}
-	near, far := net.Pipe()
-	select {
-	case s.dialed <- far:
-		return near, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+	return conn, err
 }
 
 // pass advances the clock by d and discards the log.
@@ -264,27 +276,6 @@ func (s *scenario) stopRejecting() {
 	defer s.mu.Unlock()
 	s.refuse = ""
 }
-
-func (s *scenario) setDown(down bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.down = down
-}
-
-// Accept, Close and Addr implement net.Listener.
-func (s *scenario) Accept() (net.Conn, error) {
-	select {
-	case c := <-s.dialed:
-		return c, nil
-	case <-s.closed:
-		return nil, net.ErrClosed
-	}
-}
-func (s *scenario) Close() error {
-	s.once.Do(func() { close(s.closed) })
-	return nil
-}
-func (s *scenario) Addr() net.Addr { return &net.UnixAddr{Name: "api"} }
 
 // ServeHTTP sends the next scripted response. After the last one, it sends only headers and keeps the response
 // open.

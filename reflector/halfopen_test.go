@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
+
+	"millrace/test/simulation/apiserver"
 )
 
 // freezableProxy is a TCP proxy that can stop forwarding on its current connections without closing them. This
@@ -89,28 +91,25 @@ func (w *freezableProxy) cut() {
 	}
 }
 
-// watchServer serves an empty streaming list and keeps every watch open.
+// watchServer reports each request, and passes it on to a model API server without objects.
 type watchServer struct {
+	model http.Handler
 	asked chan string // the protocol of each request
 	r     *Reflector
 }
 
 func (s *watchServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Query().Has("sendInitialEvents") {
-		endOfInitial("9")(w, r)
-	}
-	headers(w, r)
 	select {
 	case s.asked <- r.Proto:
 	default: // drop the notification if the channel is full
 	}
-	<-r.Context().Done()
+	s.model.ServeHTTP(w, r)
 }
 
 // startBehindProxy starts a reflector that reaches a TLS server through a freezableProxy.
 func startBehindProxy(t *testing.T, cfg Config) (*freezableProxy, *watchServer) {
 	t.Helper()
-	handler := &watchServer{asked: make(chan string, 100)}
+	handler := &watchServer{model: apiserver.New(apiserver.Config{}).Connect("reflector"), asked: make(chan string, 100)}
 	server := httptest.NewUnstartedServer(handler)
 	server.EnableHTTP2 = true
 	server.StartTLS()
@@ -176,7 +175,7 @@ func TestPingsDetectHalfOpenConnection(t *testing.T) {
 	t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", "1")
 	w, s := startBehindProxy(t, Config{HealthyAfter: time.Millisecond})
 	if got := s.watched(t); got != "HTTP/2.0" {
-		t.Errorf("the request came over %s", got)
+		t.Errorf("the request came over %s, want HTTP/2.0", got)
 	}
 	s.expectReconnect(t, w)
 }
@@ -191,7 +190,7 @@ func TestIdleTimeoutDetectsHalfOpenConnection(t *testing.T) {
 			w, s := startBehindProxy(t,
 				Config{SilenceTimeout: 500 * time.Millisecond, HealthyAfter: time.Millisecond, Backoff: Backoff{Base: time.Millisecond, Max: time.Second}})
 			if got := s.watched(t); got != proto {
-				t.Errorf("the request came over %s", got)
+				t.Errorf("the request came over %s, want %s", got, proto)
 			}
 			s.expectReconnect(t, w)
 		})

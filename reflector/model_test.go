@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,6 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 	"millrace/wire"
 )
 
@@ -41,18 +41,13 @@ func TestSinkEventuallyMatchesServerAfterRandomFaults(t *testing.T) {
 
 func simulate(t *testing.T, seed uint64) {
 	t.Helper()
-	m := newModel(seed)
-	s := &scenario{t: t, dialed: make(chan net.Conn), closed: make(chan struct{})}
-	server := &http.Server{Handler: m}
-	go func() { _ = server.Serve(s) }()
-	t.Cleanup(func() { _ = server.Close() })
-
+	m := startFaultyServer(t, seed)
 	ctx, cancel := context.WithCancel(quietContext(t))
-	mapSink := &mapSink{objects: map[string]string{}, restored: m.everRestored}
+	mapSink := &mapSink{objects: map[string]string{}, restored: m.restored.Load}
 	if seed%3 == 0 {
-		mapSink.refuses = m.refuses
+		mapSink.refuses = func() bool { return m.chance(10) }
 	}
-	r := New(s.client(), "pods", mapSink, Config{Rand: newRand(seed), PageSize: 3, PagedListOnly: seed%5 == 0})
+	r := New(clientFor(t, m.Config()), "pods", mapSink, Config{Rand: newRand(seed), PageSize: 3, PagedListOnly: seed%5 == 0})
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 
@@ -61,22 +56,25 @@ func simulate(t *testing.T, seed uint64) {
 		timeout += 6 * time.Minute // allow for the longest refetch backoff or watch timeout
 	}
 	m.live(30 * time.Minute)
-	m.stopFaults()
+	m.healthy.Store(true)
+	m.change()
 	time.Sleep(timeout)
 	synctest.Wait()
-	m.mu.Lock()
-	if diff := cmp.Diff(m.objects, mapSink.shown()); diff != "" {
+	onServer := map[string]string{}
+	for _, o := range m.Objects("pods") {
+		onServer[o.GetName()] = o.GetResourceVersion()
+	}
+	if diff := cmp.Diff(onServer, mapSink.shown()); diff != "" {
 		t.Errorf("server and sink (-server +sink), status %+v:\n%s", r.Status(), diff)
 	}
-	if most := m.busiest(); most > 90 {
-		t.Errorf("%d requests in one minute", most)
+	if most := m.busiestMinute(); most > 90 {
+		t.Errorf("%d requests in one minute, want at most 90", most)
 	}
-	m.mu.Unlock()
 	if len(mapSink.faults) > 0 || mapSink.refuses != nil && mapSink.asked == 0 {
-		t.Errorf("%d refetches, violations: %v", mapSink.asked, mapSink.faults)
+		t.Errorf("got %d refetches and the violations %v, want no violation, and a refetch if the sink rejects objects", mapSink.asked, mapSink.faults)
 	}
 	if got := r.Quarantine(); len(got) > 0 {
-		t.Errorf("Quarantine() = %+v", got)
+		t.Errorf("Quarantine() = %+v after the faults ended, want it empty", got)
 	}
 	cancel()
 	if err := <-done; err != nil {
@@ -162,146 +160,77 @@ func (v *mapSink) Delete(o *wire.Object) error {
 	return nil
 }
 
-// model is a fake API server for one resource. It keeps an event history and injects random faults.
-type model struct {
+// A faultyServer is a model API server whose pods keep changing, and which injects random faults until it is healthy.
+type faultyServer struct {
+	*testserver.Server
+
+	corrupts          bool // send some malformed objects
+	healthy, restored atomic.Bool
+
 	mu       sync.Mutex
 	random   *rand.Rand
-	faulty   bool
-	corrupts bool // send some malformed objects
-	version  int
-	objects  map[string]string
-	history  []change
-	// compacted is the resourceVersion up to which the history is compacted.
-	compacted int
-	restored  int           // number of restores from backup
-	changed   chan struct{} // closed with each change
-	minutes   map[int]int   // requests in each minute
-	began     time.Time
+	requests map[int64]int // by minute
 }
 
-type change struct {
-	version    int
-	kind, name string
-	before     string // the object's previous resourceVersion; empty if it did not exist
-}
-
-func newModel(seed uint64) *model {
-	m := &model{random: rand.New(newRand(seed + 1000)), faulty: true, corrupts: seed%4 == 0, version: 1, objects: map[string]string{},
-		changed: make(chan struct{}), minutes: map[int]int{}, began: time.Now()}
+func startFaultyServer(t *testing.T, seed uint64) *faultyServer {
+	t.Helper()
+	m := &faultyServer{corrupts: seed%4 == 0, random: rand.New(newRand(seed + 1000)), requests: map[int64]int{}}
+	m.Server = testserver.Start(t, apiserver.Config{Interference: m})
+	m.Handle("", m.answer)
 	for range 10 {
 		m.change()
 	}
 	return m
 }
 
+func (m *faultyServer) intN(n int) int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.random.IntN(n)
+}
+
+// chance returns true with probability 1/n, unless the server is healthy.
+func (m *faultyServer) chance(n int) bool { return !m.healthy.Load() && m.intN(n) == 0 }
+
 // live randomly changes objects, compacts the history and restores from backup for the duration d.
-func (m *model) live(d time.Duration) {
+func (m *faultyServer) live(d time.Duration) {
+	backup, version := m.Backup(), m.Version()
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		m.mu.Lock()
-		for range m.random.IntN(5) {
+		if m.chance(10) {
+			m.Compact()
+		}
+		for range m.intN(5) {
 			m.change()
 		}
-		if m.random.IntN(10) == 0 {
-			m.compacted = m.version - m.random.IntN(3)
+		// A restore goes back far enough that the reflector can notice the lower resourceVersion before new writes raise it again.
+		if m.chance(100) && m.Version() > version+400 {
+			m.restored.Store(true)
+			m.Restore(backup, 0)
 		}
-		if m.random.IntN(100) == 0 {
-			m.restore()
-		}
-		pause := time.Duration(m.random.ExpFloat64() * float64(3*time.Second))
-		m.mu.Unlock()
-		time.Sleep(pause)
+		time.Sleep(time.Duration(m.intN(6000)) * time.Millisecond)
 	}
 }
 
-func (m *model) stopFaults() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.faulty = false
-	m.change()
-}
-
-func (m *model) change() {
-	m.version++
-	name := fmt.Sprint("pod-", m.random.IntN(12))
-	c := change{m.version, "MODIFIED", name, m.objects[name]}
-	switch _, there := m.objects[name]; {
-	case !there:
-		c.kind = "ADDED"
-	case m.random.IntN(3) == 0:
-		c.kind = "DELETED"
-	}
-	m.objects[name] = strconv.Itoa(m.version)
-	if c.kind == "DELETED" {
-		delete(m.objects, name)
-	}
-	m.history = append(m.history, c)
-	close(m.changed)
-	m.changed = make(chan struct{})
-}
-
-// restore simulates restoring etcd from a backup: resourceVersions go backward and all watches drop. It goes back far enough that
-// the reflector can notice the lower resourceVersion before new writes raise it again.
-func (m *model) restore() {
-	if m.version < 400 {
+// change creates, updates or deletes a random pod.
+func (m *faultyServer) change() {
+	key := types.NamespacedName{Namespace: "default", Name: fmt.Sprint("pod-", m.intN(12))}
+	if _, exists := m.Object("pods", key); exists && m.intN(3) == 0 {
+		m.Remove("pods", key)
 		return
 	}
-	m.version, m.history, m.objects = 1, nil, map[string]string{}
-	m.restored++
-	for range 8 {
-		m.change()
-	}
-	m.compacted, m.history = m.version, nil
+	m.Put("pods", map[string]any{"metadata": map[string]string{"namespace": key.Namespace, "name": key.Name}})
 }
 
-func (m *model) busiest() (most int) {
-	for _, n := range m.minutes {
-		most = max(most, n)
-	}
-	return most
-}
-
-// refuses randomly decides whether the sink rejects an object.
-func (m *model) refuses() bool {
+func (m *faultyServer) busiestMinute() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.chance(10)
+	return slices.Max(slices.Collect(maps.Values(m.requests)))
 }
 
-func (m *model) everRestored() bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.restored > 0
-}
-
-// chance returns true with probability 1/n while faults are enabled.
-func (m *model) chance(n int) bool { return m.faulty && m.random.IntN(n) == 0 }
-
-func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	q := r.URL.Query()
-	m.mu.Lock()
-	m.minutes[int(time.Since(m.began)/time.Minute)]++
-	randomFault := m.randomFault()
-	m.mu.Unlock()
-	switch {
-	case randomFault != nil:
-		randomFault(w, r)
-	case q.Has("sendInitialEvents"):
-		m.watchList(w, r, q)
-	case q.Has("watch"):
-		m.watch(w, r, number(q.Get("resourceVersion")))
-	default:
-		m.list(w, r, q)
-	}
-}
-
-// randomFault returns a faulty response, or nil if the request should be served normally.
-func (m *model) randomFault() act {
-	if !m.chance(4) {
-		return nil
-	}
-	choices := []act{
-		reset,
-		headers,
+var (
+	// faultyResponses take the place of the model's response.
+	faultyResponses = []act{
+		reset, headers, hang, open,
 		fail(410, expiredStatus),
 		fail(500, status(500, "InternalError", "etcdserver: leader changed", "")),
 		fail(503, "no"),
@@ -310,192 +239,69 @@ func (m *model) randomFault() act {
 		fail(404, status(404, "NotFound", "not now", "")),
 		fail(422, noWatchList),
 		send("<html>\n"),
-		func(w http.ResponseWriter, r *http.Request) { event("ERROR", expiredStatus)(w, r) },
-		func(w http.ResponseWriter, r *http.Request) {
-			event("ERROR", status(500, "InternalError", "", ""))(w, r)
-		},
-		hang,
-		open,
+		event("ERROR", expiredStatus),
+		event("ERROR", status(500, "InternalError", "", "")),
 	}
-	return choices[m.random.IntN(len(choices))]
-}
-
-func number(s string) int {
-	n, _ := strconv.Atoi(s)
-	return n
-}
-
-func (m *model) list(w http.ResponseWriter, r *http.Request, q url.Values) {
-	m.mu.Lock()
-	if q.Has("fieldSelector") {
-		response := m.listOne(strings.TrimPrefix(q.Get("fieldSelector"), "metadata.name="), number(q.Get("resourceVersion")))
-		m.mu.Unlock()
-		response(w, r)
-		return
-	}
-	version, after, _ := strings.Cut(q.Get("continue"), "/")
-	response := m.page(q, version, after)
-	if m.chance(10) {
-		response = send(`{"kind":"PodList","metadata":{"resourceVersion":"1"},"items":[` + pod("pod-0", "1") + `,{`)
-	}
-	m.mu.Unlock()
-	response(w, r)
-}
-
-func (m *model) page(q url.Values, version, after string) act {
-	switch {
-	case version != "" && number(version) != m.version:
-		return fail(410, expiredStatus) // the model keeps no snapshots, so any change expires a continue token
-	case number(q.Get("resourceVersion")) > m.version:
-		return fail(504, tooLargeNow)
-	}
-	var items []string
-	next := ""
-	for _, name := range slices.Sorted(maps.Keys(m.objects)) {
-		if name <= after {
-			continue
-		}
-		if limit := number(q.Get("limit")); limit > 0 && len(items) == limit {
-			next = fmt.Sprintf("%d/%s", m.version, after)
-			break
-		}
-		items, after = append(items, m.shown(name)), name
-	}
-	return list(strconv.Itoa(m.version), next, items...)
-}
-
-// listOne returns a list with one object as of an exact resourceVersion.
-func (m *model) listOne(name string, version int) act {
-	switch {
-	case version > m.version:
-		return fail(504, tooLargeNow)
-	case version < m.compacted:
-		return fail(410, expiredStatus)
-	}
-	if m.chance(4) { // simulate a server that ignores resourceVersionMatch
-		version = m.compacted + m.random.IntN(m.version-m.compacted+1)
-	}
-	now, there := m.objects[name]
-	for _, c := range slices.Backward(m.since(version)) {
-		if c.name == name {
-			now, there = c.before, c.before != ""
-		}
-	}
-	if !there {
-		return list(strconv.Itoa(version), "")
-	}
-	return list(strconv.Itoa(version), "", m.maybeCorrupt(pod(name, now)))
-}
-
-// shown returns an object's JSON for a list response, possibly corrupted.
-func (m *model) shown(name string) string {
-	return m.maybeCorrupt(pod(name, m.objects[name]))
-}
-
-func (m *model) maybeCorrupt(o string) string {
-	if m.corrupts && m.chance(10) {
-		return strings.Replace(o, `"namespace"`, `"labels":7,"namespace"`, 1)
-	}
-	return o
-}
-
-func (m *model) watchList(w http.ResponseWriter, r *http.Request, q url.Values) {
-	m.mu.Lock()
-	version := m.version
-	if number(q.Get("resourceVersion")) > version {
-		m.mu.Unlock()
-		fail(504, tooLargeNow)(w, r)
-		return
-	}
-	objects := maps.Clone(m.objects)
-	for name := range objects {
-		objects[name] = m.shown(name)
-	}
-	early, silent := m.chance(8), m.chance(8)
-	m.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(objects)) {
-		event("ADDED", objects[name])(w, r)
-	}
-	switch {
-	case early:
-		return
-	case silent:
-		open(w, r)
-		return
-	}
-	endOfInitial(strconv.Itoa(version))(w, r)
-	m.watch(w, r, version)
-}
-
-// watch streams the events after version until a timeout or a random fault. Like the real API server, it accepts a
-// future resourceVersion and then sends nothing.
-func (m *model) watch(w http.ResponseWriter, r *http.Request, version int) {
-	headers(w, r)
-	m.mu.Lock()
-	restored := m.restored
-	m.mu.Unlock()
-	bookmarks := time.NewTicker(time.Minute)
-	defer bookmarks.Stop()
-	over := time.NewTimer(time.Duration(number(r.URL.Query().Get("timeoutSeconds"))) * time.Second)
-	defer over.Stop()
-	for r.Context().Err() == nil {
-		m.mu.Lock()
-		if m.restored != restored {
-			m.mu.Unlock()
-			reset(w, r)
-		}
-		if version < m.compacted {
-			m.mu.Unlock()
-			event("ERROR", expiredStatus)(w, r)
-			return
-		}
-		missed, now, changed := m.since(version), m.version, m.changed
-		end := m.ending()
-		m.mu.Unlock()
-		for _, c := range missed {
-			m.mu.Lock()
-			object := m.maybeCorrupt(pod(c.name, strconv.Itoa(c.version)))
-			m.mu.Unlock()
-			event(c.kind, object)(w, r)
-			version = c.version
-		}
-		if end != nil {
-			end(w, r)
-			return
-		}
-		select {
-		case <-changed:
-		case <-bookmarks.C:
-			if version <= now {
-				event("BOOKMARK", bookmark(strconv.Itoa(max(version, now))))(w, r)
-				version = max(version, now)
-			}
-		case <-over.C:
-			return
-		case <-r.Context().Done():
-		}
-	}
-}
-
-func (m *model) since(version int) []change {
-	i, _ := slices.BinarySearchFunc(m.history, version+1, func(c change, v int) int { return c.version - v })
-	return slices.Clone(m.history[i:])
-}
-
-// ending returns a random way to end the watch, or nil to keep it running.
-func (m *model) ending() act {
-	if !m.chance(40) {
-		return nil
-	}
-	ends := []act{
-		func(http.ResponseWriter, *http.Request) {},
-		reset,
+	// faultyEndings follow the last event of a watch that the model has closed.
+	faultyEndings = []act{
+		headers, reset, open,
 		event("ERROR", expiredStatus),
 		event("ERROR", status(500, "InternalError", "", "")),
 		event("ERROR", status(429, "TooManyRequests", "", `{"retryAfterSeconds":2}`)),
 		event("DELETED", `{"metadata":{"name":7}}`),
 		send(`{"type":"ADDED","object":{"metadata":{"na`),
-		open,
 	}
-	return ends[m.random.IntN(len(ends))]
+)
+
+// answer serves a request, and injects the faults that need raw responses.
+func (m *faultyServer) answer(w http.ResponseWriter, r *http.Request) {
+	m.mu.Lock()
+	m.requests[time.Now().Unix()/60]++
+	m.mu.Unlock()
+	switch query := r.URL.Query(); {
+	case m.chance(4):
+		faultyResponses[m.intN(len(faultyResponses))](w, r)
+	case query.Has("watch"):
+		m.Model.ServeHTTP(w, r)
+		if !m.healthy.Load() {
+			faultyEndings[m.intN(len(faultyEndings))](w, r)
+		}
+	case query.Has("fieldSelector") && m.chance(4): // the server ignores resourceVersionMatch
+		query.Set("resourceVersion", fmt.Sprint(m.Version()-uint64(m.intN(10))))
+		r.URL.RawQuery = query.Encode()
+		m.Model.ServeHTTP(w, r)
+	case m.chance(10):
+		send(`{"kind":"PodList","metadata":{"resourceVersion":"1"},"items":[`+pod("pod-0", "1")+`,{`)(w, r)
+	default:
+		m.Model.ServeHTTP(w, r)
+	}
+}
+
+// Request implements apiserver.Interference.
+func (m *faultyServer) Request(apiserver.Request) apiserver.Verdict {
+	if m.corrupts && m.chance(4) {
+		return apiserver.Verdict{Corrupt: apiserver.Malformed, Item: m.intN(3)}
+	}
+	return apiserver.Verdict{}
+}
+
+// Event implements apiserver.Interference.
+func (m *faultyServer) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
+	isBookmark := e.Type == "BOOKMARK"
+	switch {
+	case isBookmark && e.Object.Version() > m.Version(): // a real server sends nothing on a watch from a future resourceVersion
+		verdict.End = apiserver.StopSending
+	case isBookmark && e.Initial && m.chance(8):
+		verdict.End = apiserver.StopSending
+	case isBookmark && e.Initial && m.chance(8), !e.Initial && m.chance(80):
+		verdict.End = apiserver.Close
+	case !isBookmark && m.corrupts && m.chance(10):
+		verdict.Corrupt = apiserver.Malformed
+	}
+	return verdict
+}
+
+func number(s string) int {
+	n, _ := strconv.Atoi(s)
+	return n
 }

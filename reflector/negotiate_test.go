@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -124,7 +125,7 @@ func TestHTTP406MakesReflectorUseJSONPermanently(t *testing.T) {
 	no := fail(406, status(406, "NotAcceptable", "only the following media types are accepted: application/json", ""))
 	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{no},
-		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
+		healthyMinute(event("ERROR", expiredStatus)),
 		synced("20", quiet(1, "21")),
 		{open},
 	}, func(s *scenario) {
@@ -158,7 +159,7 @@ func TestReflectorBacksOffIfServerRejectsEveryContentType(t *testing.T) {
 			800ms failed 2, wait 1.6s
 		`)
 		if err := s.r.LastError(); err == nil || !strings.Contains(err.Error(), "only application/yaml") {
-			s.t.Errorf("LastError is %v", err)
+			s.t.Errorf("LastError is %v, want the server's message", err)
 		}
 	})
 }
@@ -179,16 +180,11 @@ func TestReflectorStopsAskingToOmitManagedFieldsIfServerRejectsOption(t *testing
 		{wire.Protobuf, 2, []string{wantEitherDrop, wantEither, wantJSON}},
 	} {
 		t.Run(fmt.Sprint(c.format, " refused ", c.refuses), func(t *testing.T) {
-			script := make([]response, 0, c.refuses+1)
-			for range c.refuses {
-				script = append(script, no)
-			}
+			script := slices.Repeat([]response{no}, c.refuses)
 			runScenario(t, Config{Format: c.format, DropManagedFields: true}, append(script, synced("9", open)), func(s *scenario) {
 				s.pass(time.Minute)
 				s.accepted(c.want...)
-				if s.r.State() != Watching {
-					s.t.Errorf("state is %v", s.r.State())
-				}
+				s.wantState(Watching)
 			})
 		})
 	}
@@ -211,9 +207,7 @@ func TestWatchResponseThatIsNeitherJSONNorProtobufIsReportedAsError(t *testing.T
 			0s failed 2, wait 1.6s
 		`)
 		const want = `watch pods: the response is neither JSON nor Kubernetes protobuf: it starts with "\n<html>login</html>\n"`
-		if err := s.r.LastError(); err == nil || err.Error() != want {
-			s.t.Errorf("LastError is %v", err)
-		}
+		s.wantLastError(want)
 		s.after(time.Minute, `
 			1.6s WATCH rv=10
 			1.6s failed 3, wait 3.2s
@@ -236,9 +230,7 @@ func TestListResponseThatIsNeitherJSONNorProtobufIsReportedAsError(t *testing.T)
 		t.Run(name, func(t *testing.T) {
 			runScenario(t, Config{PagedListOnly: true}, []response{{send(c.response)}, {list("11", "")}}, func(s *scenario) {
 				s.pass(0)
-				if err := s.r.LastError(); err == nil || err.Error() != c.want {
-					s.t.Errorf("LastError is %v\n want %v", err, c.want)
-				}
+				s.wantLastError(c.want)
 				s.after(time.Second, `
 					800ms LIST
 					800ms begin
@@ -263,7 +255,7 @@ func TestTableResponseIsRejected(t *testing.T) {
 			0s failed 1, wait 800ms
 		`)
 		if err := s.r.LastError(); err == nil || !strings.Contains(err.Error(), errTableResponse.Error()) {
-			s.t.Errorf("LastError is %v", err)
+			s.t.Errorf("LastError is %v, want %v", err, errTableResponse)
 		}
 	})
 }
@@ -279,7 +271,7 @@ func TestFormatIsDetectedFromFirstBytes(t *testing.T) {
 	} {
 		got, err := detectFormat([]byte(head))
 		if got != want || (err == nil) != (want != 0) {
-			t.Errorf("%q: format %v, error %v", head, got, err)
+			t.Errorf("detectFormat(%q) = %v, %v; want %v", head, got, err, want)
 		}
 	}
 }

@@ -18,6 +18,16 @@ func malformed(name, resourceVersion string) string {
 	return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"default","resourceVersion":%q,"labels":[]}}`, name, resourceVersion)
 }
 
+// wantOneQuarantined requires that exactly one object is quarantined, for the given reason, and returns it.
+func (s *scenario) wantOneQuarantined(reason error) Quarantined {
+	s.t.Helper()
+	got := s.r.Quarantine()
+	if len(got) != 1 || !errors.Is(got[0].Err, reason) {
+		s.t.Fatalf("Quarantine() = %+v, want one object with the error %q", got, reason)
+	}
+	return got[0]
+}
+
 // Guarantee 1: no object is skipped silently.
 // An object that the sink rejects is reported and refetched with backoff until the sink accepts it. It neither
 // blocks other events nor causes a relist.
@@ -44,18 +54,15 @@ func TestObjectIsFetchedAgainWhenSinkReturnsErrorForIt(t *testing.T) {
 			3s LIST of metadata.name=bad rv=11
 			3s refused bad
 		`)
-		want := []Quarantined{{Key: types.NamespacedName{Namespace: "default", Name: "bad"}, ResourceVersion: "10",
-			Since: s.began, Attempts: 2, Next: s.began.Add(7 * time.Second)}}
-		got := s.r.Quarantine()
-		if len(got) != 1 || !errors.Is(got[0].Err, errRefused) {
-			s.t.Fatalf("Quarantine() = %+v", got)
-		}
-		got[0].Err = nil
+		want := Quarantined{Key: types.NamespacedName{Namespace: "default", Name: "bad"}, ResourceVersion: "10",
+			Since: s.began, Attempts: 2, Next: s.began.Add(7 * time.Second)}
+		got := s.wantOneQuarantined(errRefused)
+		got.Err = nil
 		if diff := cmp.Diff(want, got); diff != "" {
-			s.t.Error(diff)
+			s.t.Errorf("the quarantined object (-want +got):\n%s", diff)
 		}
 		if got := s.r.Status(); got.Refused != 4 || got.Quarantined != 1 || got.ResourceVersion != "11" {
-			s.t.Errorf("status is %+v", got)
+			s.t.Errorf("Status() = %+v, want 4 refusals and 1 quarantined object at version 11", got)
 		}
 		s.stopRejecting()
 		s.after(2*time.Minute, `
@@ -66,7 +73,7 @@ func TestObjectIsFetchedAgainWhenSinkReturnsErrorForIt(t *testing.T) {
 			1m0s WATCH rv=12
 		`)
 		if got := s.r.Status(); got.Quarantined != 0 || len(s.r.Quarantine()) != 0 {
-			s.t.Errorf("status is %+v", got)
+			s.t.Errorf("Status() = %+v, want an empty quarantine", got)
 		}
 	})
 }
@@ -120,7 +127,7 @@ func TestEventWithoutKeyCausesRelist(t *testing.T) {
 				s.t.Helper()
 				s.pass(time.Second)
 				if got := s.r.Status(); got.Refused != 1 || got.Quarantined != 0 {
-					s.t.Errorf("status is %+v", got)
+					s.t.Errorf("Status() = %+v, want 1 refusal and an empty quarantine", got)
 				}
 				s.after(time.Minute, `
 					10s WATCHLIST rv=11
@@ -143,12 +150,7 @@ func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
 	}
 	runScenario(t, Config{SilenceTimeout: time.Hour}, script, func(s *scenario) {
 		s.pass(30 * time.Minute)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		// Expect the initial list, plus relists after 10, 20, 40, 80, 160, 320 and 640 s.
-		if got := len(s.urls); got != 8 {
-			s.t.Errorf("%d requests in half an hour", got)
-		}
+		s.wantRequests(8) // the initial list, plus relists after 10, 20, 40, 80, 160, 320 and 640 s
 	})
 }
 
@@ -209,30 +211,21 @@ func TestUnparsableListItemDoesNotDeleteCachedObject(t *testing.T) {
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // Once the sink accepts a newer watch event, the response to an in-flight refetch may be stale and is dropped.
 func TestRefetchResponseIsDiscardedAfterNewerWatchEvent(t *testing.T) {
-	late := response{pause(2 * time.Second), list("10", "", pod("bad", "10"))}
-	runScenario(t, Config{}, []response{
-		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
-		late,
-	}, func(s *scenario) {
-		s.pass(1500 * time.Millisecond)
-		s.stopRejecting()
-		s.after(10*time.Second, `
-			2s update bad@12
-			2s released bad
-		`)
-	})
-	// A stale response is also dropped if it reports the object as deleted.
-	runScenario(t, Config{}, []response{
-		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
-		{pause(2 * time.Second), list("10", "")},
-	}, func(s *scenario) {
-		s.pass(1500 * time.Millisecond)
-		s.stopRejecting()
-		s.after(10*time.Second, `
-			2s update bad@12
-			2s released bad
-		`)
-	})
+	for name, stale := range map[string]act{"an older version": list("10", "", pod("bad", "10")), "a deletion": list("10", "")} {
+		t.Run(name, func(t *testing.T) {
+			runScenario(t, Config{}, []response{
+				{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
+				{pause(2 * time.Second), stale},
+			}, func(s *scenario) {
+				s.pass(1500 * time.Millisecond)
+				s.stopRejecting()
+				s.after(10*time.Second, `
+					2s update bad@12
+					2s released bad
+				`)
+			})
+		})
+	}
 }
 
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
@@ -334,9 +327,7 @@ func TestRefetchResponseWithDifferentObjectIsDiscarded(t *testing.T) {
 		{list("10", "")},
 	}, func(s *scenario) {
 		s.pass(2 * time.Second)
-		if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongObject) {
-			s.t.Errorf("Quarantine() = %+v", got)
-		}
+		s.wantOneQuarantined(errWrongObject)
 		s.after(2*time.Second, `
 			3s LIST of metadata.name=bad rv=10
 			3s gone bad
@@ -367,9 +358,7 @@ func TestRefetchIgnoresAResponseWithTheWrongResourceVersion(t *testing.T) {
 				s.pass(500 * time.Millisecond)
 				s.stopRejecting()
 				s.pass(30 * time.Second)
-				if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongVersion) {
-					s.t.Errorf("Quarantine() = %+v", got)
-				}
+				s.wantOneQuarantined(errWrongVersion)
 				s.pass(29 * time.Second)
 				s.after(time.Second, `
 					1m0s bookmark 12
@@ -412,7 +401,7 @@ func TestRestartingWatchDoesNotResetRefetchRateLimit(t *testing.T) {
 func TestRejectedObjectsAreNotRefetchedWhileAPIServerIsDown(t *testing.T) {
 	runScenario(t, Config{}, []response{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *scenario) {
 		s.pass(0)
-		s.setDown(true)
+		s.network.SetDown(true)
 		s.after(2*time.Second, `
 			500ms failed 1, wait 800ms
 			1.3s connection refused
@@ -436,20 +425,16 @@ func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
 	runScenario(t, Config{}, append(script, synced("4000", open)), func(s *scenario) {
 		s.pass(59500 * time.Millisecond)
 		if got := s.r.Status(); got.Quarantined != maxQuarantined || got.Refused != uint64(maxQuarantined+5+59) {
-			s.t.Errorf("status is %+v", got)
+			s.t.Errorf("Status() = %+v, want a full quarantine, and a refusal for each event and each of 59 refetches", got)
 		}
-		s.mu.Lock()
-		if got := len(s.urls); got != 60 {
-			s.t.Errorf("%d requests in a minute", got)
-		}
-		s.mu.Unlock()
+		s.wantRequests(60)
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		s.mu.Lock()
 		log := strings.Join(s.lines, "\n")
 		s.mu.Unlock()
 		if !strings.Contains(log, "relisted: gap") || strings.Count(log, "released") != maxQuarantined {
-			s.t.Errorf("the log is\n%.2000s", log)
+			s.t.Errorf("want a relist that releases every object, but the log is\n%.2000s", log)
 		}
 	})
 }
@@ -501,7 +486,7 @@ func TestRejectingObjectAgainDoesNotResetItsRefetchBackoff(t *testing.T) {
 	c, _ := q.nextEntryToRefetch()
 	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 ||
 		c.ResourceVersion != "2" || q.isLatestRejection(was) || !q.isLatestRejection(c) {
-		t.Errorf("got %+v", c)
+		t.Errorf("after the second rejection the entry is %+v, want version 2 with the first one's times and attempts", c)
 	}
 	if _, ok := q.add(Refusal{}, noon); ok {
 		t.Error("a rejection without a key was quarantined")

@@ -9,23 +9,21 @@ import (
 // Guarantee 14: after an outage, the first reflector to reach the API server signals the others, which retry without finishing their backoff.
 func TestBackoffEndsEarlyWhenAnotherReflectorReachesAPIServer(t *testing.T) {
 	pulse := &Pulse{}
-	runScenario(t, Config{Pulse: pulse}, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
+	runScenario(t, Config{Pulse: pulse}, []response{healthyMinute(reset), {open}}, func(s *scenario) {
 		s.pass(30 * time.Second)
-		s.setDown(true)
+		s.network.SetDown(true)
 		s.pass(60 * time.Second)
 		s.after(9*time.Second+800*time.Millisecond, `
 			1m39.8s connection refused
 			1m39.8s failed 7, wait 15s
 		`)
-		s.setDown(false)
+		s.network.SetDown(false)
 		s.pass(3 * time.Second)
 		heard := pulse.recoverySignal()
 		pulse.Beat() // simulates another reflector reaching the server
 		s.after(0, `1m42.8s WATCH rv=15`)
 		<-heard
-		if err := s.r.LastError(); err != nil {
-			s.t.Errorf("LastError is %v", err)
-		}
+		s.wantLastError("")
 	})
 }
 
@@ -52,7 +50,7 @@ func TestSuccessfulRequestNotifiesOtherReflectorsThatServerIsBack(t *testing.T) 
 func TestFailingReflectorDoesNotHotLoopWhileOtherReflectorsSucceed(t *testing.T) {
 	pulse := &Pulse{}
 	runScenario(t, Config{Pulse: pulse}, []response{{hang}}, func(s *scenario) {
-		s.setDown(true)
+		s.network.SetDown(true)
 		dials := func() int {
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -65,9 +63,9 @@ func TestFailingReflectorDoesNotHotLoopWhileOtherReflectorsSucceed(t *testing.T)
 		s.forget()
 		// Allow six attempts while the backoff grows, then one every 15 s, plus one early retry every 30 s.
 		if got := dials(); got < 20 || got > 6+20+11 {
-			s.t.Errorf("%d attempts in five minutes", got)
+			s.t.Errorf("%d attempts in five minutes, want 20 to 37", got)
 		}
-		s.setDown(false)
+		s.network.SetDown(false)
 		s.pass(time.Minute)
 	})
 }
@@ -84,11 +82,7 @@ func TestBackoffAfter4xxOrRetryAfterContinuesWhenOtherReflectorsSucceed(t *testi
 				s.pass(time.Second)
 				pulse.Beat()
 				s.pass(3999 * time.Millisecond)
-				s.mu.Lock()
-				if len(s.urls) != 1 {
-					s.t.Errorf("%d requests", len(s.urls))
-				}
-				s.mu.Unlock()
+				s.wantRequests(1)
 				s.pass(time.Second)
 			})
 		})

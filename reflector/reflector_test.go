@@ -27,6 +27,18 @@ func synced(resourceVersion string, then ...act) response {
 	return append(response{endOfInitial(resourceVersion)}, then...)
 }
 
+// healthyMinute returns an empty streaming list, a bookmark one minute later, and then the given actions.
+func healthyMinute(then ...act) response {
+	return append(synced("9", quiet(1, "15")), then...)
+}
+
+// firstMinute is the log of a reflector whose first response is a healthyMinute.
+const firstMinute = `
+	0s WATCHLIST
+	0s begin
+	0s commit 9
+	1m0s bookmark 15`
+
 func TestInitialListAndWatchShareOneRequest(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), pause(time.Minute),
@@ -47,7 +59,7 @@ func TestInitialListAndWatchShareOneRequest(t *testing.T) {
 		`)
 		got := s.r.Status()
 		if got.State != Watching || got.ResourceVersion != "20" || got.Err != nil || !got.LastEvent.Equal(s.began.Add(time.Minute)) {
-			s.t.Errorf("status is %+v", got)
+			s.t.Errorf("Status() = %+v, want a watch at version 20 without an error, whose last event came after a minute", got)
 		}
 	})
 }
@@ -77,11 +89,7 @@ func TestCleanlyClosedWatchResumesFromLastResourceVersion(t *testing.T) {
 		{event("ADDED", pod("a", "16")), pause(time.Minute), event("MODIFIED", pod("a", "17"))},
 		{open},
 	}, func(s *scenario) {
-		s.after(3*time.Minute, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.after(3*time.Minute, firstMinute+`
 			2m0s bookmark 15
 			2m0s WATCH rv=15
 			2m0s add a@16
@@ -382,14 +390,10 @@ func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 // Here the 410 arrives as an ERROR event on an open watch.
 func TestWatchEventWith410CausesImmediateRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
+		healthyMinute(event("ERROR", expiredStatus)),
 		{event("ADDED", pod("b", "17")), endOfInitial("20"), event("ADDED", pod("c", "21")), open},
 	}, func(s *scenario) {
-		s.after(time.Minute, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.after(time.Minute, firstMinute+`
 			1m0s WATCHLIST rv=15
 			1m0s begin
 			1m0s item b@17
@@ -404,15 +408,11 @@ func TestWatchEventWith410CausesImmediateRelist(t *testing.T) {
 // Here the 410 is the HTTP response to the watch request.
 func TestHTTP410ResponseCausesImmediateRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15")),
+		healthyMinute(),
 		{fail(410, expiredStatus)},
 		synced("20", open),
 	}, func(s *scenario) {
-		s.after(time.Minute, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.after(time.Minute, firstMinute+`
 			1m0s WATCH rv=15
 			1m0s WATCHLIST rv=15
 			1m0s begin
@@ -493,18 +493,16 @@ func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 // If the server cannot serve the last observed resourceVersion, the reflector relists without one to get the
 // latest state.
 func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T) {
-	older := func(name string, code int, text string) {
+	for name, refusal := range map[string]act{
+		"expired":                                fail(410, expiredStatus),
+		"too large, as a cause":                  fail(504, tooLargeNow),
+		"too large, as a cause's message (1.17)": fail(504, status(504, "Timeout", "Timeout: Too large", `{"causes":[{"message":"Too large resource version"}]}`)),
+		"too large, as a message (1.16)": fail(504,
+			status(504, "Timeout", "Timeout: Too large resource version: 15, current: 7", `{"retryAfterSeconds":1}`)),
+	} {
 		t.Run(name, func(t *testing.T) {
-			runScenario(t, Config{}, []response{
-				synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
-				{fail(code, text)},
-				synced("7", open),
-			}, func(s *scenario) {
-				s.after(time.Minute, `
-					0s WATCHLIST
-					0s begin
-					0s commit 9
-					1m0s bookmark 15
+			runScenario(t, Config{}, []response{healthyMinute(event("ERROR", expiredStatus)), {refusal}, synced("7", open)}, func(s *scenario) {
+				s.after(time.Minute, firstMinute+`
 					1m0s WATCHLIST rv=15
 					1m0s WATCHLIST
 					1m0s begin
@@ -516,7 +514,7 @@ func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T
 	}
 	t.Run("too large, as an event", func(t *testing.T) {
 		runScenario(t, Config{}, []response{
-			synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
+			healthyMinute(event("ERROR", expiredStatus)),
 			{event("ERROR", tooLargeNow)},
 			synced("7", open),
 		}, func(s *scenario) {
@@ -533,10 +531,6 @@ func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T
 			`)
 		})
 	})
-	older("expired", 410, expiredStatus)
-	older("too large, as a cause", 504, tooLargeNow)
-	older("too large, as a cause's message (1.17)", 504, status(504, "Timeout", "Timeout: Too large", `{"causes":[{"message":"Too large resource version"}]}`))
-	older("too large, as a message (1.16)", 504, status(504, "Timeout", "Timeout: Too large resource version: 15, current: 7", `{"retryAfterSeconds":1}`))
 }
 
 // Guarantee 6: the reflector never retries in a hot loop.
@@ -545,16 +539,12 @@ func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T
 // a healthy watch resets the backoff.
 func TestReflectorBacksOffDuringOutageThenResumesWatchWithoutRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), reset),
+		healthyMinute(reset),
 		{event("ADDED", pod("a", "16")), quiet(1, "17"), reset},
 	}, func(s *scenario) {
 		time.Sleep(59 * time.Second)
-		s.setDown(true)
-		s.after(time.Minute, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.network.SetDown(true)
+		s.after(time.Minute, firstMinute+`
 			1m0s connection refused
 			1m0s failed 1, wait 800ms
 			1m0.8s connection refused
@@ -575,12 +565,10 @@ func TestReflectorBacksOffDuringOutageThenResumesWatchWithoutRelist(t *testing.T
 		if err := s.r.LastError(); err == nil {
 			s.t.Error("during the outage there is no LastError")
 		}
-		s.setDown(false)
+		s.network.SetDown(false)
 		time.Sleep(30 * time.Second)
-		if err := s.r.LastError(); err != nil {
-			s.t.Errorf("after the outage LastError is %v", err)
-		}
-		s.setDown(true)
+		s.wantLastError("")
+		s.network.SetDown(true)
 		s.after(42*time.Second, `
 			2m9.8s WATCH rv=15
 			2m9.8s add a@16
@@ -599,18 +587,18 @@ func TestReflectorBacksOffDuringOutageThenResumesWatchWithoutRelist(t *testing.T
 func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
 	var waits []time.Duration
 	cfg := Config{Trace: Trace{Failed: func(f Failure) { waits = append(waits, f.Wait) }}}
-	runScenario(t, cfg, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
+	runScenario(t, cfg, []response{healthyMinute(reset), {open}}, func(s *scenario) {
 		s.pass(59 * time.Second)
-		s.setDown(true)
+		s.network.SetDown(true)
 		s.pass(30 * time.Minute)
-		s.setDown(false)
+		s.network.SetDown(false)
 		s.pass(time.Minute)
 		if len(waits) < 100 {
-			s.t.Fatalf("%d attempts in half an hour", len(waits))
+			s.t.Fatalf("%d attempts in half an hour, want at least 100", len(waits))
 		}
 		for i, wait := range waits[5:] {
 			if wait != 15*time.Second {
-				s.t.Fatalf("pause %d is %v", i+6, wait)
+				s.t.Fatalf("pause %d is %v, want the maximum of 15s", i+6, wait)
 			}
 		}
 	})
@@ -625,7 +613,7 @@ func TestRetryAfterIsHonored(t *testing.T) {
 	}
 	runScenario(t, Config{}, []response{
 		{busy},
-		synced("9", quiet(1, "15"), event("ERROR", status(429, "TooManyRequests", "storage is (re)initializing", `{"retryAfterSeconds":20}`))),
+		healthyMinute(event("ERROR", status(429, "TooManyRequests", "storage is (re)initializing", `{"retryAfterSeconds":20}`))),
 		{busy},
 		{fail(429, status(429, "TooManyRequests", "no", `{"retryAfterSeconds":3600}`))},
 		{open},
@@ -652,15 +640,11 @@ func TestRetryAfterIsHonored(t *testing.T) {
 func TestRepeatedWatchErrorsCauseRelist(t *testing.T) {
 	trouble := response{event("ERROR", status(500, "InternalError", "etcdserver: leader changed", "")), open}
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), event("ERROR", status(500, "InternalError", "unable to decode", ""))),
+		healthyMinute(event("ERROR", status(500, "InternalError", "unable to decode", ""))),
 		trouble, trouble, {fail(503, "upstream connect error")}, trouble, trouble,
 		synced("20", open),
 	}, func(s *scenario) {
-		s.after(2*time.Minute, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.after(2*time.Minute, firstMinute+`
 			1m0s failed 1, wait 800ms
 			1m0.8s WATCH rv=15
 			1m0.8s failed 2, wait 1.6s
@@ -740,7 +724,7 @@ func TestMissingResourceIsRetriedUntilInstalled(t *testing.T) {
 	notHere := func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }
 	runScenario(t, Config{}, []response{
 		{notHere}, {notHere},
-		synced("9", quiet(1, "15")),
+		healthyMinute(),
 		{notHere}, {notHere},
 		{event("ADDED", pod("a", "30")), endOfInitial("31"), open},
 	}, func(s *scenario) {
@@ -752,11 +736,9 @@ func TestMissingResourceIsRetriedUntilInstalled(t *testing.T) {
 			800ms suspended
 			800ms failed 2, wait 1.6s
 		`)
-		if got := s.r.State(); got != Suspended {
-			s.t.Errorf("state is %v", got)
-		}
+		s.wantState(Suspended)
 		if err := s.r.LastError(); classify(err) != endNotFound {
-			s.t.Errorf("LastError is %v", err)
+			s.t.Errorf("LastError is %v, want a 404", err)
 		}
 		s.after(2*time.Minute, `
 			2.4s WATCHLIST
@@ -789,17 +771,13 @@ func TestForbiddenIsReportedByLastError(t *testing.T) {
 			800ms WATCHLIST
 			800ms failed 2, wait 1.6s
 		`)
-		if err := s.r.LastError(); err == nil || err.Error() != "watch-list pods: "+text {
-			s.t.Errorf("LastError is %v", err)
-		}
+		s.wantLastError("watch-list pods: " + text)
 		s.after(10*time.Second, `
 			2.4s WATCHLIST
 			2.4s begin
 			2.4s commit 9
 		`)
-		if err := s.r.LastError(); err != nil {
-			s.t.Errorf("LastError is %v", err)
-		}
+		s.wantLastError("")
 	})
 }
 
@@ -807,17 +785,13 @@ func TestForbiddenIsReportedByLastError(t *testing.T) {
 // A healthy idle watch still gets a bookmark every minute, so a longer silence suggests a dead connection.
 func TestIdleWatchTimesOut(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), open),
+		healthyMinute(open),
 		{event("ADDED", pod("a", "16")), open},
 		{hang},
 		{open},
 		synced("7", open),
 	}, func(s *scenario) {
-		s.after(4*time.Minute+time.Second, `
-			0s WATCHLIST
-			0s begin
-			0s commit 9
-			1m0s bookmark 15
+		s.after(4*time.Minute+time.Second, firstMinute+`
 			2m30s WATCH rv=15
 			2m30s add a@16
 			4m0s WATCH rv=16
@@ -857,7 +831,7 @@ func TestStalledListTimesOut(t *testing.T) {
 			1m30.8s WATCH rv=11
 		`)
 		if len(reasons) != 1 || !errors.Is(reasons[0], errIdleTimeout) {
-			s.t.Errorf("reasons are %v", reasons)
+			s.t.Errorf("the failures are %v, want one idle timeout", reasons)
 		}
 	})
 }
@@ -886,14 +860,10 @@ func TestTruncatedFrameIsNotDelivered(t *testing.T) {
 	for name, cut := range map[string]act{"reset": reset, "closed": func(http.ResponseWriter, *http.Request) {}} {
 		t.Run(name, func(t *testing.T) {
 			runScenario(t, Config{}, []response{
-				synced("9", quiet(1, "15"), event("ADDED", pod("a", "16")), send(`{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"b"`), cut),
+				healthyMinute(event("ADDED", pod("a", "16")), send(`{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"b"`), cut),
 				{event("ADDED", pod("b", "17")), open},
 			}, func(s *scenario) {
-				s.after(time.Minute, `
-					0s WATCHLIST
-					0s begin
-					0s commit 9
-					1m0s bookmark 15
+				s.after(time.Minute, firstMinute+`
 					1m0s add a@16
 					1m0s WATCH rv=16
 					1m0s add b@17
@@ -999,9 +969,7 @@ func TestReflectorStopsIfCancelledBetweenListAndWatch(t *testing.T) {
 			1s begin
 			1s commit 9
 		`)
-		if got := s.r.State(); got != Stopped {
-			s.t.Errorf("state is %v", got)
-		}
+		s.wantState(Stopped)
 	})
 }
 
@@ -1029,7 +997,7 @@ func TestShutdownWaitsForResyncInProgress(t *testing.T) {
 		time.Sleep(time.Minute + time.Millisecond)
 		cancel()
 		if err := <-done; err != nil || !sink.replayed {
-			t.Errorf("Run returned %v, replayed is %v", err, sink.replayed)
+			t.Errorf("Run returned %v, and Resync had returned: %t; want nil and true", err, sink.replayed)
 		}
 	})
 }
@@ -1083,14 +1051,14 @@ func TestInitialListUsesConsistentRead(t *testing.T) {
 // The reflector tries once to resume the watch, gets a 410, and relists once.
 func TestCompactionDuringOutageCausesOneRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), reset),
+		healthyMinute(reset),
 		{event("ERROR", expiredStatus)},
 		{event("ADDED", pod("a", "800")), endOfInitial("900"), open},
 	}, func(s *scenario) {
 		s.pass(59 * time.Second)
-		s.setDown(true)
+		s.network.SetDown(true)
 		s.pass(10 * time.Minute)
-		s.setDown(false)
+		s.network.SetDown(false)
 		s.after(time.Minute, `
 			11m9.8s WATCH rv=15
 			11m9.8s WATCHLIST rv=15

@@ -49,7 +49,7 @@ func TestListAndWatchRequestsCarrySelectorsAndPagingParameters(t *testing.T) {
 
 func TestStreamingRelistRequestsLastResourceVersionOrNewer(t *testing.T) {
 	runScenario(t, Config{}, []response{
-		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
+		healthyMinute(event("ERROR", expiredStatus)),
 		synced("20", open),
 	}, func(s *scenario) {
 		s.pass(time.Minute)
@@ -80,7 +80,7 @@ func TestWatchTimeoutsAreJittered(t *testing.T) {
 			low, high = min(low, seconds), max(high, seconds)
 		}
 		if low < 600 || low > 630 || high < 1170 || high >= 1200 {
-			s.t.Errorf("%d watches ask for %d to %d seconds", len(s.urls), low, high)
+			s.t.Errorf("%d watches ask for %d to %d seconds, want nearly the whole range from 600 to 1199", len(s.urls), low, high)
 		}
 	})
 }
@@ -92,7 +92,7 @@ func TestPaginatedListReusesOneConnection(t *testing.T) {
 	}, func(s *scenario) {
 		s.pass(time.Second)
 		if s.dials != 1 || len(s.urls) != 4 {
-			s.t.Errorf("%d requests over %d connections", len(s.urls), s.dials)
+			s.t.Errorf("%d requests over %d connections, want 4 over 1", len(s.urls), s.dials)
 		}
 	})
 }

@@ -71,10 +71,7 @@ func TestRunStopsPromptlyInEveryState(t *testing.T) {
 				m.cfg.ResyncPeriod = time.Hour
 				s.begin(m.cfg)
 				s.pass(5 * time.Second)
-				s.mu.Lock()
-				requests := s.active
-				s.mu.Unlock()
-				if got := s.r.State(); got != m.state || requests != m.requests {
+				if got, requests := s.r.State(), s.openRequests(); got != m.state || requests != m.requests {
 					t.Errorf("state is %v with %d requests, want %v with %d", got, requests, m.state, m.requests)
 				}
 				s.end()
@@ -108,7 +105,6 @@ func stopIn(b *testing.B, name string, m blockingPoint) time.Duration {
 	s := newScenario(b, m.script)
 	server := httptest.NewServer(s)
 	defer server.Close()
-	defer s.Close()
 	dial := new(net.Dialer).DialContext
 	if s.dialBlocks = m.dialBlocks; s.dialBlocks {
 		dial = s.dial
@@ -119,7 +115,7 @@ func stopIn(b *testing.B, name string, m blockingPoint) time.Duration {
 	defer cancel()
 	go func() { s.stopped <- s.r.Run(ctx) }()
 	if !s.reaches(m) {
-		b.Fatalf("%s: state is %v with %d requests", name, s.r.State(), s.active)
+		b.Fatalf("%s: state is %v with %d requests", name, s.r.State(), s.openRequests())
 	}
 	at := time.Now()
 	cancel()
@@ -134,10 +130,7 @@ func (s *scenario) reaches(m blockingPoint) bool {
 	const settled, timeout = 20, 5000 // milliseconds
 	lasts := 0
 	for range timeout {
-		s.mu.Lock()
-		requests := s.active
-		s.mu.Unlock()
-		if lasts++; s.r.State() != m.state || requests != m.requests {
+		if lasts++; s.r.State() != m.state || s.openRequests() != m.requests {
 			lasts = 0
 		}
 		if lasts == settled {
