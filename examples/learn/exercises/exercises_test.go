@@ -11,14 +11,22 @@ import (
 	"time"
 )
 
+// firstGoMod is the go.mod of the first module that a test created. Computing it takes a run of the go command.
+var firstGoMod string
+
 // newModule creates a learner's module in which the first chapters are solved.
 func newModule(t *testing.T, solved int) module {
 	t.Helper()
 	t.Chdir("../../..")
 	m := module{dir: filepath.Join(t.TempDir(), "my-informer"), out: t.Output()}
+	if firstGoMod != "" {
+		m.dir = t.TempDir()
+		write(t, filepath.Join(m.dir, "go.mod"), firstGoMod)
+	}
 	if err := m.create(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	firstGoMod = read(t, filepath.Join(m.dir, "go.mod"))
 	for _, c := range chapters()[:solved] {
 		write(t, filepath.Join(m.dir, c.file), read(t, filepath.Join(home, "program", c.file)))
 	}
@@ -58,13 +66,14 @@ func learn(t *testing.T, m module, wantErr error, args string, want ...string) {
 }
 
 // Chapters 1 to 5 use no later chapter, but the controller of chapters 6 to 8 calls the stubs of the later ones.
+// The solutions of chapters 1 to 5 are therefore checked in only one module.
 func TestChaptersPassWithLaterStubsAndEachStubFails(t *testing.T) {
-	for _, solved := range []int{0, 6, 7, 8} {
+	for solved, from := range map[int]int{0: 1, 6: 1, 7: firstControllerChapter, 8: firstControllerChapter} {
 		t.Run(fmt.Sprint(solved, " solved"), func(t *testing.T) {
 			binary := build(t, newModule(t, solved))
-			for _, c := range chapters() {
+			for _, c := range chapters()[from-1:] {
 				if r := mustRun(t, binary, c, 0); (r.problem == "") != (c.number <= solved) {
-					t.Errorf("chapter %d has the problem %q", c.number, r.problem)
+					t.Errorf("chapter %d has the problem %q, want one only in an unsolved chapter", c.number, r.problem)
 				}
 			}
 		})
