@@ -15,7 +15,7 @@ import (
 	"millrace/examples/learn/lab"
 )
 
-// The tutorial's final controller shares no code with the chapters, so it is tested against each chapter's failure scenario.
+// The final controller combines the chapters' stages, so it must survive each chapter's failure scenario.
 func TestFinalTutorialControllerRecoversFromEachChaptersFailure(t *testing.T) {
 	const healthy = "children [v1], condition True at generation 1"
 	deleteChild := func(ctx context.Context, l *lab.Lab) {

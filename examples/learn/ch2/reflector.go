@@ -30,15 +30,16 @@ type Reflector struct {
 // Run lists and watches until ctx is done, and starts over after an error.
 func (r Reflector) Run(ctx context.Context) {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		version, err := r.list(ctx)
+		version, err := r.List(ctx)
 		for err == nil {
-			version, err = r.watch(ctx, version)
+			version, err = r.Watch(ctx, version)
 		}
 	}, 100*time.Millisecond)
 }
 
-func (r Reflector) list(ctx context.Context) (version string, err error) {
-	list, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).Do(ctx).Get()
+// List passes one list to the store, and returns the version to watch from.
+func (r Reflector) List(ctx context.Context) (version string, err error) {
+	list, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).Timeout(time.Minute).Do(ctx).Get()
 	if err != nil {
 		return "", err
 	}
@@ -56,10 +57,10 @@ func (r Reflector) list(ctx context.Context) (version string, err error) {
 	return meta.NewAccessor().ResourceVersion(list)
 }
 
-// watch reads one watch to its end and returns the version to resume from.
-func (r Reflector) watch(ctx context.Context, version string) (string, error) {
-	w, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).
-		Param("watch", "true").Param("resourceVersion", version).Watch(ctx)
+// Watch reads one watch to its end and returns the version to resume from.
+func (r Reflector) Watch(ctx context.Context, version string) (string, error) {
+	w, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).Param("watch", "true").
+		Param("resourceVersion", version).Param("allowWatchBookmarks", "true").Param("timeoutSeconds", "300").Watch(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -70,7 +71,9 @@ func (r Reflector) watch(ctx context.Context, version string) (string, error) {
 		if !ok { // an ERROR event, such as 410 Gone
 			return "", apierrors.FromObject(event.Object)
 		}
-		r.Store.Apply(Delta{Type: types[event.Type], Object: object})
+		if event.Type != watch.Bookmark { // a bookmark has only a version
+			r.Store.Apply(Delta{Type: types[event.Type], Object: object})
+		}
 		version = object.GetResourceVersion()
 	}
 	return version, nil

@@ -1,4 +1,4 @@
-// Package ch7 runs package controller, which holds the whole program.
+// Package ch7 runs package controller, which combines the stages of the earlier chapters.
 package ch7
 
 import (

@@ -1,0 +1,100 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"millrace/examples/learn/ch2"
+	"millrace/examples/learn/ch3"
+	"millrace/examples/learn/ch5"
+)
+
+// The controller's stages are those of the earlier chapters.
+type (
+	// A Reflector lists and watches one resource.
+	Reflector = ch2.Reflector
+	// A DeltaFIFO queues keys in arrival order, each with its pending deltas.
+	DeltaFIFO = ch3.DeltaFIFO
+	// An Indexer is the cache. Its objects are shared, so readers must not modify them.
+	Indexer = ch2.Indexer
+	// A WorkQueue holds each key at most once and gives it to one worker at a time.
+	WorkQueue = ch5.Queue
+)
+
+// A Delta is the new state of an object, or its last known state if it was deleted.
+//
+// Deprecated: Use [ch2.Delta], which the stages pass.
+type Delta struct {
+	Object  metav1.Object
+	Deleted bool
+}
+
+// startInformer runs chapter 3's informer with what a real cluster needs in addition: a transform, and backoff.
+// After a change, it calls handler with the object's old state and then with its new one.
+func (c *Controller) startInformer(ctx context.Context, wg *sync.WaitGroup, resource string, handler func(metav1.Object)) *ch3.Informer {
+	informer := ch3.NewInformer(c.Client.RESTClient(), c.Namespace, resource, func(ch2.Delta) {})
+	informer.Reflector.Store = transform{informer.FIFO}
+	wg.Go(func() { c.listAndWatch(ctx, informer.Reflector) })
+	wg.Go(func() {
+		informer.FIFO.Run(ctx, func(d ch2.Delta) {
+			old := informer.Cache.Get(d.Object.GetName())
+			informer.Cache.Apply(d)
+			if old != nil {
+				handler(old) // an update may have changed the owner
+			}
+			handler(d.Object)
+		})
+	})
+	return informer
+}
+
+// listAndWatch resumes a watch that closes, and lists again after any error, including 410 Gone.
+func (c *Controller) listAndWatch(ctx context.Context, r Reflector) {
+	for delay := time.Second; ; delay = min(2*delay, 30*time.Second) {
+		version, err := r.List(ctx)
+		listed := time.Now()
+		for err == nil {
+			version, err = watchOnce(ctx, r, version)
+		}
+		if time.Since(listed) > time.Minute {
+			delay = time.Second // the watch was healthy
+		}
+		select {
+		case <-time.After(wait.Jitter(delay, 1)):
+			c.Logf("listing %s again: %v", r.Resource, err)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func watchOnce(ctx context.Context, r Reflector, from string) (version string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 6*time.Minute) // abandons a dead connection
+	defer cancel()
+	start := time.Now()
+	version, err = r.Watch(ctx, from)
+	if err == nil && version == from && time.Since(start) < time.Second {
+		return "", errors.New("the watch closed immediately") // resuming would be a hot loop
+	}
+	return version, err
+}
+
+// A transform strips what the controller never reads, before it is queued or cached.
+type transform struct{ next ch2.Store }
+
+func (t transform) Apply(d ch2.Delta) {
+	d.Object.SetManagedFields(nil)
+	t.next.Apply(d)
+}
+
+func (t transform) Replace(listed map[string]metav1.Object) {
+	for _, object := range listed {
+		object.SetManagedFields(nil)
+	}
+	t.next.Replace(listed)
+}
