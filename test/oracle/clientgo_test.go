@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// startClientGo starts a fake API server and a client-go informer that watches it.
+// startClientGo starts an API server and a client-go informer that watches it.
 func startClientGo(t *testing.T, k serverConfig, resync time.Duration) *side {
 	t.Helper()
 	s := &side{server: serve(t, k), eventRecorder: newEventRecorder()}
@@ -33,7 +33,8 @@ func startClientGo(t *testing.T, k serverConfig, resync time.Duration) *side {
 		DeleteFunc: s.onClientGoDelete,
 	})
 	must(t, err)
-	s.snapshot = func() cacheSnapshot { return k.Resource.clientGoSnapshot(t, informer.GetIndexer()) }
+	converted := fieldsMemo[any]{}
+	s.snapshot = func() cacheSnapshot { return k.Resource.clientGoSnapshot(t, informer.GetIndexer(), converted) }
 
 	ctx, cancel := context.WithCancel(quietContext(t))
 	done := make(chan struct{})
@@ -61,11 +62,11 @@ func (s *side) clientGoInformer(t *testing.T, resync time.Duration) cache.Shared
 	r := s.Resource
 	indexers := cache.Indexers{"label": r.theirLabel, "owner": theirOwners}
 	if !r.typed {
-		client, err := dynamic.NewForConfigAndClient(r.restConfig(), s.client(t))
+		client, err := dynamic.NewForConfigAndClient(r.restConfig(), s.client())
 		must(t, err)
 		return dynamicinformer.NewFilteredDynamicInformer(client, r.GroupVersionResource, "", resync, indexers, nil).Informer()
 	}
-	client, err := corev1client.NewForConfigAndClient(r.restConfig(), s.client(t))
+	client, err := corev1client.NewForConfigAndClient(r.restConfig(), s.client())
 	must(t, err)
 	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
@@ -146,11 +147,11 @@ func (s *side) onClientGoDelete(o any) {
 	s.recordEvent(keyOf(o), t)
 }
 
-func (r resource) clientGoSnapshot(t *testing.T, x cache.Indexer) cacheSnapshot {
+func (r resource) clientGoSnapshot(t *testing.T, x cache.Indexer, converted fieldsMemo[any]) cacheSnapshot {
 	t.Helper()
 	h := newCacheSnapshot()
 	for _, o := range x.List() {
-		fields := fieldsOf(t, o)
+		fields := converted.get(o, func() map[string]any { return fieldsOf(t, o) })
 		h.Objects[keyOf(o)] = fields
 		for _, f := range r.facets {
 			h.Facets[keyOf(o)] = append(h.Facets[keyOf(o)], f.String()+": "+referenceFacet(fields, f.String()))
@@ -183,7 +184,9 @@ func fieldsOf(t *testing.T, o any) map[string]any {
 	case *corev1.Pod:
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 		must(t, err)
-		fields["protobuf"] = string(marshal(o))
+		raw, err := o.Marshal()
+		must(t, err)
+		fields["protobuf"] = string(raw)
 		return fields
 	}
 	t.Fatalf("unexpected object type %T", o)

@@ -1,10 +1,8 @@
 package oracle
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
 	"testing"
 
@@ -66,17 +64,13 @@ func checkDecoded[T any](t *testing.T, versions ...*wire.Object) (updates int) {
 func recordedVersions(tb testing.TB, format wire.Format, file string) (objects [][]*wire.Object) {
 	tb.Helper()
 	var uid types.UID
-	for events := wire.NewScanner().Events(format, bytes.NewReader(unpack(tb, file))); ; {
-		event, err := events.Next()
-		if errors.Is(err, io.EOF) {
-			return objects
+	for _, o := range scanEvents(tb, format, unpack(tb, file)) {
+		if o.UID() != uid {
+			objects, uid = append(objects, nil), o.UID()
 		}
-		must(tb, err)
-		if event.Object.UID() != uid {
-			objects, uid = append(objects, nil), event.Object.UID()
-		}
-		objects[len(objects)-1] = append(objects[len(objects)-1], event.Object.Own())
+		objects[len(objects)-1] = append(objects[len(objects)-1], o)
 	}
+	return objects
 }
 
 func TestEveryRecordedUpdateIsDecodedPartiallyAndCorrectly(t *testing.T) {

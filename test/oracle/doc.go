@@ -8,7 +8,8 @@
 // A seed generates a script. Objects are created, updated, deleted, recreated, corrupted or rejected
 // by a transform. Watches end cleanly, within an event or with 410. The server restarts with or
 // without its history, continue tokens expire, and streaming lists end early. Each side has its own
-// in-memory server in a testing/synctest bubble. A failing script is shrunk step by step.
+// model API server (test/simulation/apiserver) in a testing/synctest bubble. A failing script is
+// shrunk step by step.
 //
 // The objects are arbitrary JSON, pods in protobuf or JSON, or the traffic that bench/objects
 // recorded. The seed also switches cache compression and field extraction (facets) on or off, which must not change the result.

@@ -32,7 +32,7 @@ const (
 	keepsTypeMeta exception = "typed objects keep kind and apiVersion"
 )
 
-// delivery describes how the fake servers delivered an object's last change.
+// delivery describes how the servers delivered an object's last change.
 type delivery struct {
 	ours, theirs bool   // whether Millrace (ours) and client-go (theirs) received the change as a watch event
 	rejected     string // the object's last resourceVersion, if the test made that version fail to decode or transform

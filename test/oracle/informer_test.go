@@ -6,7 +6,6 @@ import (
 	"math/rand"
 	"reflect"
 	"slices"
-	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -72,19 +71,18 @@ func (b *informerPair) caches() string {
 
 // diffWithServer returns the differences between a cache snapshot and the server's objects.
 func (s *side) diffWithServer(h cacheSnapshot) (mismatch string) {
-	s.server.mu.Lock()
-	defer s.server.mu.Unlock()
-	for _, key := range keys(s.objects) {
-		has, uid, version := s.objects[key], "", ""
-		if meta, ok := h.Objects[key]["metadata"].(map[string]any); ok {
+	objects := s.model.Objects(s.Resource.Resource)
+	for _, has := range objects {
+		uid, version := "", ""
+		if meta, ok := h.Objects[has.Key()]["metadata"].(map[string]any); ok {
 			uid, version = meta["uid"].(string), meta["resourceVersion"].(string)
 		}
-		if uid != string(has.uid) || version != strconv.Itoa(has.version) {
-			mismatch += fmt.Sprintf("the server has %s as %s@%d, the cache has %s@%s\n", key, has.uid, has.version, uid, version)
+		if uid != string(has.GetUID()) || version != has.GetResourceVersion() {
+			mismatch += fmt.Sprintf("the server has %s as %s@%d, the cache has %s@%s\n", has.Key(), has.GetUID(), has.Version(), uid, version)
 		}
 	}
-	if len(h.Objects) != len(s.objects) {
-		mismatch += fmt.Sprintf("the server has %d objects, the cache has %d\n", len(s.objects), len(h.Objects))
+	if len(h.Objects) != len(objects) {
+		mismatch += fmt.Sprintf("the server has %d objects, the cache has %d\n", len(objects), len(h.Objects))
 	}
 	return mismatch
 }
@@ -110,7 +108,7 @@ func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 // Millrace refetches such objects, and client-go does not.
 func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
 	for key := range b.ours.rejected {
-		if b.ours.rejectedVersion(key) != "" && diff("", theirs.Objects[key], ours.Objects[key]) != "" {
+		if diff("", theirs.Objects[key], ours.Objects[key]) != "" {
 			b.used[rejectedIsRefetched]++
 			ours.forget(key)
 			theirs.forget(key)
@@ -143,7 +141,7 @@ func (b *informerPair) events() (mismatch string) {
 		if o.same(th) {
 			continue
 		}
-		x, excused := matchException(o, th, delivery{b.ours.sentAsEvent(key), b.theirs.sentAsEvent(key), b.ours.rejectedVersion(key)})
+		x, excused := matchException(o, th, delivery{b.ours.sentAsEvent(key), b.theirs.sentAsEvent(key), b.ours.rejected[key]})
 		if !excused {
 			mismatch += fmt.Sprintf("the last event about %s: client-go's is %v, ours %v\n", key, th, o)
 			continue
@@ -211,14 +209,18 @@ func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *
 	t.Errorf("%s\nScript:\n%v", mismatch, s)
 }
 
-func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
+// checkSeeds checks the scripts that the first seeds generate, and that they trigger every kind of server response.
+func checkSeeds(t *testing.T, seeds uint64, generate func(seed uint64) script, compare func(*informerPair) string) {
+	t.Helper()
 	r := newCoverage()
-	for seed := range uint64(isolatedFaultSeeds) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			checkScript(t, isolatedFaults(seed), (*informerPair).cachesAndEvents, r)
-		})
+	for seed := range seeds {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { checkScript(t, generate(seed), compare, r) })
 	}
 	r.requireAllResponses(t)
+}
+
+func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
+	checkSeeds(t, isolatedFaultSeeds, isolatedFaults, (*informerPair).cachesAndEvents)
 }
 
 // requireAllResponses checks the coverage of the random scenarios. Together they must trigger every kind of server response,
@@ -247,13 +249,7 @@ func (r *coverage) requireAllResponses(t *testing.T) {
 }
 
 func TestFinalCacheMatchesClientGoAfterContinuousFaults(t *testing.T) {
-	r := newCoverage()
-	for seed := range uint64(continuousFaultSeeds) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			checkScript(t, continuousFaults(seed), (*informerPair).cachesAndTheirOwnEvents, r)
-		})
-	}
-	r.requireAllResponses(t)
+	checkSeeds(t, continuousFaultSeeds, continuousFaults, (*informerPair).cachesAndTheirOwnEvents)
 }
 
 // cachesAndTheirOwnEvents compares Millrace's cache with client-go's, and checks that each informer's events agree with its cache.
@@ -269,7 +265,7 @@ func prefix(with, text string) string {
 }
 
 func TestCacheMatchesClientGoOnRecordedTraffic(t *testing.T) {
-	for _, of := range []resource{recordedPods(t), recordedPodsInJSON(t), recordedRuns(t)} {
+	for _, of := range recordedResources(t) {
 		t.Run(of.name, func(t *testing.T) {
 			r := newCoverage()
 			for seed := range uint64(replaySeeds) {

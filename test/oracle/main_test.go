@@ -7,6 +7,7 @@ import (
 	"flag"
 	"io"
 	"os"
+	"runtime/debug"
 	"testing"
 
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -26,6 +27,7 @@ func TestMain(m *testing.M) {
 	_ = flag.Set("rapid.checks", "5000")
 	_ = flag.Set("rapid.seed", "1")
 	_ = flag.Set("rapid.nofailfile", "true")
+	debug.SetGCPercent(400) // the scripts make much garbage and keep little
 	os.Exit(m.Run())
 }
 

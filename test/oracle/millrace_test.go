@@ -27,7 +27,7 @@ import (
 // packAfter is short enough that every cached object is compressed during a one-second pause in the script.
 const packAfter = 400 * time.Millisecond
 
-// startMillrace starts a fake API server and a Millrace informer pipeline that watches it.
+// startMillrace starts an API server and a Millrace informer pipeline that watches it.
 func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	t.Helper()
 	s := &side{server: serve(t, sc.server), eventRecorder: newEventRecorder()}
@@ -57,7 +57,8 @@ func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	if packer != nil {
 		stages = append(stages, packer.Run)
 	}
-	s.snapshot = func() cacheSnapshot { return r.millraceSnapshot(t, x, label, owner, sc.ours) }
+	decoded := fieldsMemo[string]{}
+	s.snapshot = func() cacheSnapshot { return r.millraceSnapshot(t, x, label, owner, sc.ours, decoded) }
 	stop := runAll(t, stages)
 	s.stop = func() {
 		stop()
@@ -90,7 +91,7 @@ func (s *side) refuseOnce(o *wire.Object) (*wire.Object, error) {
 	return o, nil
 }
 
-func (s *side) ourClient(t *testing.T) rest.Interface {
+func (s *server) ourClient(t *testing.T) rest.Interface {
 	t.Helper()
 	gv := s.Resource.GroupVersion()
 	scheme := runtime.NewScheme()
@@ -103,7 +104,7 @@ func (s *side) ourClient(t *testing.T) rest.Interface {
 	}
 	cfg.GroupVersion = &gv
 	cfg.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
-	client, err := rest.RESTClientForConfigAndClient(cfg, s.client(t))
+	client, err := rest.RESTClientForConfigAndClient(cfg, s.client())
 	must(t, err)
 	return client
 }
@@ -120,11 +121,13 @@ func (s *side) onMillraceChange(c indexer.Change) {
 	})
 }
 
-func (r resource) millraceSnapshot(t *testing.T, x *indexer.Indexer, label *indexer.Index[string], owner *indexer.Index[types.UID], with extras) cacheSnapshot {
+func (r resource) millraceSnapshot(t *testing.T, x *indexer.Indexer, label *indexer.Index[string], owner *indexer.Index[types.UID],
+	with extras, decoded fieldsMemo[string],
+) cacheSnapshot {
 	t.Helper()
 	h := newCacheSnapshot()
 	for _, o := range x.Objects("") {
-		h.Objects[o.Key()] = r.decodeFields(t, o)
+		h.Objects[o.Key()] = decoded.get(string(o.Bytes()), func() map[string]any { return r.decodeFields(t, o) })
 		for _, f := range r.facets {
 			h.Facets[o.Key()] = append(h.Facets[o.Key()], f.String()+": "+ourFacet(o, f, h.Objects[o.Key()], with))
 		}

@@ -1,10 +1,8 @@
 package oracle
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,20 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// object is one version of an object on the fake server.
-type object struct {
-	key     types.NamespacedName
-	uid     types.UID
-	version int
-	item    []byte // encoded as a list item
-}
-
-// newObject generates an object with pseudo-random fields. It is deterministic, so both servers generate the same
-// object.
-func (r resource) newObject(key types.NamespacedName, uid types.UID, version int) object {
-	random := rand.New(rand.NewPCG(uint64(version), uint64(len(uid))))
+// newObject generates an object whose fields depend only on the seed, so both servers generate the same object.
+func (r resource) newObject(key types.NamespacedName, seed uint64) any {
+	random := rand.New(rand.NewPCG(seed, 1))
 	meta := metav1.ObjectMeta{
-		Namespace: key.Namespace, Name: key.Name, UID: uid, ResourceVersion: strconv.Itoa(version), Generation: int64(version),
+		Namespace: key.Namespace, Name: key.Name, Generation: int64(seed),
 		CreationTimestamp: metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)),
 		Labels:            map[string]string{"colour": colours[random.IntN(3)], "managedFields": "a trap"},
 		Annotations:       someAnnotations(random),
@@ -40,26 +29,9 @@ func (r resource) newObject(key types.NamespacedName, uid types.UID, version int
 		meta.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Any", Name: "o", UID: of}}
 	}
 	if r.typed {
-		return object{key, uid, version, r.encode(somePod(random, meta))}
+		return somePod(random, meta)
 	}
-	fields := map[string]any{"metadata": meta, "spec": someValue(random, 3), "status": someValue(random, 2)}
-	return object{key, uid, version, mustMarshal(fields)}
-}
-
-// encode encodes a pod as a list item.
-func (r resource) encode(pod *corev1.Pod) []byte {
-	if r.protobuf() {
-		return marshal(pod)
-	}
-	return mustMarshal(pod)
-}
-
-func mustMarshal(v any) []byte {
-	raw, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	return raw
+	return map[string]any{"metadata": meta, "spec": someValue(random, 3), "status": someValue(random, 2)}
 }
 
 func someAnnotations(r *rand.Rand) map[string]string {

@@ -23,17 +23,17 @@ type extras struct {
 	Facets bool // extract selected fields from raw objects without decoding them
 }
 
-// serverConfig sets a fake server's resource and features.
+// serverConfig sets a server's resource and features.
 type serverConfig struct {
 	behaviour
 
 	Resource resource
 }
 
-// behaviour sets a fake server's initial size and optional API features.
+// behaviour sets a server's initial size and optional API features.
 type behaviour struct {
 	InitialObjects int  // number of objects before the first request
-	PageCap        int  // maximum items per page, regardless of the requested limit; 0 disables pagination
+	PageCap        int  // maximum items per page, regardless of the requested limit; 0 means 500
 	WatchList      bool // support streaming lists
 	Bookmarks      bool // send a bookmark every minute
 }
@@ -147,7 +147,7 @@ func replayGenerator(seed uint64, r resource) *generator {
 	a := newGenerator(seed)
 	a.server.Resource = r
 	a.server.InitialObjects, a.server.PageCap = a.IntN(200), 10*a.IntN(4)
-	a.left = len(r.recording.changes) - a.server.InitialObjects
+	a.left = len(r.recording) - a.server.InitialObjects
 	return a
 }
 
@@ -174,8 +174,8 @@ func (a *generator) changes(n int) {
 func (a *generator) replayChanges(n int) {
 	if a.left <= 0 {
 		for range n {
-			changes := a.server.Resource.recording.changes
-			a.steps = append(a.steps, step{do: remove, key: changes[a.IntN(len(changes))].key})
+			changes := a.server.Resource.recording
+			a.steps = append(a.steps, step{do: remove, key: changes[a.IntN(len(changes))].Key()})
 		}
 		return
 	}

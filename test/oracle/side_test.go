@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// side is one informer under comparison, with its own fake server.
+// side is one informer under comparison, with its own server.
 type side struct {
 	*server
 	*eventRecorder
@@ -32,6 +32,18 @@ func newCacheSnapshot() cacheSnapshot {
 	return cacheSnapshot{map[types.NamespacedName]map[string]any{}, map[string][]string{}, map[types.NamespacedName][]string{}}
 }
 
+// A fieldsMemo holds the fields of the objects in earlier snapshots, because most objects are unchanged in the next one.
+// The key is client-go's immutable object, or the bytes that Millrace's cache returns.
+type fieldsMemo[K comparable] map[K]map[string]any
+
+// get returns a copy of an object's top-level fields, and calls decode only for a new key.
+func (m fieldsMemo[K]) get(key K, decode func() map[string]any) map[string]any {
+	if m[key] == nil {
+		m[key] = decode()
+	}
+	return maps.Clone(m[key])
+}
+
 // forget removes an object from the snapshot.
 func (h cacheSnapshot) forget(key types.NamespacedName) {
 	delete(h.Objects, key)
@@ -47,9 +59,9 @@ func (r resource) owners() []types.UID {
 		return []types.UID{"owner-0", "owner-1", "nobody"}
 	}
 	var all []types.UID
-	for _, c := range r.recording.changes[:min(9, len(r.recording.changes))] {
-		for _, o := range r.metaOf(c.item).OwnerReferences {
-			all = append(all, o.UID)
+	for _, o := range r.recording[:min(9, len(r.recording))] {
+		for _, owner := range o.GetOwnerReferences() {
+			all = append(all, owner.UID)
 		}
 	}
 	return all
