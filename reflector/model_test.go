@@ -291,9 +291,9 @@ func (m *faultyServer) Event(e apiserver.Event) (verdict apiserver.EventVerdict)
 	switch {
 	case isBookmark && e.Object.Version() > m.Version(): // a real server sends nothing on a watch from a future resourceVersion
 		verdict.End = apiserver.StopSending
-	case isBookmark && e.Initial && m.chance(8):
-		verdict.End = apiserver.StopSending
-	case isBookmark && e.Initial && m.chance(8), !e.Initial && m.chance(80):
+	case isBookmark && e.Initial && m.chance(4):
+		verdict.End = []apiserver.WatchEnd{apiserver.Close, apiserver.StopSending}[m.intN(2)]
+	case !e.Initial && m.chance(80):
 		verdict.End = apiserver.Close
 	case !isBookmark && m.corrupts && m.chance(10):
 		verdict.Corrupt = apiserver.Malformed

@@ -494,9 +494,10 @@ func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 // latest state.
 func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T) {
 	for name, refusal := range map[string]act{
-		"expired":                                fail(410, expiredStatus),
-		"too large, as a cause":                  fail(504, tooLargeNow),
-		"too large, as a cause's message (1.17)": fail(504, status(504, "Timeout", "Timeout: Too large", `{"causes":[{"message":"Too large resource version"}]}`)),
+		"expired":               fail(410, expiredStatus),
+		"too large, as a cause": fail(504, tooLargeNow),
+		"too large, as a cause's message (1.17)": fail(504,
+			status(504, "Timeout", "Timeout: Too large", `{"causes":[{"message":"Too large resource version"}]}`)),
 		"too large, as a message (1.16)": fail(504,
 			status(504, "Timeout", "Timeout: Too large resource version: 15, current: 7", `{"retryAfterSeconds":1}`)),
 	} {

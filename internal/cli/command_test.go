@@ -194,7 +194,8 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	t.Chdir(t.TempDir())
 	must(t, os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600))
 	server, kubeconfig := startCluster(t, apiserver.Config{})
-	server.Apply("configmaps/tekton-pipelines/feature-flags", `data: {keep-pod-on-cancel: "true", enable-concise-resolver-syntax: "true", enable-magic: "true"}`)
+	server.Apply("configmaps/tekton-pipelines/feature-flags",
+		`data: {keep-pod-on-cancel: "true", enable-concise-resolver-syntax: "true", enable-magic: "true"}`)
 	server.Apply("configmaps/tekton-pipelines/config-defaults",
 		`data: {default-timeout-minutes: 1h, default-pod-template: "nodeSelector: {disk: ssd}\nhostNetwork: true\n"}`)
 	env := map[string]string{"KUBECONFIG": kubeconfig, "RESYNC_PERIOD": "1h"}
