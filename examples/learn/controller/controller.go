@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/examples/learn/ch2"
 	"millrace/examples/learn/ch3"
 	"millrace/examples/learn/ch5"
 )
@@ -32,7 +33,7 @@ type Controller struct {
 	Client         typedv1.CoreV1Interface
 	Namespace      string
 	Logf           func(format string, args ...any)
-	pods, children *Indexer
+	pods, children *ch2.Indexer
 }
 
 // Run connects the stages and runs them until ctx is done.

@@ -11,28 +11,7 @@ import (
 
 	"millrace/examples/learn/ch2"
 	"millrace/examples/learn/ch3"
-	"millrace/examples/learn/ch5"
 )
-
-// The controller's stages are those of the earlier chapters.
-type (
-	// A Reflector lists and watches one resource.
-	Reflector = ch2.Reflector
-	// A DeltaFIFO queues keys in arrival order, each with its pending deltas.
-	DeltaFIFO = ch3.DeltaFIFO
-	// An Indexer is the cache. Its objects are shared, so readers must not modify them.
-	Indexer = ch2.Indexer
-	// A WorkQueue holds each key at most once and gives it to one worker at a time.
-	WorkQueue = ch5.Queue
-)
-
-// A Delta is the new state of an object, or its last known state if it was deleted.
-//
-// Deprecated: Use [ch2.Delta], which the stages pass.
-type Delta struct {
-	Object  metav1.Object
-	Deleted bool
-}
 
 // startInformer runs chapter 3's informer with what a real cluster needs in addition: a transform, and backoff.
 // After a change, it calls handler with the object's old state and then with its new one.
@@ -54,7 +33,7 @@ func (c *Controller) startInformer(ctx context.Context, wg *sync.WaitGroup, reso
 }
 
 // listAndWatch resumes a watch that closes, and lists again after any error, including 410 Gone.
-func (c *Controller) listAndWatch(ctx context.Context, r Reflector) {
+func (c *Controller) listAndWatch(ctx context.Context, r ch2.Reflector) {
 	for delay := time.Second; ; delay = min(2*delay, 30*time.Second) {
 		version, err := r.List(ctx)
 		listed := time.Now()
@@ -73,7 +52,7 @@ func (c *Controller) listAndWatch(ctx context.Context, r Reflector) {
 	}
 }
 
-func watchOnce(ctx context.Context, r Reflector, from string) (version string, err error) {
+func watchOnce(ctx context.Context, r ch2.Reflector, from string) (version string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 6*time.Minute) // abandons a dead connection
 	defer cancel()
 	start := time.Now()
