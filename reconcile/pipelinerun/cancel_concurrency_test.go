@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/test/util/reconciletest"
 )
 
 var errClientPanics = errors.New("the client panics")
@@ -44,7 +45,7 @@ func (slowCancels) CreateRequest(context.Context, *crds.ResolutionRequest) error
 }
 
 type writeCountingGate struct {
-	gate
+	reconciletest.Gate
 
 	writes int
 }
@@ -75,12 +76,12 @@ func TestCancelsAreConcurrentAndPrecedeTheNextAction(t *testing.T) {
 			p.Actions = append(p.Actions, planner.CreateRequest{Request: &crds.ResolutionRequest{}})
 			o := &observation{Observation: planner.Observation{Run: &crds.PipelineRun{}}}
 			o.Run.Status.Annotations = map[string]string{crds.StatusFailedFirst: c.failedFirst}
-			g, start, outcome := &writeCountingGate{}, time.Now(), ""
+			g, start, outcome := &writeCountingGate{Gate: reconciletest.Gate{}}, time.Now(), ""
 			defer func() {
 				if v := recover(); v != nil {
 					outcome, _, _ = strings.Cut(fmt.Sprint(v), "\n")
 				}
-				if got := fmt.Sprintf("%v, %d writes, doubt %v: %s", time.Since(start), g.writes, g.doubt, outcome); got != c.want {
+				if got := fmt.Sprintf("%v, %d writes, doubt %v: %s", time.Since(start), g.writes, g.InDoubt(runKey), outcome); got != c.want {
 					t.Errorf("%s: got %q, want %q", name, got, c.want)
 				}
 			}()

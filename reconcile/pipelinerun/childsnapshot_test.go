@@ -10,25 +10,24 @@ import (
 )
 
 func TestIncrementallyUpdatedListOfChildRunsMatchesARebuiltList(t *testing.T) {
-	s := newServer(t)
+	h := newHarness(t)
+	taskRuns := h.caches.Children[0]
 	random := rand.New(rand.NewPCG(1, 2))
 	var seen childSnapshot
 	for round := range 300 {
 		for range random.IntN(3) {
 			name := fmt.Sprintf("run-%d", random.IntN(12))
 			switch {
-			case s.Objects[crds.ResourceTaskRuns][name] == nil:
-				s.Insert(crds.ResourceTaskRuns, name,
-					fmt.Appendf(nil, `{"kind":"TaskRun","metadata":{"name":%q,`+
-						`"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"u-run"}]}}`, name))
+			case h.Object(crds.KindTaskRun, name) == nil:
+				h.Do("apply\n{kind: TaskRun, metadata: {name: " + name + ", ownerReferences: [{controller: true, kind: PipelineRun, name: run, uid: u-run}]}}")
 			case random.IntN(3) == 0:
-				s.Remove(crds.ResourceTaskRuns, name)
+				h.Remove(crds.KindTaskRun, name)
 			default:
-				s.patch(crds.ResourceTaskRuns, name, fmt.Sprintf(`{"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"r%d"}]}}`, round))
+				h.Do(fmt.Sprintf("patch taskrun %s\nstatus: {conditions: [{type: Succeeded, status: Unknown, reason: r%d}]}", name, round))
 			}
 		}
-		seen = must(s.ofTask.snapshot("u-run", seen))
-		if fresh := must(s.ofTask.snapshot("u-run", childSnapshot{})); !reflect.DeepEqual(seen.children, fresh.children) {
+		seen = must(taskRuns.snapshot("u-run", seen))
+		if fresh := must(taskRuns.snapshot("u-run", childSnapshot{})); !reflect.DeepEqual(seen.children, fresh.children) {
 			t.Fatalf("round %d: %+v, want %+v", round, seen.children, fresh.children)
 		}
 	}

@@ -171,7 +171,10 @@ func (h *harness) doRemote(c transcript.Command) error {
 }
 
 func (h *harness) fetch(_ context.Context, q resolution.Query) ([]byte, resolution.Outcome, error) {
-	r := h.remotes[q.Ref.Params[0].Value.StringVal]
+	var r remote
+	if len(q.Ref.Params) > 0 {
+		r = h.remotes[q.Ref.Params[0].Value.StringVal]
+	}
 	switch {
 	case r.pending:
 		return nil, resolution.Outcome{Pending: true}, nil

@@ -6,7 +6,8 @@
 //	                        └─── lookups ───┘
 //
 // This package observes and acts. Planning is in the packages under internal, none of which
-// can import a client. The golden files in testdata/plans are its specification.
+// can import a client. The golden files in testdata/plans are its specification. The other
+// folders of testdata hold transcripts, which test the whole reconciler.
 //
 //	planner    an observation ──▶ a Plan
 //	check      validation before the start

@@ -44,6 +44,14 @@ type settings struct {
 	WithoutPins       bool            // remote definitions are not stored, as in earlier releases
 }
 
+// runKey is the key of the run that runOfTasks returns.
+var runKey = reconciletest.Key("run")
+
+// runOfTasks returns the YAML of a PipelineRun. tasks is the indented list under spec.pipelineSpec.tasks.
+func runOfTasks(annotations, tasks string) string {
+	return "kind: PipelineRun\nmetadata: {name: run, annotations: {" + annotations + "}}\nspec:\n  pipelineSpec:\n    tasks:\n" + tasks
+}
+
 // newHarness returns a harness whose cluster has the objects in the YAML documents.
 func newHarness(tb testing.TB, documents ...string) *harness {
 	tb.Helper()
@@ -93,7 +101,8 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 		Trace: Trace{
 			Planned: func(types.NamespacedName, Plan) { h.Showf("plans", "compute a plan") },
 			Done: func(d Done) {
-				h.Showf("done", "report that %s completed after %s: Succeeded=%s, reason %s", d.Key, d.Duration, d.Status, d.Reason)
+				h.Showf("done", "report that %s, of the Pipeline %q, completed after %s: Succeeded=%s, reason %s",
+					d.Key, d.Pipeline, d.Duration, d.Status, d.Reason)
 			},
 		},
 	}

@@ -95,3 +95,41 @@ func TestMatrixOverTheMemoryBudgetIsRejected(t *testing.T) {
 		}
 	}
 }
+
+// The test counts allocations instead of time, so load on the machine does not affect it.
+func TestPlanningAllocationsGrowLinearlyWithTaskCount(t *testing.T) {
+	work := map[int]float64{}
+	for _, n := range []int{500, 2000} {
+		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: shapes["chain"](n)}}}
+		run.Name = "run"
+		work[n] = testing.AllocsPerRun(2, func() { plan(planner.Observation{Run: run}, time.Unix(1, 0), Config{}) })
+	}
+	if work[2000] > 5*work[500] {
+		t.Errorf("four times the tasks took %.0f allocations instead of %.0f", work[2000], work[500])
+	}
+}
+
+func TestHugeResultInAMatrixCreatesNoChild(t *testing.T) {
+	h := newHarness(t, runOfTasks("", `
+    - {name: a, taskSpec: {results: [{name: list, type: array}], steps: [{image: x}]}}
+    - {name: b, matrix: {params: [{name: p, value: "$(tasks.a.results.list[*])"}]}, taskSpec: {steps: [{image: x}]}}`))
+	h.Do("reconcile")
+	h.Do("complete taskrun run-a\nresults: [{name: list, value: " + text(slices.Repeat([]string{"v"}, 10_000)) + "}]")
+	h.wantOutput("reconcile", `pipelinerun run has failed (InvalidMatrixParameterTypes): [User error] `+
+		`expected 0 <= combinations of the matrix of pipelineTask "b" <= 256; use fewer values or raise default-max-matrix-combinations-count`)
+}
+
+// Embedded pipelines have no names for cycle detection to compare, so only the depth limit applies to them.
+func TestNestingDepthIsLimited(t *testing.T) {
+	for depth, want := range map[int]corev1.ConditionStatus{check.MaxNesting: corev1.ConditionUnknown, check.MaxNesting + 1: corev1.ConditionFalse} {
+		task := "{name: t, taskSpec: {steps: [{image: x}]}}"
+		for range depth {
+			task = "{name: a, pipelineSpec: {tasks: [" + task + "]}}"
+		}
+		h := newHarness(t, runOfTasks("", "    - "+task))
+		h.Do("reconcile")
+		if got, runs := h.pipelineRun("run").Succeeded(), len(h.Names(crds.KindPipelineRun)); got.Status != want || runs != depth+1 {
+			t.Errorf("%d levels deep: got %d runs and the condition %+v, want %d runs and the status %s", depth, runs, got, depth+1, want)
+		}
+	}
+}

@@ -1,13 +1,10 @@
 package pipelinerun
 
 import (
-	"encoding/json"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"millrace/crds"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
@@ -48,19 +45,6 @@ func TestTimeoutsAreDefaultedAndPassedToChildren(t *testing.T) {
 				t.Errorf("%s: %s gets %s, want %s", c.given, name, got, want)
 			}
 		}
-	}
-}
-
-// The API server's clock is an hour ahead. The timeout must follow the controller's clock, not creationTimestamp.
-func TestTimeoutIgnoresServerClockSkew(t *testing.T) {
-	run := parse(t, "metadata: {name: run}\nspec:\n  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}\n  timeouts: {pipeline: 5s}")
-	w := newWorld(t, run)
-	w.run.CreationTimestamp.Time = w.now.Add(time.Hour)
-	w.reconcile()
-	w.now = w.now.Add(6 * time.Second)
-	w.reconcile()
-	if got := w.cancelled["run-a"]; got == "" {
-		t.Errorf("the run started at %s and timed out, but cancelled %v; want run-a", w.run.Status.StartTime, w.cancelled)
 	}
 }
 
@@ -106,79 +90,4 @@ spec:
 			}
 		})
 	}
-}
-
-// A custom task's controller times out each attempt. Cancelling the CustomRun would
-// discard the remaining retries.
-func TestCustomTaskTimeoutIsPerAttempt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t,
-			pipelineOfOne("outer", "{name: nap, timeout: 4s, retries: 3, taskRef: {apiVersion: wait.testing.tekton.dev/v1beta1, kind: Wait}}"), outerRun)
-		c.settleAll()
-		for attempt := range 4 {
-			c.patch(crds.ResourceCustomRuns, "run-nap", fmt.Sprintf(`{"status":{"startTime":%q}}`, time.Now().Format(time.RFC3339)))
-			time.Sleep(5 * time.Second)
-			c.settleAll()
-			var run crds.CustomRun
-			mustSucceed(json.Unmarshal(c.Objects[crds.ResourceCustomRuns]["run-nap"], &run))
-			if run.Spec.Status != "" || run.Spec.Retries != 3 || run.Spec.Timeout.Duration != 4*time.Second || c.run().IsDone() {
-				t.Fatalf("attempt %d: spec %s", attempt, text(run.Spec))
-			}
-		}
-		c.patch(crds.ResourceCustomRuns, "run-nap", `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"TimedOut"}]}}`)
-		c.settleAll()
-		if got := c.run().Succeeded().Reason; got != "Failed" {
-			t.Errorf("reason %s, want Failed", got)
-		}
-	})
-}
-
-func TestTimedOutRunPublishesResults(t *testing.T) {
-	w := newWorld(t, parse(t, `
-metadata: {name: run}
-spec:
-  timeouts: {tasks: 1m}
-  pipelineSpec:
-    results: [{name: out, value: $(tasks.a.results.r)}]
-    tasks:
-    - {name: a, taskSpec: {results: [{name: r}], steps: [{image: x}]}}
-    - {name: b, taskRef: {apiVersion: example.dev/v1, kind: Unanswered}}
-    - {name: c, runAfter: [b], taskSpec: {steps: [{image: x}]}}
-`))
-	w.reconcile()
-	w.end("run-a", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewString("one")})
-	w.now = w.now.Add(time.Minute)
-	w.reconcile()
-	status := w.run.Status
-	if w.run.Succeeded().Reason != "PipelineRunTimeout" || text(status.Results) != `[{"name":"out","value":"one"}]` || len(status.SkippedTasks) > 0 {
-		t.Errorf("got %s", text(status))
-	}
-}
-
-func TestTasksTimeoutDoesNotExpireWhileOnlyFinallyTasksRun(t *testing.T) {
-	for _, timeouts := range []string{"{pipeline: 10m, tasks: 1m}", "{pipeline: 10m, finally: 9m}"} {
-		w := newWorld(t, parse(t, controlledRun("", `timeouts: `+timeouts+`, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
-		w.reconcile()
-		w.end("run-a", "Succeeded")
-		w.reconcile()
-		w.now = w.now.Add(5 * time.Minute)
-		w.run.Status.Conditions[0].Reason = string(crds.PipelineRunReasonTimeoutRunningFinally) // version 0.3.0 stored this reason
-		w.reconcile()
-		w.wantCondition("Unknown Running: Tasks Completed: 1 (Failed: 0, Cancelled 0), Incomplete: 1, Skipped: 0")
-		w.end("run-f", "Succeeded")
-		w.reconcile()
-		w.wantCondition("True Succeeded: Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0")
-	}
-}
-
-func TestRunTimesOutEvenIfATaskSucceedsAfterTheTasksTimeout(t *testing.T) {
-	w := newWorld(t, parse(t, controlledRun("", `timeouts: {tasks: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
-	w.reconcile()
-	w.now = w.now.Add(time.Minute)
-	for _, child := range []string{"run-a", "run-f"} {
-		w.reconcile()
-		w.end(child, "Succeeded")
-	}
-	w.reconcile()
-	w.wantCondition(`False PipelineRunTimeout: PipelineRun "run" failed due to tasks failed to finish within "1m0s"`)
 }

@@ -1,113 +1,85 @@
 package pipelinerun
 
 import (
-	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/crds"
-	"millrace/test/util/fakeapi"
+	"millrace/test/util/reconciletest"
 	"millrace/wire"
 )
 
-// Guarantee 4: a deleted child is not recreated.
-func TestChildDeletedBeforeTheStatusListsItIsNotRecreated(t *testing.T) {
-	c := newCluster(t, oneTask)
-	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
-	c.settle(func() { c.Remove(crds.ResourceTaskRuns, "run-a") })
-	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.created, got)
-	}
-	if left := c.runRecord().unrecorded; len(left) > 0 {
-		t.Errorf("still remembered: %v", left)
-	}
+// deleteUnrecordedChild reconciles a run of one task with a fault that keeps the status from listing the child.
+// It then deletes the child, and returns it as a watch event would carry it.
+func deleteUnrecordedChild(t *testing.T, fault string) (*harness, *wire.Object) {
+	t.Helper()
+	h := newHarness(t, runOfTasks("", "    - {name: a, taskSpec: {steps: [{image: x}]}}"))
+	h.Do(fault)
+	h.Do("reconcile once")
+	child := must(wire.NewScanner().Scan(wire.JSON, h.Object(crds.KindTaskRun, "run-a")))
+	h.Do("delete taskrun run-a")
+	return h, child
 }
 
+const (
+	loseSecondStatusWrite = "fail next patch pipelinerun/status skip=1 error=lost-request"
+	failsWithoutACreate   = `pipelinerun run has failed (Failed): Tasks Completed: 1 (Failed: 1, Cancelled 0), Skipped: 0; ` +
+		`TaskRun "run-a" was deleted before the PipelineRun completed`
+)
+
+// Guarantee 4: a deleted child is not recreated.
 func TestChildSeenByTheWatchIsNotRecreatedAfterALostCreateResponse(t *testing.T) {
-	c := newCluster(t, oneTask)
-	c.Faults[2] = fakeapi.LostReply // drops the response to the TaskRun create
-	c.settle(func() {
-		c.rec.ChildSeen(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
-		c.Remove(crds.ResourceTaskRuns, "run-a")
-	})
-	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.created, got)
-	}
+	h, child := deleteUnrecordedChild(t, "fail next create taskrun error=lost-response")
+	h.reconciler().ChildSeen(crds.KindTaskRun, child)
+	h.wantOutput("reconcile", failsWithoutACreate)
 }
 
 func TestNewControllerDoesNotRecreateAChildWhoseDeletionItObserved(t *testing.T) {
-	c := newCluster(t, oneTask)
-	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
-	c.settle(func() {
-		c.restart()
-		NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
-		c.Remove(crds.ResourceTaskRuns, "run-a")
-	})
-	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.created, got)
+	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	h.Restart()
+	NewDeletedChildren(h.reconciler()).Record(crds.KindTaskRun, child)
+	h.wantOutput("reconcile", failsWithoutACreate)
+}
+
+// duringRequest calls event while the n-th request from now is in flight.
+func (h *harness) duringRequest(n int, event func()) {
+	h.Respond = func(r *reconciletest.Request) ([]byte, error) {
+		if n--; n == 0 {
+			event()
+		}
+		return h.Serve(r)
 	}
 }
 
-// A previous leader created the child and did not record it. The watch events arrive while the new leader reads from the API server.
-func TestChildDeletedAroundAReconcileIsNotRecreated(t *testing.T) {
-	for name, test := range map[string]struct {
-		before, during func(c *cluster, child *wire.Object)
-		call           int // which of the new leader's API calls is in flight during the event
-	}{
-		"the child's deletion arrives during the reconcile": {
-			before: func(*cluster, *wire.Object) {},
-			during: func(c *cluster, child *wire.Object) { NewDeletedChildren(c.rec).Record(crds.KindTaskRun, child) },
-		},
-		"the run's deletion frees the record during the reconcile": {
-			before: func(c *cluster, child *wire.Object) {
-				NewDeletedChildren(c.rec).Record(crds.KindTaskRun, child)
-				c.rec.parts.Gate.Doubt(runKey)
-			},
-			during: func(c *cluster, _ *wire.Object) {
-				uid := c.run().UID
-				c.Remove(crds.ResourcePipelineRuns, "run")
-				NewDeletedChildren(c.rec).Forget(runKey, uid)
-			},
-			call: 1,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, oneTask)
-			c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
-			c.settle(func() {
-				child := must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"]))
-				c.Remove(crds.ResourceTaskRuns, "run-a")
-				c.restart()
-				test.before(c, child)
-				c.Faults[len(c.Calls)+test.call] = fakeapi.Delayed
-				c.OnFault = func() { test.during(c, child) }
-			})
-			if len(c.created) != 1 || len(c.runRecord().unrecorded) > 0 {
-				t.Errorf("created %v, still remembered: %v, calls: %q", c.created, c.runRecord().unrecorded, c.Calls)
-			}
-		})
-	}
+func TestChildIsNotRecreatedIfItsDeletionArrivesDuringAReconcile(t *testing.T) {
+	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	h.Restart()
+	h.duringRequest(1, func() { NewDeletedChildren(h.reconciler()).Record(crds.KindTaskRun, child) })
+	h.wantOutput("reconcile", failsWithoutACreate)
+	h.wantOutput("memory run", "that the run has completed")
+}
+
+func TestChildIsNotRecreatedIfTheRunsDeletionFreesTheRecordDuringAReconcile(t *testing.T) {
+	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	h.Restart()
+	deleted, uid := NewDeletedChildren(h.reconciler()), h.pipelineRun("run").UID
+	deleted.Record(crds.KindTaskRun, child)
+	h.Do("cache distrust")
+	h.duringRequest(2, func() {
+		h.Remove(crds.KindPipelineRun, "run")
+		deleted.Forget(runKey, uid)
+	})
+	h.Do("reconcile")
+	h.wantOutput("get taskrun", "there is no taskrun")
+	h.wantOutput("memory run", "nothing")
 }
 
 func TestFreeingAnOldRunsStateKeepsTheStateOfARecreatedRun(t *testing.T) {
-	c := newCluster(t, oneTask)
-	c.settle(nil)
-	NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
-	key := types.NamespacedName{Namespace: c.run().Namespace, Name: c.run().Name}
-	if NewDeletedChildren(c.rec).Forget(key, "an earlier run"); len(c.runRecord().unrecorded) != 1 {
-		t.Errorf("got %v, want the deleted child", c.runRecord().unrecorded)
-	}
-	if NewDeletedChildren(c.rec).Forget(key, c.run().UID); len(c.runRecord().unrecorded) > 0 {
-		t.Errorf("still remembered: %v", c.runRecord().unrecorded)
-	}
-}
-
-func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
-	c := newCluster(t, oneTask)
-	c.Faults[2] = fakeapi.LostRequest // drops the TaskRun create request
-	c.settle(nil)
-	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Running" || len(c.runRecord().unrecorded) > 0 {
-		t.Errorf("created %v: %+v, still remembered: %v", c.created, got, c.runRecord().unrecorded)
-	}
+	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	h.Restart()
+	deleted := NewDeletedChildren(h.reconciler())
+	deleted.Record(crds.KindTaskRun, child)
+	deleted.Forget(runKey, "uid-of-an-earlier-run")
+	h.wantOutput("memory run", "the child run-a, which the status may not list")
+	deleted.Forget(runKey, h.pipelineRun("run").UID)
+	h.wantOutput("memory run", "nothing")
 }

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/reconcile/call"
@@ -25,6 +26,7 @@ import (
 )
 
 // A world holds one PipelineRun and its related objects in memory, and applies the planner's actions to them directly.
+// It serves the tests of the planner alone. Tests of the whole reconciler are transcripts, or use a harness.
 type world struct {
 	t      testing.TB
 	config Config
@@ -41,7 +43,6 @@ type world struct {
 	taskRuns  map[string]*crds.TaskRun
 	customs   map[string]*crds.CustomRun
 	pipelines map[string]*crds.PipelineRun
-	claims    map[string]bool
 	createErr map[string]error
 	created   []string // names of the created children, in order
 	statuses  int      // number of status writes
@@ -61,7 +62,7 @@ func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
 	return &world{
 		t: tb, start: start, now: start, run: run,
 		tasks: map[string]*crds.TaskSpec{}, results: map[string][]crds.TaskRunResult{}, deleted: map[string]bool{},
-		taskRuns: map[string]*crds.TaskRun{}, customs: map[string]*crds.CustomRun{}, pipelines: map[string]*crds.PipelineRun{}, claims: map[string]bool{},
+		taskRuns: map[string]*crds.TaskRun{}, customs: map[string]*crds.CustomRun{}, pipelines: map[string]*crds.PipelineRun{},
 		createErr: map[string]error{}, cancelled: map[string]string{},
 	}
 }
@@ -174,18 +175,8 @@ func (w *world) do(o *planner.Observation, action planner.Action) error {
 		w.run.Status = *clone(&a.Status)
 		o.Run = clone(w.run)
 	case planner.CreateRequest:
-		if err := w.createErr[a.Request.Name]; err != nil {
-			reject(o, a.Request.Name, err)
-			return err
-		}
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
-	case planner.CreateClaim:
-		if err := w.createErr[planner.KindPVC]; err != nil {
-			reject(o, a.Claim.Name, err)
-			return err
-		}
-		w.claims[a.Claim.Name] = true
 	case planner.CreateTaskRun:
 		return w.create(o, crds.KindTaskRun, a.Run.ObjectMeta, func() { w.taskRuns[a.Run.Name] = clone(a.Run) })
 	case planner.CreateCustomRun:
@@ -299,6 +290,22 @@ func reject(o *planner.Observation, name string, err error) {
 	(&observation{Observation: *o}).recordRejectedCreate(name, err)
 }
 
-func templateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
-	return new(Config).plannerConfig().Children.Coschedule.TemplateClaimName(run, b)
+func parse(tb testing.TB, text string) *crds.PipelineRun {
+	tb.Helper()
+	run := &crds.PipelineRun{}
+	if err := yaml.UnmarshalStrict([]byte(text), run); err != nil {
+		tb.Fatal(err)
+	}
+	return run
+}
+
+func mustSucceed(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	mustSucceed(err)
+	return value
 }

@@ -91,8 +91,11 @@ func TestEveryListedAPIFieldCitesATestThatCoversIt(t *testing.T) {
 	}
 }
 
-// readGoldenCase returns the input and expected output of a TaskRun or PipelineRun golden-file case.
+// readGoldenCase returns the input and expected output of a TaskRun or PipelineRun golden-file case, or of a transcript.
 func readGoldenCase(name string) (text []byte, err error) {
+	if filepath.Ext(name) == ".txt" {
+		return os.ReadFile(filepath.Join("../..", name))
+	}
 	for _, dir := range []string{"reconcile/taskrun/testdata/stories", "reconcile/pipelinerun/testdata/plans"} {
 		in, errIn := os.ReadFile(filepath.Join("../..", dir, name+".yaml"))
 		out, errOut := os.ReadFile(filepath.Join("../..", dir, name+".golden"))

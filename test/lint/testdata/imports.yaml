@@ -59,7 +59,7 @@ reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, i
   reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/registryworkspaces, reconcile/internal/shell,
   reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun,
-  reconcile/resolution, reconcile/variables, test/util/fakeapi, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
+  reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
@@ -125,11 +125,13 @@ test/simulation/conformance: [test/simulation/apiserver]
 test/simulation/kubelet: [test/simulation/apiserver, test/simulation/schedule]
 test/simulation/mutation: [test/simulation, test/simulation/schedule]
 test/simulation/schedule: []
-test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, transform, wire,
-  workqueue]
+test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, test/util/transcript,
+  transform, wire, workqueue]
 test/util/testcluster: [crds]
 test/util/testserver: [test/simulation/apiserver]
+test/util/reconciletest: [crds, fifo, indexer, reconcile, test/util/transcript, wire]
 test/util/tracetest: []
+test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.

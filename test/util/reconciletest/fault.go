@@ -30,7 +30,7 @@ type fault struct {
 }
 
 // err returns the error for a request. A garbled response is no error on the wire.
-func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive,staticcheck // the error is the value
+func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive // the error is the value
 	switch f.name {
 	case "already-exists":
 		return apierrors.NewAlreadyExists(r.Resource, r.Name), true
