@@ -7,6 +7,21 @@ type bucket struct {
 	ids    *sortedSet // nil if the bucket holds only onlyID
 }
 
+func (b bucket) len() int {
+	if b.ids == nil {
+		return 1
+	}
+	return b.ids.count
+}
+
+func (b bucket) snapshot(table *objectTable) (snap snapshot) {
+	if b.ids == nil {
+		snap.addInlineRef(table, b.onlyID)
+		return snap
+	}
+	return table.snapshotLocked(b.ids)
+}
+
 func (b bucket) withID(id objectID, table *objectTable) bucket {
 	if b.ids == nil {
 		if b.onlyID == id {

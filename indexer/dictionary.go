@@ -82,8 +82,8 @@ func (s *sizeTotals) compressionRatio() float64 {
 }
 
 // dropDictionaryIfStale drops a dictionary that no longer compresses well, so that a later pass
-// trains a new one. Existing objects keep the old dictionary in memory, so it is replaced only once
-// poor compression has wasted more memory than a second dictionary would take.
+// trains a new one. The old dictionary stays in memory as long as objects use it. A new one therefore
+// pays off only after poor compression has wasted more memory than a dictionary takes.
 func (p *Packer) dropDictionaryIfStale(s sizeTotals) {
 	p.excessCompressedBytes = max(0, p.excessCompressedBytes+s.compressedBytes-compressionRatioTolerance*p.trainedCompressionRatio*s.uncompressedBytes)
 	if p.excessCompressedBytes > float64(dictionaryCostFactor*p.dictionary.Size()) {

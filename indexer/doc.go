@@ -14,7 +14,8 @@
 //	               └──────────────────────────────────┘
 //	               uncompressed ⇄ compressed (Packer)
 //
-// Start reading at indexer.go, which has these three steps and the reads.
+// Start reading at indexer.go, which has these three steps and the reads. index.go has
+// the indexes, reader.go the decoding, and version.go has WaitFor.
 //
 // The cache stores the bytes that the server sent, and a [Reader] decodes them. A reader
 // owns the result and needs no deep copy. Recently read objects also stay decoded, so that
@@ -22,8 +23,17 @@
 // and rarely read, so an optional [Packer] compresses ("packs") the idle ones to less
 // than a tenth of their decoded size.
 //
-// Each object has a numeric ID in one table. A hash table maps keys to IDs, and the key
-// order and the indexes are sorted sets of IDs. A list reads a copy-on-write snapshot.
+// # Optimizations
+//
+// A first reading can skip these files. They only save memory or time.
+//
+//	storage.go      stores each object under a numeric ID, with objecttable.go, hashtable.go and sortedset.go
+//	bucket.go       stores an index value that has only one object without allocating
+//	snapshot.go     lets a reader list objects without holding the lock
+//	compact.go      frees memory after a mass deletion
+//	recent.go       keeps recently read objects decoded
+//	packer.go       compresses idle objects, with idle.go, dictionary.go and packer_initial_list.go
+//	decompress.go   decompresses an object when it is needed again
 //
 // # Guarantees
 //

@@ -15,7 +15,7 @@ func (p *Packer) Learn(objects ...*wire.Object) error {
 }
 
 // Cells returns the capacity of the object table, including free slots.
-func (x *Indexer) Cells() int { return x.table.capacity() }
+func (x *Indexer) Cells() int { return x.objects.table.capacity() }
 
 // Snapshot returns an iterator over the objects that are cached at the time of the call.
 func (x *Indexer) Snapshot() iter.Seq[*wire.Object] {
@@ -45,21 +45,21 @@ func (i *Index[V]) Snapshot(v V) iter.Seq[*wire.Object] {
 func (x *Indexer) Waiters() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return len(x.versionWaiters)
+	return len(x.version.waiters)
 }
 
 // Check verifies the invariants of the cache's internal data structures.
 func (x *Indexer) Check() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	var t cacheSizeStats
-	if err := checkOrder(&x.sortedIDs, &x.table); err != nil {
+	var t storeSizes
+	if err := checkOrder(&x.objects.sortedIDs, &x.objects.table); err != nil {
 		return err
 	}
-	for _, r := range x.sortedIDs.segments {
+	for _, r := range x.objects.sortedIDs.segments {
 		for _, p := range r.ids {
-			c := x.table.objectAt(p)
-			if got, ok := x.idsByKey.get(c.key(), &x.table); !ok || got != p {
+			c := x.objects.table.objectAt(p)
+			if got, ok := x.objects.idsByKey.get(c.key(), &x.objects.table); !ok || got != p {
 				return fmt.Errorf("%s is in cell %d, and its key leads to %d, %v", c.key(), p, got, ok)
 			}
 			if c.uncompressed != nil {
@@ -69,9 +69,11 @@ func (x *Indexer) Check() error {
 			}
 		}
 	}
-	if t != x.sizeStats || x.idsByKey.count != x.sortedIDs.count || x.sortedIDs.count+len(x.table.unusedIDs) != x.table.capacity() {
+	sizes := x.objects.sizes
+	if t.uncompressed != sizes.uncompressed || t.compressed != sizes.compressed ||
+		x.objects.idsByKey.count != x.objects.sortedIDs.count || x.objects.sortedIDs.count+len(x.objects.table.unusedIDs) != x.objects.table.capacity() {
 		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d",
-			x.sizeStats, t, x.idsByKey.count, x.sortedIDs.count, len(x.table.unusedIDs), x.table.capacity())
+			sizes, t, x.objects.idsByKey.count, x.objects.sortedIDs.count, len(x.objects.table.unusedIDs), x.objects.table.capacity())
 	}
 	for _, i := range x.indexes {
 		if err := i.(interface{ check() error }).check(); err != nil {
@@ -89,7 +91,7 @@ func (i *Index[V]) check() error {
 		} else if o.count < 2 {
 			return fmt.Errorf("%s: %v has a set of %d", i.name, v, o.count)
 		}
-		if err := checkOrder(o, &i.indexer.table); err != nil {
+		if err := checkOrder(o, &i.indexer.objects.table); err != nil {
 			return fmt.Errorf("%s: %v: %w", i.name, v, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package indexer_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -106,4 +107,38 @@ func names(keys []types.NamespacedName) string {
 		all = append(all, k.Name)
 	}
 	return strings.Join(all, " ")
+}
+
+// must fails the test if err is not nil. It may be called from any goroutine.
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Errorf("unexpected error: %v", err)
+	}
+}
+
+// remove deletes objects from the cache.
+func remove(x *indexer.Indexer, objects ...*wire.Object) {
+	for _, o := range objects {
+		x.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{deleted(o)}})
+	}
+}
+
+// wantKeys checks the names that an index has under a value, in order and separated by spaces.
+func wantKeys[V comparable](t *testing.T, index *indexer.Index[V], value V, want string) {
+	t.Helper()
+	if got := names(index.Keys(value)); got != want {
+		t.Errorf("the index has %q under %v, want %q", got, value, want)
+	}
+	if got, want := index.Len(value), len(strings.Fields(want)); got != want {
+		t.Errorf("Len(%v) = %d, want %d", value, got, want)
+	}
+}
+
+// runUntilTestEnds calls run in a goroutine. When the test ends, run must return nil.
+func runUntilTestEnds(t *testing.T, run func(context.Context) error) {
+	t.Helper()
+	done := make(chan error, 1)
+	go func() { done <- run(t.Context()) }()
+	t.Cleanup(func() { must(t, <-done) })
 }

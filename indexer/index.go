@@ -1,7 +1,6 @@
 package indexer
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -22,6 +21,7 @@ type Index[V comparable] struct {
 
 	// errorsByID holds the objects on which indexFunc panicked. They are in no bucket.
 	errorsByID map[objectID]error
+	hasFailed  bool // indexFunc has panicked at least once
 
 	// oldValues and newValues are reusable buffers, so that an update with unchanged values does
 	// not allocate. appendValue is the callback passed to indexFunc. It appends to appendTarget.
@@ -42,14 +42,13 @@ func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object,
 	i.appendValue = func(v V) { *i.appendTarget = append(*i.appendTarget, v) }
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.failureStateByIndex[name] != nil {
+	if slices.ContainsFunc(x.indexes, func(other untypedIndex) bool { return other.indexName() == name }) {
 		panic("indexer " + x.name + ": index " + name + " already exists")
 	}
-	x.failureStateByIndex[name] = &indexFailureState{}
 	x.indexes = append(x.indexes, i)
-	for _, seg := range x.sortedIDs.segments {
+	for _, seg := range x.objects.sortedIDs.segments {
 		for _, id := range seg.ids {
-			i.add(id, decompress(x.table.objectAt(id)))
+			i.add(id, decompress(x.objects.table.objectAt(id)))
 		}
 	}
 	return i
@@ -74,30 +73,20 @@ func (i *Index[V]) Objects(v V) []*wire.Object {
 func (i *Index[V]) snapshotBucket(v V) snapshot {
 	i.indexer.mu.Lock()
 	defer i.indexer.mu.Unlock()
-	b, ok := i.buckets[v]
-	switch {
-	case !ok:
-		return snapshot{}
-	case b.ids == nil:
-		var snap snapshot
-		snap.addInlineRef(&i.indexer.table, b.onlyID)
-		return snap
+	if b, ok := i.buckets[v]; ok {
+		return b.snapshot(&i.indexer.objects.table)
 	}
-	return i.indexer.table.snapshotLocked(b.ids)
+	return snapshot{}
 }
 
 // Len returns the number of objects indexed under v.
 func (i *Index[V]) Len(v V) int {
 	i.indexer.mu.Lock()
 	defer i.indexer.mu.Unlock()
-	b, ok := i.buckets[v]
-	switch {
-	case !ok:
-		return 0
-	case b.ids == nil:
-		return 1
+	if b, ok := i.buckets[v]; ok {
+		return b.len()
 	}
-	return b.ids.count
+	return 0
 }
 
 // Values returns the number of distinct values in the index.
@@ -107,16 +96,18 @@ func (i *Index[V]) Values() int {
 	return len(i.buckets)
 }
 
-// untypedIndex is an Index[V] without its type parameter. Its methods need Indexer.mu held. The
-// object must be in the objectTable during add and remove, because buckets read their keys from
-// there.
+// untypedIndex is an Index[V] without its type parameter. The caller must hold Indexer.mu. Call add
+// after storing an object and remove before deleting it, because both read its key from the store.
 type untypedIndex interface {
+	indexName() string
 	add(id objectID, o *wire.Object)
 	remove(id objectID, o *wire.Object)
 	update(id objectID, old, updated *wire.Object)
 	remapIDs(newIDs []objectID)
 	failures() []IndexFailure
 }
+
+func (i *Index[V]) indexName() string { return i.name }
 
 func (i *Index[V]) add(id objectID, o *wire.Object) {
 	values, err := i.computeValues(o, &i.newValues)
@@ -155,41 +146,6 @@ func (i *Index[V]) update(id objectID, old, updated *wire.Object) {
 	}
 }
 
-// computeValues runs the index function on o and collects the values in buf. A panic becomes an
-// error.
-func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err error) {
-	*buf = (*buf)[:0]
-	defer func() {
-		if r := recover(); r != nil {
-			values, err = nil, fmt.Errorf("panic: %v", r)
-		}
-	}()
-	i.appendTarget = buf
-	i.indexFunc(o, i.appendValue)
-	return *buf, nil
-}
-
-// previouslyIndexedValues recomputes the values that o was indexed under. An impure index function may panic
-// now although it did not before. The values are then unknown, so o is removed from every bucket.
-func (i *Index[V]) previouslyIndexedValues(id objectID, o *wire.Object) []V {
-	if i.errorsByID[id] != nil {
-		return nil
-	}
-	values, err := i.computeValues(o, &i.oldValues)
-	if err != nil {
-		i.indexer.recordIndexFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
-		for v := range i.buckets {
-			i.removeFromBucket(v, id)
-		}
-	}
-	return values
-}
-
-func (i *Index[V]) recordFailure(id objectID, o *wire.Object, err error) {
-	i.errorsByID[id] = err
-	i.indexer.recordIndexFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
-}
-
 func (i *Index[V]) addToBucket(v V, id objectID) {
 	b, ok := i.buckets[v]
 	if !ok {
@@ -197,7 +153,7 @@ func (i *Index[V]) addToBucket(v V, id objectID) {
 		i.peakBucketCount = max(i.peakBucketCount, len(i.buckets))
 		return
 	}
-	if grown := b.withID(id, &i.indexer.table); grown != b {
+	if grown := b.withID(id, &i.indexer.objects.table); grown != b {
 		i.buckets[v] = grown
 	}
 }
@@ -207,7 +163,7 @@ func (i *Index[V]) removeFromBucket(v V, id objectID) {
 	if !ok {
 		return
 	}
-	remaining, nonEmpty := b.withoutID(id, &i.indexer.table)
+	remaining, nonEmpty := b.withoutID(id, &i.indexer.objects.table)
 	if nonEmpty && remaining != b {
 		i.buckets[v] = remaining
 	}
@@ -222,22 +178,13 @@ func (i *Index[V]) removeFromBucket(v V, id objectID) {
 
 func (i *Index[V]) remapIDs(newIDs []objectID) {
 	for v, b := range i.buckets {
-		i.buckets[v] = b.remapIDs(newIDs, i.indexer.table.snapshotCount)
+		i.buckets[v] = b.remapIDs(newIDs, i.indexer.objects.table.snapshotCount)
 	}
 	failed := make(map[objectID]error, len(i.errorsByID))
 	for id, err := range i.errorsByID {
 		failed[newIDs[id]] = err
 	}
 	i.errorsByID = failed
-}
-
-func (i *Index[V]) failures() []IndexFailure {
-	all := make([]IndexFailure, 0, len(i.errorsByID))
-	for id, err := range i.errorsByID {
-		all = append(all, IndexFailure{Index: i.name, Key: i.indexer.table.keyAt(id), Err: err})
-	}
-	slices.SortFunc(all, func(a, b IndexFailure) int { return compareKeys(a.Key, b.Key) })
-	return all
 }
 
 // OwnerUID indexes objects by the UID of every owner, not only the controller.

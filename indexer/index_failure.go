@@ -2,9 +2,14 @@ package indexer
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
+
+	"millrace/wire"
 )
 
 // IndexFailure records that an index function panicked on an object. The index omits that object
@@ -27,32 +32,81 @@ func (x *Indexer) Failures() []IndexFailure {
 	return all
 }
 
-// recordIndexFailureLocked counts a failure. Only the first failure of each index is logged, because
+func (i *Index[V]) failures() []IndexFailure {
+	all := make([]IndexFailure, 0, len(i.errorsByID))
+	for id, err := range i.errorsByID {
+		all = append(all, IndexFailure{Index: i.name, Key: i.indexer.objects.table.keyAt(id), Err: err})
+	}
+	slices.SortFunc(all, func(a, b IndexFailure) int { return compareKeys(a.Key, b.Key) })
+	return all
+}
+
+// computeValues runs the index function on o and collects the values in buf. A panic becomes an
+// error.
+func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err error) {
+	*buf = (*buf)[:0]
+	defer func() {
+		if r := recover(); r != nil {
+			values, err = nil, fmt.Errorf("panic: %v", r)
+		}
+	}()
+	i.appendTarget = buf
+	i.indexFunc(o, i.appendValue)
+	return *buf, nil
+}
+
+// previouslyIndexedValues calls the index function again to find the values that o is indexed under. If
+// the function panics this time, those values are unknown. It then removes o from every bucket itself.
+func (i *Index[V]) previouslyIndexedValues(id objectID, o *wire.Object) []V {
+	if i.errorsByID[id] != nil {
+		return nil
+	}
+	values, err := i.computeValues(o, &i.oldValues)
+	if err != nil {
+		i.reportFailure(o, err)
+		for v := range i.buckets {
+			i.removeFromBucket(v, id)
+		}
+	}
+	return values
+}
+
+func (i *Index[V]) recordFailure(id objectID, o *wire.Object, err error) {
+	i.errorsByID[id] = err
+	i.reportFailure(o, err)
+}
+
+// reportFailure counts a failure. Only the first failure of each index is logged, because
 // thousands of objects may fail for the same reason.
-func (x *Indexer) recordIndexFailureLocked(f IndexFailure) {
-	x.indexFailureCount.Add(1)
-	if state := x.failureStateByIndex[f.Index]; !state.hasFailed {
-		state.hasFailed = true
-		x.unloggedIndexFailures = append(x.unloggedIndexFailures, f)
+func (i *Index[V]) reportFailure(o *wire.Object, err error) {
+	log := &i.indexer.failures
+	log.total.Add(1)
+	if !i.hasFailed {
+		i.hasFailed = true
+		log.unlogged = append(log.unlogged, IndexFailure{Index: i.name, Key: o.Key(), Err: err})
 	}
 }
 
-// logIndexFailures logs any index failures that are waiting to be logged, and returns the total
-// failure count. It skips the lock if that count still equals lastCount. Only Run calls it.
-func (x *Indexer) logIndexFailures(ctx context.Context, lastCount int64) int64 {
-	count := x.indexFailureCount.Load()
-	if count == lastCount {
-		return count
+// indexFailureLog holds failures until Run can log them without holding the cache's lock.
+type indexFailureLog struct {
+	unlogged       []IndexFailure // guarded by Indexer.mu
+	total          atomic.Int64
+	totalAtLastLog int64 // lets Run skip the lock if nothing has failed since
+}
+
+// logIndexFailures logs the failures that are waiting to be logged. Only Run calls it.
+func (x *Indexer) logIndexFailures(ctx context.Context) {
+	total := x.failures.total.Load()
+	if total == x.failures.totalAtLastLog {
+		return
 	}
+	x.failures.totalAtLastLog = total
 	x.mu.Lock()
-	unlogged := x.unloggedIndexFailures
-	x.unloggedIndexFailures = nil
+	unlogged := x.failures.unlogged
+	x.failures.unlogged = nil
 	x.mu.Unlock()
 	for _, f := range unlogged {
 		klog.FromContext(ctx).Error(f.Err, "Index function panicked; the object is left out of the index",
 			"indexer", x.name, "index", f.Index, "object", f.Key)
 	}
-	return count
 }
-
-type indexFailureState struct{ hasFailed bool }

@@ -18,9 +18,7 @@ func TestIndexLookupsReflectAddsUpdatesAndDeletes(t *testing.T) {
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	expect := func(value, want string) {
 		t.Helper()
-		if got := names(apps.Keys(value)); got != want {
-			t.Errorf("app=%s: %q, want %q", value, got, want)
-		}
+		wantKeys(t, apps, value, want)
 		objects := apps.Objects(value)
 		if len(objects) != len(strings.Fields(want)) {
 			t.Errorf("app=%s: %d objects, want %q", value, len(objects), want)
@@ -32,7 +30,7 @@ func TestIndexLookupsReflectAddsUpdatesAndDeletes(t *testing.T) {
 	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "2", "app=db"))))
 	expect("web", "b")
 	expect("db", "a c")
-	x.Apply(entry("b", "", deleted(obj(t, "b", "u2", "3"))))
+	remove(x, obj(t, "b", "u2", "3"))
 	expect("web", "")
 	x.Apply(entry("c", "", deleted(obj(t, "c", "u3", "4")), added(obj(t, "c", "u9", "5", "app=web"))))
 	expect("web", "c")
@@ -57,12 +55,8 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	uids := indexer.AddIndex(x, "uid", func(o *wire.Object, add func(types.UID)) { add(o.UID()) })
 	expect := func(fine, failures string, count int64) {
 		t.Helper()
-		if got := names(index.Keys("fine")); got != fine {
-			t.Errorf("found %q, want %q", got, fine)
-		}
-		if got := names(index.Keys("some")); got != fine {
-			t.Errorf("keys for the value added before the panic: %q, want %q", got, fine)
-		}
+		wantKeys(t, index, "fine", fine)
+		wantKeys(t, index, "some", fine)
 		var failed []string
 		for _, f := range x.Failures() {
 			failed = append(failed, f.Index+" "+f.Key.Name+" "+f.Err.Error())
@@ -79,14 +73,12 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	if o, ok := x.Object(key("b")); got != "create b - u3@3" || !ok || o.UID() != "u3" {
 		t.Errorf("the object is not cached correctly; changes: %s", got)
 	}
-	if got := names(uids.Keys("u3")); got != "b" {
-		t.Errorf("the other index finds %q", got)
-	}
+	wantKeys(t, uids, "u3", "b")
 	expect("a", "picky b panic: boom: yes, picky late panic: boom: early", 2)
 	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "4", "bad=now")))) // must also remove the old index entries
 	expect("", "picky a panic: boom: now, picky b panic: boom: yes, picky late panic: boom: early", 3)
 	x.Apply(entry("b", "", updated(obj(t, "b", "u3", "5")))) // the index function does not panic on this version
-	x.Apply(entry("late", "", deleted(obj(t, "late", "u2", "6"))))
+	remove(x, obj(t, "late", "u2", "6"))
 	expect("b", "picky a panic: boom: now", 3)
 	x.Apply(entry("a", "", deleted(obj(t, "a", "u1", "7")), added(obj(t, "a", "u9", "8"))))
 	expect("a b", "", 3)
@@ -107,11 +99,9 @@ func TestDeletedObjectIsRemovedFromIndexEvenIfIndexFunctionPanics(t *testing.T) 
 	})
 	put(x, obj(t, "a", "u1", "1", "app=web"), obj(t, "b", "u2", "1", "app=web"))
 	broken = true
-	x.Apply(entry("a", "", deleted(obj(t, "a", "u1", "2"))))
+	remove(x, obj(t, "a", "u1", "2"))
 	x.Apply(entry("c", "", added(obj(t, "c", "u3", "2", "app=web")))) // probably reuses the table slot of the deleted object
-	if got := names(index.Keys("web")); got != "b" {
-		t.Errorf("found %q", got)
-	}
+	wantKeys(t, index, "web", "b")
 }
 
 // An update with unchanged index values does not touch the index, but lookups must still return the new version.
@@ -121,7 +111,7 @@ func TestIndexReturnsLatestVersion(t *testing.T) {
 	put(x, obj(t, "a", "u1", "1", "app=web"))
 	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "2", "app=web"))))
 	if o := apps.Objects("web"); len(o) != 1 || o[0].ResourceVersion() != "2" {
-		t.Errorf("%v", o)
+		t.Errorf("after an update, the index returns %v, want version 2 of a", o)
 	}
 }
 
@@ -129,26 +119,20 @@ func TestOwnerUIDIndexesEveryOwner(t *testing.T) {
 	x := indexer.New("pods")
 	owners := indexer.AddIndex(x, "owner", indexer.OwnerUID)
 	put(x, obj(t, "a", "u1", "1", "^o1", "^o2"), obj(t, "b", "u2", "1", "^o2", "^o2"), obj(t, "c", "u3", "1"))
-	for owner, want := range map[types.UID]string{"o1": "a", "o2": "a b", "o3": ""} {
-		if got := names(owners.Keys(owner)); got != want {
-			t.Errorf("owner %s: %q, want %q", owner, got, want)
-		}
-	}
+	wantKeys(t, owners, "o1", "a")
+	wantKeys(t, owners, "o2", "a b")
+	wantKeys(t, owners, "o3", "")
 	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "2", "^o2", "^o3"))))
 	x.Apply(entry("b", "", updated(obj(t, "b", "u2", "2"))))
-	for owner, want := range map[types.UID]string{"o1": "", "o2": "a", "o3": "a"} {
-		if got := names(owners.Keys(owner)); got != want {
-			t.Errorf("owner %s: %q, want %q", owner, got, want)
-		}
-	}
+	wantKeys(t, owners, "o1", "")
+	wantKeys(t, owners, "o2", "a")
+	wantKeys(t, owners, "o3", "a")
 }
 
 func TestAddIndexIndexesExistingObjects(t *testing.T) {
 	x := indexerWith(t, obj(t, "b", "u2", "1", "app=web"), obj(t, "a", "u1", "1", "app=web"))
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
-	if got := names(apps.Keys("web")); got != "a b" {
-		t.Errorf("%q", got)
-	}
+	wantKeys(t, apps, "web", "a b")
 }
 
 func TestDuplicateIndexNamePanics(t *testing.T) {
@@ -156,7 +140,7 @@ func TestDuplicateIndexNamePanics(t *testing.T) {
 	indexer.AddIndex(x, "app", indexer.Label("app"))
 	defer func() {
 		if recover() == nil {
-			t.Error("no panic")
+			t.Error("adding a second index named app did not panic")
 		}
 	}()
 	indexer.AddIndex(x, "app", indexer.Label("tier"))
@@ -174,21 +158,19 @@ func TestIndexValueWithoutObjectsIsRemoved(t *testing.T) {
 	heap := heapInUse()
 	put(x, objects...)
 	if runs.Values() != n {
-		t.Fatalf("%d values", runs.Values())
+		t.Fatalf("the index has %d values, want %d", runs.Values(), n)
 	}
-	for _, o := range objects[1:] {
-		x.Apply(entry(o.Key().Name, "", deleted(o)))
-	}
+	remove(x, objects[1:]...)
 	if runs.Values() != 1 || names(runs.Keys("r0")) != "p0" {
-		t.Errorf("%d values left", runs.Values())
+		t.Errorf("with one object left, the index has %d values, want only r0", runs.Values())
 	}
-	x.Apply(entry("p0", "", deleted(objects[0])))
+	remove(x, objects[0])
 	if runs.Values() != 0 {
-		t.Errorf("%d values left", runs.Values())
+		t.Errorf("with no object left, the index has %d values, want 0", runs.Values())
 	}
 	// 200 bytes per index value allows for spare map capacity. Leaking an empty set for each removed value would exceed that limit.
 	if grown := heapInUse() - heap; grown > n*200 {
-		t.Errorf("%d bytes more than before", grown)
+		t.Errorf("the emptied cache keeps %d bytes, want at most %d", grown, n*200)
 	}
 	runtime.KeepAlive(objects)
 	runtime.KeepAlive(x)
@@ -213,11 +195,11 @@ func TestIndexKeysStaySortedAfterManyDeletions(t *testing.T) {
 	for i := range 490 {
 		name := fmt.Sprintf("p%03d", (i*41)%500)
 		o, _ := x.Object(key(name))
-		x.Apply(entry(name, "", deleted(o)))
+		remove(x, o)
 	}
 	keys := apps.Keys("web")
 	if len(keys) != 10 {
-		t.Fatalf("%d keys", len(keys))
+		t.Fatalf("the index has %d keys left, want 10", len(keys))
 	}
 	for i := 1; i < len(keys); i++ {
 		if keys[i-1].Name >= keys[i].Name {

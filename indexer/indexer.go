@@ -1,12 +1,10 @@
 package indexer
 
 import (
-	"container/list"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
-	"reflect"
 	"sync"
 	"sync/atomic"
 
@@ -18,40 +16,22 @@ import (
 
 // Indexer is the local cache of one resource, with its secondary indexes. Create it with New.
 type Indexer struct {
-	name string
+	name    string
+	running atomic.Bool
+	synced  chan struct{}
 
-	// mu guards the fields down to strippedBytes, and is held only briefly. It is not an RWMutex,
-	// because a writer would have to wait until the scheduler had run every reader holding the
-	// lock.
-	mu        sync.Mutex
-	table     objectTable
-	idsByKey  keyTable
-	sortedIDs sortedSet // all objects in key order, so each namespace is a contiguous range
+	// mu guards objects, indexes and version. It is not an RWMutex, because a writer would have
+	// to wait until the scheduler had run every reader that holds the lock.
+	mu      sync.Mutex
+	objects objectStore    // a sorted map from key to object (storage.go)
+	indexes []untypedIndex // maps from a computed value to objects (index.go)
+	version cacheVersion   // the resourceVersion that the cache has reached (version.go)
 
-	indexes               []untypedIndex
-	failureStateByIndex   map[string]*indexFailureState
-	unloggedIndexFailures []IndexFailure // the first failure of each index, until it is logged
-
-	// resourceVersion is the version that the cache is up to date with.
-	resourceVersion      string
-	versionRollbackCount int // number of times that resourceVersion went backward
-	versionWaiters       versionWaiters
-
-	sizeStats           cacheSizeStats
-	dictionaryRefCounts map[*wire.Dictionary]int
-	strippedBytes       int64 // total bytes that the transform stripped from objects
-
-	recent             recentReads
-	scope              scopeCheck
-	clock              accessClock
-	compressCount      atomic.Int64
-	decompressCount    atomic.Int64
-	readCount          atomic.Int64
-	partialDecodeCount atomic.Int64
-	decodeCount        atomic.Int64
-	indexFailureCount  atomic.Int64
-	running            atomic.Bool
-	synced             chan struct{}
+	// The algorithm in this file does not depend on the remaining fields.
+	recent   recentReads     // saves decoding an object twice (recent.go)
+	failures indexFailureLog // reports index functions that panic (index_failure.go)
+	scope    scopeCheck      // reports lookups that can never succeed (scope.go)
+	counts   counters        // feeds Stats (stats.go)
 }
 
 var _ fifo.Known = (*Indexer)(nil)
@@ -59,14 +39,7 @@ var _ fifo.Known = (*Indexer)(nil)
 // New returns an empty Indexer and starts no goroutines. The name appears in errors and logs, and
 // is usually the plural resource name.
 func New(name string) *Indexer {
-	return &Indexer{
-		name:                name,
-		idsByKey:            newKeyTable(0),
-		failureStateByIndex: map[string]*indexFailureState{},
-		dictionaryRefCounts: map[*wire.Dictionary]int{},
-		recent:              recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes},
-		synced:              make(chan struct{}),
-	}
+	return &Indexer{name: name, synced: make(chan struct{}), objects: newObjectStore(), recent: newRecentReads()}
 }
 
 // Name returns the name that was passed to New.
@@ -84,11 +57,10 @@ func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change
 	}
 	defer x.running.Store(false)
 	x.scope.setLogger(ctx)
-	var changes []Change
-	var failureCount int64
+	var changes []Change // reused for every entry
 	process := func(e fifo.Entry) error {
 		changes = x.apply(changes[:0], e)
-		failureCount = x.logIndexFailures(ctx, failureCount)
+		x.logIndexFailures(ctx)
 		callHandlers(changes, handlers)
 		clear(changes)
 		return nil
@@ -117,8 +89,9 @@ func callHandlers(changes []Change, handlers []func(Change)) {
 // of the entry's deltas or none. Run calls Apply; any other caller must be the only writer.
 func (x *Indexer) Apply(e fifo.Entry) []Change { return x.apply(nil, e) }
 
+// apply is Apply, but appends to changes.
 func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
-	current := x.currentObject(e.Key)
+	current := x.objectForWriter(e.Key)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, d := range e.Deltas {
@@ -126,16 +99,6 @@ func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
 	}
 	x.publishVersionLocked(e.ResourceVersion)
 	return changes
-}
-
-// currentObject returns the cached object for a key, or nil. It decompresses without the lock. This
-// is safe because the caller is the only goroutine that applies changes to the cache.
-func (x *Indexer) currentObject(key types.NamespacedName) *wire.Object {
-	ref, ok := x.lookup(key)
-	if !ok {
-		return nil
-	}
-	return x.decompressAndCount(ref.stored)
 }
 
 // applyDeltaLocked applies one delta to key, whose cached object is current. It returns changes
@@ -180,31 +143,33 @@ func (x *Indexer) applyDeltaLocked(changes []Change, key types.NamespacedName, c
 }
 
 // putLocked stores an object and updates every index. old is the version it replaces, or nil.
+// The indexes refer to objects by the ID that the store assigns.
 func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, fromInitialList bool) {
-	if id, ok := x.idsByKey.get(key, &x.table); ok {
+	if id, ok := x.objects.find(key); ok {
 		for _, index := range x.indexes {
 			index.update(id, old, o)
 		}
-		x.overwriteLocked(id, o, fromInitialList)
+		x.objects.overwrite(id, o, fromInitialList)
 		return
 	}
 	x.scope.recordKey(key)
-	id := x.insertLocked(key, o, fromInitialList)
+	id := x.objects.insert(key, o, fromInitialList)
 	for _, index := range x.indexes {
 		index.add(id, o)
 	}
 }
 
-// deleteLocked removes an object from every index and from the cache.
+// deleteLocked removes an object from every index and from the store.
 func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
-	id, ok := x.idsByKey.get(key, &x.table)
+	id, ok := x.objects.find(key)
 	if !ok {
 		return
 	}
 	for _, index := range x.indexes {
 		index.remove(id, old)
 	}
-	x.removeFromStorageLocked(key, id)
+	x.objects.remove(key, id)
+	x.compactIfMostlyEmptyLocked()
 	x.recent.forget(key)
 }
 

@@ -58,7 +58,7 @@ func TestApplyCopiesInitialAndMergedFieldsFromDeltaToNotification(t *testing.T) 
 	d := added(obj(t, "a", "u1", "1"))
 	d.Initial, d.Merged = true, 4
 	if got := showAll(indexer.New("things").Apply(entry("a", "", d))); got != "create a - u1@1 initial +4" {
-		t.Errorf("%s", got)
+		t.Errorf("Apply returned %q, want an initial create with 4 merged changes", got)
 	}
 }
 
@@ -106,12 +106,12 @@ func TestObjectsAreSortedByKey(t *testing.T) {
 		return s
 	}
 	if got := list(""); got != "m/z n/a n/b n/c o/a " {
-		t.Errorf("%s", got)
+		t.Errorf("listing all namespaces returned %q, want m/z n/a n/b n/c o/a", got)
 	}
 	if got := list("n"); got != "n/a n/b n/c " {
-		t.Errorf("%s", got)
+		t.Errorf("listing the namespace n returned %q, want n/a n/b n/c", got)
 	}
 	if got := list("nowhere"); got != "" {
-		t.Errorf("%s", got)
+		t.Errorf("listing an empty namespace returned %q, want nothing", got)
 	}
 }

@@ -52,9 +52,7 @@ func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	}
 	plain := look()
 	for range 3 {
-		if err := packer.Sweep(context.Background()); err != nil {
-			t.Fatal(err)
-		}
+		must(t, packer.Sweep(context.Background()))
 		look()
 	}
 	if s := runs.Stats(); s.Packed.Objects != 100 {

@@ -130,7 +130,7 @@ func (m *model) applyToMirror(c indexer.Change) {
 		}
 		delete(m.mirror, c.Key)
 	default:
-		m.t.Errorf("%s", show(c))
+		m.t.Errorf("the handler received %s, want a create, update or delete", show(c))
 	}
 }
 

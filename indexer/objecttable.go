@@ -74,8 +74,8 @@ type objectTable struct {
 	tableView
 	snapshotCountAtLastCopy uint64 // snapshotCount when the chunks slice was last copied
 	unusedIDs               []objectID
-	// snapshotCount counts the snapshots ever taken. If a chunk or slice has a lower
-	// snapshotCountAtLastCopy, a snapshot may share it, so it must be copied before a write.
+	// snapshotCount counts the snapshots ever taken. Each chunk and slice records this count when it
+	// is copied. If the count has grown since, a snapshot may share it, and a write must copy it again.
 	snapshotCount uint64
 }
 

@@ -66,16 +66,16 @@ type Packer struct {
 
 	// dictionary is the current compression dictionary, or nil until enough objects are idle.
 	dictionary *wire.Dictionary
-	// trainedCompressionRatio is the ratio that the dictionary achieved when it was trained.
-	// excessCompressedBytes is the extra memory used since then by objects that compressed worse.
+	// trainedCompressionRatio is how well the dictionary compressed when it was new. Later objects
+	// may compress worse, and excessCompressedBytes is the memory that this has wasted so far.
 	trainedCompressionRatio, excessCompressedBytes float64
 }
 
 const (
 	// minDictionarySamples is the number of idle objects needed to train a dictionary.
 	minDictionarySamples = 64
-	// compressionRatioTolerance is the factor by which compression may be worse than
-	// trainedCompressionRatio before it adds to excessCompressedBytes.
+	// compressionRatioTolerance lets objects be 25% larger than the dictionary's trained ratio
+	// predicts. Only the bytes beyond that count as wasted.
 	compressionRatioTolerance = 1.25
 	// dictionaryCostFactor converts a dictionary's size to its total memory use, which includes its
 	// decoder and interned strings.
@@ -100,7 +100,7 @@ func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 		cfg.Live = func(*wire.Object) bool { return false }
 	}
 	ticks := (cfg.After + cfg.Every - 1) / cfg.Every
-	x.clock.idleThresholdTicks.Store(uint32(min(ticks, 1<<30)))
+	x.objects.clock.idleThresholdTicks.Store(uint32(min(ticks, 1<<30)))
 	return &Packer{indexer: x, cfg: cfg}
 }
 
@@ -139,7 +139,7 @@ func (p *Packer) compressionPass(ctx context.Context) (Sweep, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	start := time.Now()
-	p.indexer.clock.ticks.Add(1)
+	p.indexer.objects.clock.ticks.Add(1)
 	p.indexer.forgetDecodedUnless(p.cfg.Live)
 	s, totals, err := p.takeInitialListStats()
 	if err != nil {
@@ -174,7 +174,7 @@ func (p *Packer) idleObjects() []objectRef {
 }
 
 func (p *Packer) shouldCompress(ref objectRef) bool {
-	return ref.stored.uncompressed != nil && p.indexer.clock.isIdle(ref.lastAccess.Load()) && !p.cfg.Live(ref.stored.uncompressed)
+	return ref.stored.uncompressed != nil && p.indexer.objects.clock.isIdle(ref.lastAccess.Load()) && !p.cfg.Live(ref.stored.uncompressed)
 }
 
 // compressIdle compresses the idle objects. Objects from the initial list use the fast compressor,
@@ -216,7 +216,7 @@ func (p *Packer) compressAndStore(ctx context.Context, codec *wire.Packer, idle 
 		ref := idle[i]
 		packed := codec.Pack(ref.stored.uncompressed)
 		if packed == nil {
-			p.indexer.clock.recordWrite(ref.lastAccess, false) // The object cannot be compressed. Reset its idle time to delay the next attempt.
+			p.indexer.objects.clock.recordWrite(ref.lastAccess, false) // The object cannot be compressed. Reset its idle time to delay the next attempt.
 			continue
 		}
 		if batch = append(batch, compressedReplacement{ref, packed}); len(batch) == storeBatchSize {
@@ -239,11 +239,11 @@ func (x *Indexer) storeCompressed(batch []compressedReplacement, totals *sizeTot
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, d := range batch {
-		if x.clock.isIdle(d.lastAccess.Load()) && x.replaceIfUnchangedLocked(d.objectRef, storedObject{compressed: d.compressed}) {
+		if x.objects.clock.isIdle(d.lastAccess.Load()) && x.replaceIfUnchangedLocked(d.objectRef, storedObject{compressed: d.compressed}) {
 			totals.add(d.stored.uncompressed, d.compressed)
 			n++
 		}
 	}
-	x.compressCount.Add(int64(n))
+	x.counts.compressions.Add(int64(n))
 	return n
 }

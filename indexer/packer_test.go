@@ -43,18 +43,11 @@ func makePods(tb testing.TB, n int) []*wire.Object {
 }
 
 // startPacker runs a Packer, which compresses idle objects in x, until the test ends.
-func startPacker(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig) {
+func startPacker(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig) *indexer.Packer {
 	t.Helper()
-	ctx, stop := context.WithCancel(t.Context())
-	done := make(chan error, 1)
 	packer := indexer.NewPacker(x, cfg)
-	go func() { done <- packer.Run(ctx) }()
-	t.Cleanup(func() {
-		stop()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
-	})
+	runUntilTestEnds(t, packer.Run)
+	return packer
 }
 
 func expectPacked(t *testing.T, x *indexer.Indexer, plain, packed int) {
@@ -63,9 +56,7 @@ func expectPacked(t *testing.T, x *indexer.Indexer, plain, packed int) {
 	if s := x.Stats(); s.Plain.Objects != plain || s.Packed.Objects != packed || s.Objects != plain+packed || s.Bytes != s.Plain.Bytes+s.Packed.Bytes {
 		t.Errorf("%+v, want %d plain, %d packed", s, plain, packed)
 	}
-	if err := x.Check(); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Check())
 }
 
 // after advances the clock by d, plus one second so that a background compression pass can finish.
@@ -88,7 +79,7 @@ func TestIdleObjectIsKeptCompressedUntilItIsReadRepeatedly(t *testing.T) {
 		expectPacked(t, x, 1, 99)
 		s := x.Stats()
 		if s.Packs != 99 || s.Unpacks != 0 || s.Dictionaries != 1 || s.DictionaryBytes == 0 || s.Bytes > before/2 {
-			t.Errorf("%+v of %d bytes", s, before)
+			t.Errorf("Stats = %+v, want 99 Packs, no Unpacks, one dictionary and at most %d bytes", s, before/2)
 		}
 		after(9 * time.Minute)
 		expectPacked(t, x, 0, 100)
@@ -109,7 +100,7 @@ func TestIdleObjectIsKeptCompressedUntilItIsReadRepeatedly(t *testing.T) {
 		expectPacked(t, x, 1, 99)
 		read("p001")
 		if s := x.Stats(); s.Unpacks != 3 {
-			t.Errorf("unpacked %d times", s.Unpacks)
+			t.Errorf("decompressed %d times, want 3", s.Unpacks)
 		}
 		after(11 * time.Minute)
 		expectPacked(t, x, 0, 100)
@@ -161,25 +152,11 @@ func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testi
 // list.
 func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
 	t.Helper()
-	packer := indexer.NewPacker(x, cfg)
-	q = fifo.New(x, fifo.Config{})
-	ctx, stop := context.WithCancel(t.Context())
-	done := make(chan error, 2)
-	go func() { done <- x.Run(ctx, q, append(handlers, packer.Handle)...) }()
-	go func() { done <- packer.Run(ctx) }()
-	t.Cleanup(func() {
-		stop()
-		for range 2 {
-			if err := <-done; err != nil {
-				t.Error(err)
-			}
-		}
-	})
+	packer, q := startPacker(t, x, cfg), fifo.New(x, fifo.Config{})
+	runUntilTestEnds(t, func(ctx context.Context) error { return x.Run(ctx, q, append(handlers, packer.Handle)...) })
 	return q, func(objects ...*wire.Object) {
 		for _, o := range objects {
-			if err := q.Item(o); err != nil {
-				t.Error(err)
-			}
+			must(t, q.Item(o))
 		}
 		synctest.Wait()
 	}
@@ -209,18 +186,16 @@ func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 		item(pods[1056:]...)
 		expectPacked(t, x, 1+16, 1983)
 		q.Commit("2000")
-		if err := q.Add(pod(t, "late", "9001", "Succeeded")); err != nil {
-			t.Error(err)
-		}
+		must(t, q.Add(pod(t, "late", "9001", "Succeeded")))
 		expectPacked(t, x, 2+16, 1983)
 		after(time.Minute)
 		expectPacked(t, x, 2, 1999)
 		if s := <-sweeps; s.Idle != 1999 || s.Packed != 1999 || !s.Dictionary || s.Ratio <= 0 || s.Ratio > 0.5 || s.Freed < 100*1999 {
-			t.Errorf("the first sweep reported %+v", s)
+			t.Errorf("the first sweep reported %+v, want 1999 objects compressed to under half with a new dictionary", s)
 		}
 		after(time.Minute)
 		if s := <-sweeps; s.Packed != 0 || s.Freed != 0 {
-			t.Errorf("the second sweep reported %+v", s)
+			t.Errorf("the second sweep reported %+v, want nothing compressed", s)
 		}
 	})
 }
@@ -234,9 +209,7 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
 	all.Go(func() {
-		if err := x.Run(ctx, q, packer.Handle); err != nil {
-			t.Error(err)
-		}
+		must(t, x.Run(ctx, q, packer.Handle))
 	})
 	for range 2 {
 		all.Go(func() {
@@ -253,18 +226,14 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 		for next := 0; ctx.Err() == nil; time.Sleep(50 * time.Microsecond) {
 			if n := x.Stats().Objects; n >= min(next, len(pods)) {
 				next = n + 50
-				if err := packer.Sweep(ctx); err != nil {
-					t.Error(err)
-				}
+				must(t, packer.Sweep(ctx))
 			}
 		}
 	})
 	q.Begin()
 	for _, o := range pods {
 		q.Room(ctx)
-		if err := q.Item(o); err != nil {
-			t.Error(err)
-		}
+		must(t, q.Item(o))
 	}
 	q.Commit("600")
 	<-x.Synced()
@@ -274,11 +243,9 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	stop()
 	all.Wait()
 	if s := x.Stats(); s.Objects != 600 || s.Packs == 0 {
-		t.Errorf("%+v", s)
+		t.Errorf("after the list, Stats = %+v, want 600 objects and some Packs", s)
 	}
-	if err := x.Check(); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Check())
 }
 
 // An object that is read during a compression pass stays uncompressed, and must not count towards the bytes freed.
@@ -298,9 +265,7 @@ func TestCompressionStatsExcludeObjectsReadDuringCompression(t *testing.T) {
 			},
 			Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) { reported = s }},
 		})
-		if err := packer.Sweep(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		must(t, packer.Sweep(t.Context()))
 		expectPacked(t, x, 1, 99)
 		before, after := 0, 0
 		for k := range x.Keys() {
@@ -336,9 +301,7 @@ func TestInitialListProceedsWhileCompressionStatsCallbackIsBlocked(t *testing.T)
 		t.Error("Handle is blocked by the Swept hook")
 	}
 	close(goOn)
-	if err := <-swept; err != nil {
-		t.Error(err)
-	}
+	must(t, <-swept)
 	<-handled
 }
 
@@ -355,12 +318,8 @@ func TestObjectsInUseAreNotCompressedDuringInitialList(t *testing.T) {
 		q.Begin()
 		pods := makePods(t, 1100)
 		item(pods[:8]...)
-		if err := q.Update(pod(t, "p003", "5000", "Running")); err != nil {
-			t.Error(err)
-		}
-		if err := q.Delete(pods[4]); err != nil {
-			t.Error(err)
-		}
+		must(t, q.Update(pod(t, "p003", "5000", "Running")))
+		must(t, q.Delete(pods[4]))
 		item(pods[8:]...)
 		q.Commit("5001")
 		synctest.Wait()
@@ -373,9 +332,7 @@ func TestObjectsInUseAreNotCompressedDuringInitialList(t *testing.T) {
 		if _, ok := x.Object(key("p004")); ok {
 			t.Error("deleted pod p004 is still cached")
 		}
-		if err := x.Check(); err != nil {
-			t.Error(err)
-		}
+		must(t, x.Check())
 	})
 }
 
@@ -414,9 +371,7 @@ func TestCompressionIsTransparentToReaders(t *testing.T) {
 				t.Errorf("key %s", k)
 			}
 		}
-		if got := names(runs.Keys("run-of-p003")); got != "p003" {
-			t.Errorf("index: %q", got)
-		}
+		wantKeys(t, runs, "run-of-p003", "p003")
 		if s := x.Stats(); s.Unpacks != 0 {
 			t.Errorf("metadata lookups decompressed %d objects, want 0", s.Unpacks)
 		}
@@ -426,17 +381,17 @@ func TestCompressionIsTransparentToReaders(t *testing.T) {
 		}
 		reported := showAll(x.Apply(entry("p004", "", fifo.Delta{Type: fifo.Sync})))
 		if reported != "update p004 uid-of-p004@5 uid-of-p004@5 resync" {
-			t.Errorf("resync: %s", reported)
+			t.Errorf("a resync of a compressed object reported %q, want a resync of version 5", reported)
 		}
 		expectPacked(t, x, 0, 70) // a resync leaves objects compressed
 
 		c := x.Apply(entry("p005", "", updated(pod(t, "p005", "900", "Failed"))))
 		if reported := showAll(c); reported != "update p005 uid-of-p005@6 uid-of-p005@900" || string(c[0].Old.Bytes()) != string(pods[5].Bytes()) {
-			t.Errorf("update: %s", reported)
+			t.Errorf("an update of a compressed object reported %q, want version 6 with its original bytes, then 900", reported)
 		}
 		c = x.Apply(entry("p006", "", fifo.Delta{Type: fifo.Deleted, UID: "uid-of-p006", FinalStateUnknown: true}))
 		if reported := showAll(c); reported != "delete p006 uid-of-p006@7 - unseen" || string(c[0].Old.Bytes()) != string(pods[6].Bytes()) {
-			t.Errorf("delete: %s", reported)
+			t.Errorf("a tombstone of a compressed object reported %q, want version 7 with its original bytes", reported)
 		}
 		if len(runs.Keys("run-of-p006")) != 0 || runs.Values() != 69 {
 			t.Error("the index still contains the deleted pod")
@@ -444,10 +399,10 @@ func TestCompressionIsTransparentToReaders(t *testing.T) {
 		expectPacked(t, x, 1, 68)
 		late := indexer.AddIndex(x, "app", indexer.Label("app"))
 		if got := len(late.Keys("web")); got != 69 {
-			t.Errorf("a late index finds %d", got)
+			t.Errorf("an index that was added late finds %d objects, want 69", got)
 		}
 		if got := len(x.Objects("")); got != 69 {
-			t.Errorf("%d in the list", got)
+			t.Errorf("the cache lists %d objects, want 69", got)
 		}
 	})
 }
@@ -512,13 +467,13 @@ func TestDictionaryIsRetrainedWhenNewObjectsCompressPoorly(t *testing.T) {
 		after(5 * time.Minute)
 		sweeps := *list
 		if len(sweeps) != 3 || !sweeps[0].Dictionary || sweeps[1].Dictionary || !sweeps[2].Dictionary {
-			t.Fatalf("%+v", sweeps)
+			t.Fatalf("got the sweeps %+v, want three, with a new dictionary in the first and last", sweeps)
 		}
 		if sweeps[1].Ratio < 2*sweeps[0].Ratio || sweeps[2].Ratio > sweeps[1].Ratio/2 {
-			t.Errorf("%+v", sweeps)
+			t.Errorf("got the sweeps %+v, want the ratio to double in the second and halve in the third", sweeps)
 		}
 		if s := x.Stats(); s.Packed.Objects != 300 || s.Dictionaries != 2 {
-			t.Errorf("%+v", s)
+			t.Errorf("Stats = %+v, want 300 compressed objects and 2 dictionaries", s)
 		}
 		all := x.Objects("")
 		for _, o := range all { // covers objects compressed with either dictionary
@@ -528,11 +483,11 @@ func TestDictionaryIsRetrainedWhenNewObjectsCompressPoorly(t *testing.T) {
 		}
 		for _, o := range all {
 			if name := o.Key().Name; name[0] == 'p' || num("p"+name[1:]) < 100 {
-				x.Apply(entry(name, "", deleted(o)))
+				remove(x, o)
 			}
 		}
 		if s := x.Stats(); s.Dictionaries != 1 {
-			t.Errorf("%+v", s)
+			t.Errorf("after deleting the old dictionary's objects, Stats = %+v, want 1 dictionary", s)
 		}
 	})
 }
@@ -580,10 +535,10 @@ func TestBackgroundCompressionStopsImmediatelyWhenContextIsCancelled(t *testing.
 		begin := time.Now()
 		stop()
 		if err := <-done; err != nil || time.Since(begin) > 0 {
-			t.Errorf("%v after %v", err, time.Since(begin))
+			t.Errorf("a cancelled Run returned %v after %v, want nil at once", err, time.Since(begin))
 		}
 		if err := packer.Sweep(ctx); err != nil || x.Stats().Packed.Objects != 0 {
-			t.Errorf("%v, %+v", err, x.Stats())
+			t.Errorf("a cancelled Sweep returned %v and Stats = %+v, want nil and nothing compressed", err, x.Stats())
 		}
 	})
 }
@@ -625,9 +580,7 @@ func TestConcurrentReadsWritesAndCompressionDoNotRace(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := packer.Sweep(ctx); err != nil {
-			t.Fatal(err)
-		}
+		must(t, packer.Sweep(ctx))
 		for j := range 10 {
 			put(x, pod(t, fmt.Sprintf("p%03d", j*9), fmt.Sprint(1000+i), "Failed"))
 		}
@@ -638,9 +591,7 @@ func TestConcurrentReadsWritesAndCompressionDoNotRace(t *testing.T) {
 		<-done
 	}
 	if !met() {
-		t.Errorf("%+v", x.Stats())
+		t.Errorf("Stats = %+v, want some Packs and Unpacks", x.Stats())
 	}
-	if err := x.Check(); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Check())
 }

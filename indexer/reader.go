@@ -32,9 +32,9 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	if o == nil {
 		return t, false, nil
 	}
-	r.indexer.readCount.Add(1)
+	r.indexer.counts.reads.Add(1)
 	kept, keep := r.indexer.recent.get(reflect.TypeFor[T](), key)
-	if wasIdle || !keep || !r.reusable { // a starting controller reads every idle object, but only once
+	if wasIdle || !keep || !r.reusable { // an idle object is usually read only once, so its value is not kept
 		t, err = decode[T](r.indexer, o)
 		return t, true, err
 	}
@@ -48,15 +48,15 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	return decoded.Copy(), true, nil
 }
 
-// decodeChanges decodes o, and reuses what it can of another version, which may be nil.
+// decodeChanges decodes o. If other holds another version of o, it decodes only the fields that differ.
 func (r Reader[T]) decodeChanges(other *wire.Decoded[T], o *wire.Object) (*wire.Decoded[T], error) {
 	if other != nil {
 		if updated, ok := other.Update(o); ok {
-			r.indexer.partialDecodeCount.Add(1)
+			r.indexer.counts.partialDecodes.Add(1)
 			return updated, nil
 		}
 	}
-	r.indexer.decodeCount.Add(1)
+	r.indexer.counts.decodes.Add(1)
 	return wire.NewDecoded[T](o)
 }
 
@@ -74,7 +74,7 @@ func ReadIndex[T any, V comparable](i *Index[V], v V) ([]T, error) {
 
 func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {
 	list := make([]T, 0, len(objects))
-	x.readCount.Add(int64(len(objects)))
+	x.counts.reads.Add(int64(len(objects)))
 	var errs []error
 	for _, o := range objects {
 		t, err := decode[T](x, o)
@@ -88,6 +88,6 @@ func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {
 }
 
 func decode[T any](x *Indexer, o *wire.Object) (T, error) {
-	x.decodeCount.Add(1)
+	x.counts.decodes.Add(1)
 	return wire.Decode[T](o)
 }

@@ -16,7 +16,7 @@ func TestReaderReturnsPrivateCopies(t *testing.T) {
 	pods := indexer.Read[*corev1.Pod](x)
 	p, ok, err := pods.Get(key("a"))
 	if err != nil || !ok || p.Labels["app"] != "web" {
-		t.Fatalf("%v, %v, %v", p, ok, err)
+		t.Fatalf("Get = %v, %v, %v; want the pod with app=web", p, ok, err)
 	}
 	p.Labels["app"] = "changed"
 	again, _, _ := pods.Get(key("a"))
@@ -32,7 +32,7 @@ func TestGetOfMissingObjectDoesNotDecode(t *testing.T) {
 	x := indexerWith(t)
 	p, ok, err := indexer.Read[*corev1.Pod](x).Get(key("a"))
 	if p != nil || ok || err != nil || x.Stats().Decodes != 0 {
-		t.Errorf("%v, %v, %v", p, ok, err)
+		t.Errorf("Get of a missing pod = %v, %v, %v with %d decodes; want nil, false, nil and 0", p, ok, err, x.Stats().Decodes)
 	}
 }
 
@@ -40,16 +40,16 @@ func TestReaderListsInKeyOrder(t *testing.T) {
 	x := indexerWith(t, obj(t, "b", "u2", "1", "app=web", "^o1"), obj(t, "a", "u1", "1", "app=web"), scan(t, `{"metadata":{"namespace":"m","name":"c"}}`))
 	list, err := indexer.Read[metav1.PartialObjectMetadata](x).List("n")
 	if err != nil || len(list) != 2 || list[0].Name != "a" || list[1].Name != "b" {
-		t.Errorf("%v, %v", list, err)
+		t.Errorf("List of one namespace = %v, %v; want a and b", list, err)
 	}
 	list, err = indexer.Read[metav1.PartialObjectMetadata](x).List("")
 	if err != nil || len(list) != 3 || list[0].Name != "c" {
-		t.Errorf("%v, %v", list, err)
+		t.Errorf("List of all namespaces = %v, %v; want three objects, c first", list, err)
 	}
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	pods, err := indexer.ReadIndex[corev1.Pod](apps, "web")
 	if err != nil || len(pods) != 2 || pods[0].Name != "a" || pods[1].Name != "b" {
-		t.Errorf("%v, %v", pods, err)
+		t.Errorf("ReadIndex = %v, %v; want a and b", pods, err)
 	}
 }
 
@@ -60,10 +60,10 @@ func TestDecodeErrorAffectsOnlyOneObject(t *testing.T) {
 	pods := indexer.Read[corev1.Pod](x)
 	var decode *wire.DecodeError
 	if _, ok, err := pods.Get(bad.Key()); !ok || !errors.As(err, &decode) || decode.Key != bad.Key() {
-		t.Errorf("get: %v, %v", ok, err)
+		t.Errorf("Get of an undecodable object = %v, %v; want true and its DecodeError", ok, err)
 	}
 	list, err := pods.List("n")
 	if len(list) != 2 || !errors.As(err, &decode) || decode.Key != bad.Key() {
-		t.Errorf("list: %d, %v", len(list), err)
+		t.Errorf("List returned %d objects and %v, want 2 and a DecodeError", len(list), err)
 	}
 }

@@ -10,32 +10,57 @@ import (
 	"millrace/wire"
 )
 
-const (
-	defaultDecodedBytes = 1 << 20
-	// Keeping a value costs a copy. Once wastedLimit more values were evicted unused than used, as in
-	// a scan of many objects, only one in sampleEvery new values is kept.
-	wastedLimit, sampleEvery = 8, 16
-)
+const defaultDecodedBytes = 1 << 20
 
-// recentReads holds the decoded values of the most recently read objects, per Go type. A value may
-// be of any version of its object, so a reader must compare versions, and an update need not touch it.
+// recentReads is an LRU cache of decoded objects, by Go type and key. Writes to the Indexer do not
+// update it, so a value may belong to an older version of its object. Reader.Get checks for that.
 type recentReads struct {
 	mu              sync.Mutex
 	byType          map[reflect.Type]map[types.NamespacedName]*list.Element
 	order           list.List // of *recentRead, newest first
-	bytes, maxBytes int       // by decodedSize
-	wasted, misses  int
+	bytes, maxBytes int       // as estimated by decodedSize
+	scans           scanDetector
+}
+
+func newRecentReads() recentReads {
+	return recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes}
+}
+
+// scanDetector notices when a reader goes through many objects and reads each only once. Keeping
+// their decoded values would cost a copy each and save nothing, so most are then not kept.
+type scanDetector struct {
+	score  int // rises when a value is evicted that was never read again, and falls when any other is evicted
+	misses int
+}
+
+const (
+	scanScore       = 8  // the score from which reads count as a scan
+	keepEveryInScan = 16 // during a scan, one of this many values is still kept, to notice when the scan ends
+)
+
+func (d *scanDetector) recordEviction(wasReused bool) {
+	if wasReused {
+		d.score = max(d.score-1, 0)
+	} else {
+		d.score = min(d.score+1, 2*scanScore)
+	}
+}
+
+// recordMiss counts a read that found no kept value, and reports whether its value is worth keeping.
+func (d *scanDetector) recordMiss() (keep bool) {
+	d.misses++
+	return d.score < scanScore || d.misses%keepEveryInScan == 0
 }
 
 type recentRead struct {
 	goType  reflect.Type
 	key     types.NamespacedName
 	size    int
-	reused  bool
-	decoded any // a *wire.Decoded of goType
+	reused  bool // the object was read again while its value was kept
+	decoded any  // a *wire.Decoded of goType
 }
 
-// decodedSize estimates the memory of a decoded value, from the heap-plain rows of the benchmark.
+// decodedSize estimates the memory that o takes when decoded. The factors were measured with the benchmark.
 func decodedSize(o *wire.Object) int {
 	if o.Format() == wire.Protobuf {
 		return 4 * o.Size()
@@ -52,14 +77,14 @@ func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.evictLocked()
 }
 
-// get returns the kept value, or nil, and whether a newly decoded value is worth keeping.
+// get returns the kept value, or nil. keep reports whether the caller should put the value that it decodes.
 func (r *recentReads) get(t reflect.Type, key types.NamespacedName) (decoded any, keep bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := r.byType[t][key]
 	if e == nil {
-		r.misses++
-		return nil, r.maxBytes > 0 && (r.wasted < wastedLimit || r.misses%sampleEvery == 0 || r.bytes < r.maxBytes/2)
+		worthKeeping, hasRoom := r.scans.recordMiss(), r.bytes < r.maxBytes/2
+		return nil, r.maxBytes > 0 && (worthKeeping || hasRoom)
 	}
 	r.order.MoveToFront(e)
 	readAt(e).reused = true
@@ -101,11 +126,7 @@ func (r *recentReads) keys() (keys []types.NamespacedName) {
 
 func (r *recentReads) evictLocked() {
 	for r.bytes > r.maxBytes {
-		if readAt(r.order.Back()).reused {
-			r.wasted = max(r.wasted-1, 0)
-		} else {
-			r.wasted = min(r.wasted+1, 2*wastedLimit)
-		}
+		r.scans.recordEviction(readAt(r.order.Back()).reused)
 		r.removeLocked(r.order.Back())
 	}
 }
@@ -124,7 +145,7 @@ func readAt(e *list.Element) *recentRead {
 	return read
 }
 
-// forgetDecodedUnless frees the decoded value of each object that is gone, compressed or not live.
+// forgetDecodedUnless frees all decoded values, except those of uncompressed objects for which live returns true.
 func (x *Indexer) forgetDecodedUnless(live func(*wire.Object) bool) {
 	for _, key := range x.recent.keys() {
 		if ref, _ := x.lookup(key); ref.stored.uncompressed == nil || !live(ref.stored.uncompressed) {

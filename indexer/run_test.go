@@ -17,18 +17,20 @@ import (
 
 // pipeline is a FIFO and the indexer that consumes it.
 type pipeline struct {
-	f    *fifo.FIFO
-	x    *indexer.Indexer
-	done chan error
-	stop context.CancelFunc
+	f *fifo.FIFO
+	x *indexer.Indexer
 }
 
+func newPipeline() *pipeline {
+	x := indexer.New("things")
+	return &pipeline{fifo.New(x, fifo.Config{}), x}
+}
+
+// start runs a new pipeline until the test ends.
 func start(t *testing.T, handlers ...func(indexer.Change)) *pipeline {
 	t.Helper()
-	x := indexer.New("things")
-	ctx, cancel := context.WithCancel(t.Context())
-	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x, done: make(chan error, 1), stop: cancel}
-	go func() { c.done <- x.Run(ctx, c.f, handlers...) }()
+	c := newPipeline()
+	runUntilTestEnds(t, func(ctx context.Context) error { return c.x.Run(ctx, c.f, handlers...) })
 	return c
 }
 
@@ -36,19 +38,9 @@ func (c *pipeline) list(t *testing.T, version string, objects ...*wire.Object) {
 	t.Helper()
 	c.f.Begin()
 	for _, o := range objects {
-		if err := c.f.Item(o); err != nil {
-			t.Fatal(err)
-		}
+		must(t, c.f.Item(o))
 	}
 	c.f.Commit(version)
-}
-
-func (c *pipeline) stopCleanly(t *testing.T) {
-	t.Helper()
-	c.stop()
-	if err := <-c.done; err != nil {
-		t.Error(err)
-	}
 }
 
 func synced(x *indexer.Indexer) bool {
@@ -80,13 +72,9 @@ func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 		c.list(t, "2", obj(t, "a", "u1", "1"))
 		close(ready)
 		synctest.Wait()
-		if err := c.f.Update(obj(t, "a", "u1", "3")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, c.f.Update(obj(t, "a", "u1", "3")))
 		synctest.Wait()
-		if err := c.f.Delete(obj(t, "a", "u1", "4")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, c.f.Delete(obj(t, "a", "u1", "4")))
 		synctest.Wait()
 		want := []string{
 			"first create a - u1@1 initial, store: 1",
@@ -99,7 +87,6 @@ func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 		if got := strings.Join(reported, "\n"); got != strings.Join(want, "\n") {
 			t.Errorf("handler calls:\n%s\nwant:\n%s", got, strings.Join(want, "\n"))
 		}
-		c.stopCleanly(t)
 	})
 }
 
@@ -115,13 +102,12 @@ func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 		c.list(t, "2", objects...)
 		time.Sleep(4500 * time.Millisecond)
 		if synced(c.x) {
-			t.Errorf("synced after %d objects", seen)
+			t.Errorf("synced after the handler saw %d objects, want only after all 5", seen)
 		}
 		<-c.x.Synced()
 		if seen != 5 || c.x.Stats().Objects != 5 {
-			t.Errorf("synced after %d objects", seen)
+			t.Errorf("synced after the handler saw %d objects and %d were cached, want 5 and 5", seen, c.x.Stats().Objects)
 		}
-		c.stopCleanly(t)
 	})
 }
 
@@ -134,36 +120,30 @@ func TestCacheBecomesSyncedAfterEmptyInitialList(t *testing.T) {
 		}
 		c.list(t, "7")
 		<-c.x.Synced()
-		if err := c.x.WaitFor(t.Context(), "7"); err != nil {
-			t.Error(err)
-		}
-		c.stopCleanly(t)
+		must(t, c.x.WaitFor(t.Context(), "7"))
 	})
 }
 
 func TestRunReturnsPromptlyOnCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := start(t)
-		synctest.Wait()
-		begin := time.Now()
-		c.stop()
-		if err := <-c.done; err != nil || time.Since(begin) > 0 {
-			t.Errorf("%v after %v", err, time.Since(begin))
+		c, begin := newPipeline(), time.Now()
+		ctx, cancel := context.WithCancel(t.Context())
+		time.AfterFunc(time.Second, cancel)
+		if err := c.x.Run(ctx, c.f); err != nil || time.Since(begin) != time.Second {
+			t.Errorf("Run returned %v after %v, want nil when it is cancelled after 1s", err, time.Since(begin))
 		}
 	})
 }
 
 func TestRunDrainsClosedFIFO(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := indexer.New("things")
-		c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
+		c := newPipeline()
+		x := c.x
 		c.list(t, "3", obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 		c.f.Close()
-		if err := x.Run(t.Context(), c.f); err != nil {
-			t.Error(err)
-		}
+		must(t, x.Run(t.Context(), c.f))
 		if x.Stats().Objects != 2 || x.ResourceVersion() != "3" || !synced(x) {
-			t.Errorf("%+v at %s", x.Stats(), x.ResourceVersion())
+			t.Errorf("after Run, Stats = %+v at version %s, want 2 objects at version 3 in a synced cache", x.Stats(), x.ResourceVersion())
 		}
 	})
 }
@@ -173,20 +153,19 @@ func TestRunReturnsErrorIfIndexerIsAlreadyRunning(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
 		if err := c.x.Run(t.Context(), c.f); err == nil {
-			t.Error("no error")
+			t.Error("a second Run returned nil, want an error")
 		}
-		c.stopCleanly(t)
 	})
 }
 
 func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
-	x := indexer.New("things")
-	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
+	c := newPipeline()
+	x := c.x
 	c.list(t, "3", obj(t, "a", "u1", "1"))
 	func() {
 		defer func() {
 			if recover() != "boom" {
-				t.Error("no panic")
+				t.Error("the handler's panic did not reach the caller of Run")
 			}
 		}()
 		_ = x.Run(t.Context(), c.f, func(indexer.Change) { panic("boom") })
@@ -196,7 +175,7 @@ func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
 	}
 	c.f.Close()
 	if err := x.Run(t.Context(), c.f); err != nil || !synced(x) {
-		t.Errorf("%v; synced %v", err, synced(x))
+		t.Errorf("a second Run returned %v and synced is %v, want nil and true", err, synced(x))
 	}
 }
 
@@ -212,26 +191,23 @@ func TestResyncReplaysCacheToHandlers(t *testing.T) {
 		if got := strings.Join(reported, "\n"); got != "update a u1@1 u1@1 resync\nupdate b u2@2 u2@2 resync" {
 			t.Errorf("handler calls:\n%s", got)
 		}
-		c.stopCleanly(t)
 	})
 }
 
 // Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
 func TestOnlyTheFirstPanicOfAnIndexFunctionIsLogged(t *testing.T) {
-	x := indexer.New("things")
+	c := newPipeline()
+	x := c.x
 	indexer.AddIndex(x, "picky", func(*wire.Object, func(string)) { panic("boom") })
-	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
 	c.list(t, "3", obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	c.f.Close()
 	logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true)))
-	if err := x.Run(klog.NewContext(t.Context(), logger), c.f); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Run(klog.NewContext(t.Context(), logger), c.f))
 	logs := logger.GetSink().(ktesting.Underlier).GetBuffer().String()
 	if strings.Count(logs, "\n") != 1 || !strings.Contains(logs, `err="panic: boom" indexer="things" index="picky"`) {
-		t.Errorf("%s", logs)
+		t.Errorf("two panics logged %q, want one line that names the panic, the indexer and the index", logs)
 	}
 	if len(x.Failures()) != 2 || x.Stats().Objects != 2 || !synced(x) {
-		t.Errorf("%v, %+v", x.Failures(), x.Stats())
+		t.Errorf("Failures = %v and Stats = %+v, want 2 failures and 2 objects in a synced cache", x.Failures(), x.Stats())
 	}
 }

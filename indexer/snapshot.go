@@ -9,14 +9,13 @@ import (
 	"millrace/wire"
 )
 
-// maxInlineRefs is the largest set that a snapshot copies instead of sharing, which spares the
-// writer a copy-on-write. Most lookups by owner return fewer objects than this.
+// maxInlineRefs is the size up to which a snapshot copies a set. A larger set is shared, which forces
+// the next write to copy part of it. Most lookups by owner return fewer objects than this.
 const maxInlineRefs = 16
 
-// snapshot is an immutable, sorted view of a set of objects, and is read without a lock. Taking a
-// snapshot copies only two slice headers; the writer copies a chunk or segment before modifying it.
-// Readers thus hold the lock only briefly, and are unlikely to be descheduled while they block the
-// writer.
+// snapshot is an immutable, sorted view of a set of objects, which can be read without the lock. It
+// shares its memory with the store, so taking one is quick and hardly delays the writer. In return,
+// the writer copies a shared chunk or segment before it modifies it (copy-on-write).
 type snapshot struct {
 	tableView
 	segments       []segment
@@ -121,5 +120,5 @@ func (x *Indexer) snapshotNamespace(namespace string) snapshot {
 func (x *Indexer) snapshotAll() snapshot {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.table.snapshotLocked(&x.sortedIDs)
+	return x.objects.table.snapshotLocked(&x.objects.sortedIDs)
 }

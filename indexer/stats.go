@@ -1,13 +1,17 @@
 package indexer
 
+import (
+	"sync/atomic"
+
+	"millrace/wire"
+)
+
 // TierStats is the size of either the uncompressed or the compressed part of the cache.
 type TierStats struct {
 	Objects int
 	// Bytes is the sum of the object sizes, without the overhead of tables and indexes.
 	Bytes int64
 }
-
-type cacheSizeStats struct{ uncompressed, compressed TierStats }
 
 // Stats is a snapshot of an Indexer's size and counters.
 type Stats struct {
@@ -36,48 +40,59 @@ type Stats struct {
 func (x *Indexer) Stats() Stats {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	sizes := &x.objects.sizes
 	s := Stats{
-		Objects:       x.sizeStats.uncompressed.Objects + x.sizeStats.compressed.Objects,
-		Bytes:         x.sizeStats.uncompressed.Bytes + x.sizeStats.compressed.Bytes,
-		Plain:         x.sizeStats.uncompressed,
-		Packed:        x.sizeStats.compressed,
-		Dictionaries:  len(x.dictionaryRefCounts),
-		SavedBytes:    x.strippedBytes,
-		Decodes:       x.decodeCount.Load(),
-		Packs:         x.compressCount.Load(),
-		Unpacks:       x.decompressCount.Load(),
-		IndexFailures: x.indexFailureCount.Load(),
+		Objects:       sizes.uncompressed.Objects + sizes.compressed.Objects,
+		Bytes:         sizes.uncompressed.Bytes + sizes.compressed.Bytes,
+		Plain:         sizes.uncompressed,
+		Packed:        sizes.compressed,
+		Dictionaries:  len(sizes.dictionaryUsers),
+		SavedBytes:    sizes.strippedBytes,
+		Decodes:       x.counts.decodes.Load(),
+		Packs:         x.counts.compressions.Load(),
+		Unpacks:       x.counts.decompressions.Load(),
+		IndexFailures: x.failures.total.Load(),
 
-		Reads:          x.readCount.Load(),
-		PartialDecodes: x.partialDecodeCount.Load(),
+		Reads:          x.counts.reads.Load(),
+		PartialDecodes: x.counts.partialDecodes.Load(),
 	}
-	for d := range x.dictionaryRefCounts {
+	for d := range sizes.dictionaryUsers {
 		s.DictionaryBytes += int64(d.Size())
 	}
 	return s
 }
 
-func (x *Indexer) addToStatsLocked(c storedObject) {
-	if c.uncompressed != nil {
-		x.sizeStats.uncompressed.Objects++
-		x.sizeStats.uncompressed.Bytes += int64(c.uncompressed.Size())
-		return
-	}
-	x.sizeStats.compressed.Objects++
-	x.sizeStats.compressed.Bytes += int64(c.compressed.Size())
-	x.dictionaryRefCounts[c.compressed.Dictionary()]++
+// counters holds the cumulative counts that are updated without the cache's lock.
+type counters struct{ reads, decodes, partialDecodes, compressions, decompressions atomic.Int64 }
+
+// storeSizes is updated on every write, so that Stats need not visit the objects.
+type storeSizes struct {
+	uncompressed, compressed TierStats
+	dictionaryUsers          map[*wire.Dictionary]int // how many objects each dictionary has compressed
+	strippedBytes            int64                    // total bytes that the transform stripped from objects
 }
 
-func (x *Indexer) removeFromStatsLocked(c storedObject) {
+func (s *storeSizes) add(c storedObject) {
 	if c.uncompressed != nil {
-		x.sizeStats.uncompressed.Objects--
-		x.sizeStats.uncompressed.Bytes -= int64(c.uncompressed.Size())
+		s.uncompressed.Objects++
+		s.uncompressed.Bytes += int64(c.uncompressed.Size())
 		return
 	}
-	x.sizeStats.compressed.Objects--
-	x.sizeStats.compressed.Bytes -= int64(c.compressed.Size())
+	s.compressed.Objects++
+	s.compressed.Bytes += int64(c.compressed.Size())
+	s.dictionaryUsers[c.compressed.Dictionary()]++
+}
+
+func (s *storeSizes) remove(c storedObject) {
+	if c.uncompressed != nil {
+		s.uncompressed.Objects--
+		s.uncompressed.Bytes -= int64(c.uncompressed.Size())
+		return
+	}
+	s.compressed.Objects--
+	s.compressed.Bytes -= int64(c.compressed.Size())
 	d := c.compressed.Dictionary()
-	if x.dictionaryRefCounts[d]--; x.dictionaryRefCounts[d] == 0 {
-		delete(x.dictionaryRefCounts, d)
+	if s.dictionaryUsers[d]--; s.dictionaryUsers[d] == 0 {
+		delete(s.dictionaryUsers, d)
 	}
 }

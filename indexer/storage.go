@@ -6,74 +6,63 @@ import (
 	"millrace/wire"
 )
 
-func (x *Indexer) lookup(key types.NamespacedName) (objectRef, bool) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	id, ok := x.idsByKey.get(key, &x.table)
-	if !ok {
-		return objectRef{}, false
-	}
-	return objectRef{id, x.table.objectAt(id), x.table.lastAccess(id)}, true
+// objectStore behaves like a map from key to object that is sorted by key. Unlike a Go map, it stores
+// no second copy of the keys, and can be read through a snapshot. Indexer.mu guards all of it but clock.
+type objectStore struct {
+	table     objectTable // the objects, by ID (objecttable.go)
+	idsByKey  keyTable    // the ID of each key (hashtable.go)
+	sortedIDs sortedSet   // all IDs in key order, so each namespace is a contiguous range (sortedset.go)
+
+	clock accessClock // finds the objects that are idle enough to compress (idle.go)
+	sizes storeSizes  // feeds Stats (stats.go)
 }
 
-// insertLocked stores an object under a new key and returns its ID.
-func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, fromInitialList bool) objectID {
-	id := x.table.allocateID()
-	x.storeUncompressedLocked(id, o, fromInitialList)
-	x.idsByKey.add(key, id)
-	x.sortedIDs.add(id, &x.table)
+func newObjectStore() objectStore {
+	return objectStore{idsByKey: newKeyTable(0), sizes: storeSizes{dictionaryUsers: map[*wire.Dictionary]int{}}}
+}
+
+func (s *objectStore) find(key types.NamespacedName) (objectID, bool) {
+	return s.idsByKey.get(key, &s.table)
+}
+
+// insert stores an object under a new key and returns its ID.
+func (s *objectStore) insert(key types.NamespacedName, o *wire.Object, fromInitialList bool) objectID {
+	id := s.table.allocateID()
+	s.write(id, o, fromInitialList)
+	s.idsByKey.add(key, id)
+	s.sortedIDs.add(id, &s.table)
 	return id
 }
 
-// overwriteLocked replaces the object that is stored under id.
-func (x *Indexer) overwriteLocked(id objectID, o *wire.Object, fromInitialList bool) {
-	x.removeFromStatsLocked(x.table.objectAt(id))
-	x.storeUncompressedLocked(id, o, fromInitialList)
+// overwrite replaces the object that is stored under id.
+func (s *objectStore) overwrite(id objectID, o *wire.Object, fromInitialList bool) {
+	s.sizes.remove(s.table.objectAt(id))
+	s.write(id, o, fromInitialList)
 }
 
-// storeUncompressedLocked stores o under id, and updates the statistics and the access time.
-func (x *Indexer) storeUncompressedLocked(id objectID, o *wire.Object, fromInitialList bool) {
-	c := storedObject{uncompressed: o}
-	x.table.set(id, c)
-	x.addToStatsLocked(c)
-	x.strippedBytes += int64(o.Saved())
-	x.clock.recordWrite(x.table.lastAccess(id), fromInitialList)
+// write stores o uncompressed, and updates the sizes and the access time.
+func (s *objectStore) write(id objectID, o *wire.Object, fromInitialList bool) {
+	stored := storedObject{uncompressed: o}
+	s.table.set(id, stored)
+	s.sizes.add(stored)
+	s.sizes.strippedBytes += int64(o.Saved())
+	s.clock.recordWrite(s.table.lastAccess(id), fromInitialList)
 }
 
-// removeFromStorageLocked removes an object from storage, and compacts the storage if it is mostly empty.
-func (x *Indexer) removeFromStorageLocked(key types.NamespacedName, id objectID) {
-	x.sortedIDs.remove(id, &x.table)
-	x.idsByKey.remove(key, &x.table)
-	x.removeFromStatsLocked(x.table.objectAt(id))
-	x.table.freeID(id)
-	if shouldShrink(x.sortedIDs.count, x.table.capacity()) {
-		x.compactLocked()
+func (s *objectStore) remove(key types.NamespacedName, id objectID) {
+	s.sortedIDs.remove(id, &s.table)
+	s.idsByKey.remove(key, &s.table)
+	s.sizes.remove(s.table.objectAt(id))
+	s.table.freeID(id)
+}
+
+// lookup finds an object without decompressing it, and does not count as a read.
+func (x *Indexer) lookup(key types.NamespacedName) (objectRef, bool) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	id, ok := x.objects.find(key)
+	if !ok {
+		return objectRef{}, false
 	}
+	return objectRef{id, x.objects.table.objectAt(id), x.objects.table.lastAccess(id)}, true
 }
-
-// compactLocked rebuilds the storage at its current size and reassigns the IDs in key order.
-// Otherwise the few objects left after a mass deletion would keep every chunk allocated.
-func (x *Indexer) compactLocked() {
-	newIDs := make([]objectID, x.table.capacity())
-	keys := newKeyTable(x.sortedIDs.count)
-	old := x.table.tableView
-	x.table.tableView, x.table.unusedIDs = tableView{}, nil
-	for _, seg := range x.sortedIDs.segments {
-		for _, id := range seg.ids {
-			newID := x.table.allocateID()
-			newIDs[id] = newID
-			x.table.set(newID, old.objectAt(id))
-			x.table.lastAccess(newID).Store(old.lastAccess(id).Load())
-			keys.add(x.table.keyAt(newID), newID)
-		}
-	}
-	x.idsByKey = keys
-	x.sortedIDs.remapIDs(newIDs, x.table.snapshotCount)
-	for _, i := range x.indexes {
-		i.remapIDs(newIDs)
-	}
-}
-
-// shouldShrink reports whether a large structure has dropped below a quarter of its peak size and
-// should be reallocated. Waiting that long keeps reallocations rare.
-func shouldShrink(size, peak int) bool { return peak > 4096 && size < peak/4 }

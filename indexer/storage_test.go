@@ -26,7 +26,7 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 			name := fmt.Sprintf("p%04d", r.IntN(2000))
 			o := obj(t, name, "u"+name, fmt.Sprint(i+1), fmt.Sprint("app=", r.IntN(1+i/1500)))
 			if now[name] != nil && r.IntN(3-i/4000) == 0 { // deletions become more frequent towards the end
-				x.Apply(entry(name, "", deleted(o)))
+				remove(x, o)
 				delete(now, name)
 			} else {
 				x.Apply(entry(name, "", updated(o)))
@@ -39,9 +39,7 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 				}
 			}
 		}
-		if err := x.Check(); err != nil {
-			t.Error(err)
-		}
+		must(t, x.Check())
 		counted := 0
 		for app := range 4 {
 			counted += len(apps.Keys(fmt.Sprint(app)))
@@ -117,11 +115,11 @@ func TestListReturnsOnlyOneNamespace(t *testing.T) {
 		for _, ns := range namespaces[1:] {
 			list := x.Objects(ns)
 			if len(list) != each || slices.ContainsFunc(list, func(o *wire.Object) bool { return o.Key().Namespace != ns }) {
-				t.Errorf("%q: %v", ns, list)
+				t.Errorf("Objects(%q) = %v, want the %d objects of that namespace", ns, list, each)
 			}
 		}
 		if got := len(x.Objects("")); got != each*len(namespaces) {
-			t.Errorf("%d in all", got)
+			t.Errorf("listing all namespaces returned %d objects, want %d", got, each*len(namespaces))
 		}
 	}
 }
@@ -142,7 +140,7 @@ func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	full := heapInUse() - before
 	for i, o := range objects {
 		if i%1000 != 7 { // keep objects spread across the whole table
-			x.Apply(entry(o.Key().Name, "", deleted(o)))
+			remove(x, o)
 		}
 	}
 	left := heapInUse() - before
@@ -152,9 +150,7 @@ func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	if len(runs.Keys("r7007")) != 1 || len(apps.Keys("web")) != n/1000 || x.Cells() > n/4 {
 		t.Errorf("%d under web, %d cells", len(apps.Keys("web")), x.Cells())
 	}
-	if err := x.Check(); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Check())
 	runtime.KeepAlive(objects)
 }
 
@@ -191,7 +187,7 @@ func TestUpdateWithSameIndexValuesDoesNotAllocate(t *testing.T) {
 	put(x, obj(t, "a", "u1", "1", "app=web", "^o1", "^o2"))
 	e := entry("a", "2", updated(obj(t, "a", "u1", "2", "app=web", "^o1", "^o2")))
 	if n := testing.AllocsPerRun(100, func() { x.Apply(e) }); n > 1 { // the one allowed allocation is the slice that Apply returns
-		t.Errorf("%v allocations", n)
+		t.Errorf("an update allocates %v times, want at most 1", n)
 	}
 }
 
@@ -205,18 +201,14 @@ func TestListingDoesNotBlockWriter(t *testing.T) {
 		n++
 	}
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, Live: func(o *wire.Object) bool {
-		x.Apply(entry(o.Key().Name, "", deleted(o)))
+		remove(x, o)
 		return false
 	}})
 	for range 3 {
-		if err := packer.Sweep(t.Context()); err != nil {
-			t.Error(err)
-		}
+		must(t, packer.Sweep(t.Context()))
 	}
 	if s := x.Stats(); n != 300 || s.Objects != 0 {
 		t.Errorf("%d keys, %+v", n, s)
 	}
-	if err := x.Check(); err != nil {
-		t.Error(err)
-	}
+	must(t, x.Check())
 }

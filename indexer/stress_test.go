@@ -60,9 +60,7 @@ func TestConcurrentProducerIndexerAndReadersDoNotRace(t *testing.T) {
 		})
 	}
 	now, version := hammer(t, f)
-	if err := x.WaitFor(ctx, version); err != nil {
-		t.Error(err)
-	}
+	must(t, x.WaitFor(ctx, version))
 	delete(now, key("h")) // the transform always rejects this object
 	if got := x.Stats().Objects; got != len(now) {
 		t.Errorf("%d objects, want %d", got, len(now))
@@ -74,9 +72,7 @@ func TestConcurrentProducerIndexerAndReadersDoNotRace(t *testing.T) {
 	}
 	stop()
 	others.Wait()
-	if err := <-ran; err != nil {
-		t.Error(err)
-	}
+	must(t, <-ran)
 }
 
 func older(a, b *wire.Object) bool {

@@ -8,6 +8,13 @@ import (
 	"millrace/wire"
 )
 
+// cacheVersion tracks how far the cache has caught up with the API server.
+type cacheVersion struct {
+	current string // the resourceVersion that the cache is up to date with
+	rewinds int    // how often current has gone backward
+	waiters versionWaiters
+}
+
 // versionWaiters holds the blocked WaitFor calls, sorted by resourceVersion. An event that
 // satisfies no waiter therefore costs one comparison and wakes no goroutine.
 type versionWaiters []*versionWaiter
@@ -82,7 +89,7 @@ func (e *RewoundError) Error() string {
 func (x *Indexer) Rewinds() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.versionRollbackCount
+	return x.version.rewinds
 }
 
 // ResourceVersion returns the version that the cache is up to date with. It is empty until the
@@ -91,22 +98,22 @@ func (x *Indexer) Rewinds() int {
 func (x *Indexer) ResourceVersion() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.resourceVersion
+	return x.version.current
 }
 
 // publishVersionLocked sets the cache's resourceVersion and wakes the waiters that it satisfies.
 func (x *Indexer) publishVersionLocked(resourceVersion string) {
-	if resourceVersion == "" || resourceVersion == x.resourceVersion {
+	if resourceVersion == "" || resourceVersion == x.version.current {
 		return
 	}
-	before := x.resourceVersion
-	x.resourceVersion = resourceVersion
+	before := x.version.current
+	x.version.current = resourceVersion
 	if order, err := wire.CompareResourceVersions(resourceVersion, before); err == nil && order < 0 {
-		x.versionRollbackCount++
-		x.versionWaiters.failAll(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
+		x.version.rewinds++
+		x.version.waiters.failAll(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
 		return
 	}
-	x.versionWaiters.wakeUpTo(resourceVersion)
+	x.version.waiters.wakeUpTo(resourceVersion)
 }
 
 // WaitFor blocks until the cache has reached resourceVersion. The write that returned this version,
@@ -137,20 +144,20 @@ func (x *Indexer) WaitFor(ctx context.Context, resourceVersion string) error {
 func (x *Indexer) addWaiter(resourceVersion string) (*versionWaiter, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	reached, err := hasReachedVersion(x.resourceVersion, resourceVersion)
+	reached, err := hasReachedVersion(x.version.current, resourceVersion)
 	if err != nil {
 		return nil, fmt.Errorf("wait for %s: %w", x.name, err)
 	}
 	if reached {
 		return nil, nil //nolint:nilnil // The version is already reached.
 	}
-	return x.versionWaiters.add(resourceVersion), nil
+	return x.version.waiters.add(resourceVersion), nil
 }
 
 func (x *Indexer) removeWaiter(w *versionWaiter) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.versionWaiters.remove(w)
+	x.version.waiters.remove(w)
 }
 
 // hasReachedVersion reports whether version is at least wanted. It is false for an empty version.

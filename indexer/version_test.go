@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,11 +24,11 @@ func TestWaitForReturnsImmediatelyIfVersionIsReached(t *testing.T) {
 	cancel()
 	for _, version := range []string{"9", "10"} {
 		if err := x.WaitFor(ctx, version); err != nil {
-			t.Errorf("%s: %v", version, err)
+			t.Errorf("WaitFor(%s) at version 10 returned %v, want nil", version, err)
 		}
 	}
 	if err := x.WaitFor(ctx, "11"); !errors.Is(err, context.Canceled) {
-		t.Errorf("11: %v", err)
+		t.Errorf("WaitFor(11) at version 10 returned %v, want context.Canceled", err)
 	}
 }
 
@@ -46,17 +47,12 @@ func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 		expect := func(want ...string) {
 			t.Helper()
 			synctest.Wait()
-			got := map[string]bool{}
+			var got []string
 			for len(done) > 0 {
-				got[<-done] = true
+				got = append(got, <-done)
 			}
-			if len(got) != len(want) {
-				t.Errorf("woken %v, want %v", got, want)
-			}
-			for _, w := range want {
-				if !got[w] {
-					t.Errorf("woken %v, want %v", got, want)
-				}
+			if slices.Sort(got); !slices.Equal(got, want) {
+				t.Errorf("at version %q, WaitFor returned for %q, want %q", x.ResourceVersion(), got, want)
 			}
 		}
 		expect() // no WaitFor call may return while the cache has no resourceVersion
@@ -65,7 +61,7 @@ func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 		x.Apply(entry("a", "", added(obj(t, "a", "u1", "12")))) // an object's own version does not advance the cache's version
 		expect()
 		x.Apply(entry("a", "10", updated(obj(t, "a", "u1", "13"))))
-		expect("9", "10")
+		expect("10", "9")
 		at(x, "99")
 		expect()
 		at(x, "1000")
@@ -83,7 +79,7 @@ func TestWaitForIsBoundedByItsContext(t *testing.T) {
 		begin := time.Now()
 		err := x.WaitFor(ctx, "11") // the cache never reaches 11
 		if !errors.Is(err, slow) || time.Since(begin) != time.Minute {
-			t.Errorf("%v after %v", err, time.Since(begin))
+			t.Errorf("WaitFor returned %v after %v, want the context's cause after 1m", err, time.Since(begin))
 		}
 		if want := `wait for pods at resourceVersion 11, now at "10": the cache is slow`; err.Error() != want {
 			t.Errorf("%q, want %q", err, want)
@@ -94,7 +90,7 @@ func TestWaitForIsBoundedByItsContext(t *testing.T) {
 func TestWaitForRejectsResourceVersionThatIsNotAPositiveInteger(t *testing.T) {
 	for _, version := range []string{"", "0", "abc", "-1"} {
 		if err := indexer.New("pods").WaitFor(t.Context(), version); err == nil {
-			t.Errorf("%q", version)
+			t.Errorf("WaitFor(%q) returned nil, want an error", version)
 		}
 	}
 }
@@ -119,7 +115,7 @@ func TestWaitingForTheCacheFailsIfANonNumericResourceVersionArrives(t *testing.T
 				t.Fatalf("WaitFor is still blocked at %q", x.ResourceVersion())
 			}
 			if err := x.WaitFor(t.Context(), "11"); err == nil || x.Waiters() != 0 {
-				t.Errorf("%v, %d wait", err, x.Waiters())
+				t.Errorf("WaitFor returned %v and left %d waiters, want an error and 0", err, x.Waiters())
 			}
 		})
 	}
@@ -137,19 +133,19 @@ func TestWaitersFailWhenResourceVersionGoesBackward(t *testing.T) {
 		err := <-result
 		var rewound *indexer.RewoundError
 		if !errors.As(err, &rewound) || rewound.Before != "10" || rewound.After != "7" {
-			t.Fatalf("WaitFor = %v", err)
+			t.Fatalf("WaitFor = %v, want a RewoundError from 10 to 7", err)
 		}
 		if want := "wait for pods at resourceVersion 11: the API server's resourceVersion for pods went backward from 10 to 7"; err.Error() != want {
 			t.Errorf("%q, want %q", err, want)
 		}
 		if got := x.Rewinds(); got != 1 {
-			t.Errorf("Rewinds = %d", got)
+			t.Errorf("Rewinds = %d, want 1", got)
 		}
 		go func() { result <- x.WaitFor(t.Context(), "8") }()
 		synctest.Wait()
 		at(x, "8") // waits that start after the restore work normally
 		if err := <-result; err != nil || x.Rewinds() != 1 {
-			t.Errorf("WaitFor = %v, Rewinds = %d", err, x.Rewinds())
+			t.Errorf("WaitFor = %v, Rewinds = %d; want nil and 1", err, x.Rewinds())
 		}
 	})
 }
@@ -159,7 +155,7 @@ func TestCacheReportsLastAppliedResourceVersionEvenIfItIsLower(t *testing.T) {
 	at(x, "10")
 	at(x, "7")
 	if got := x.ResourceVersion(); got != "7" {
-		t.Errorf("%s", got)
+		t.Errorf("after versions 10 and 7, ResourceVersion = %s, want 7", got)
 	}
 }
 
@@ -183,12 +179,12 @@ func TestCanceledWaiterIsRemoved(t *testing.T) {
 		at(x, "13") // unblocks the WaitFor calls for resourceVersions 11, 12 and 13
 		synctest.Wait()
 		if got := x.Waiters(); got != 21 {
-			t.Errorf("%d wait for more than 13", got)
+			t.Errorf("%d waiters at version 13, want 21", got)
 		}
 		stop()
 		synctest.Wait()
 		if got := x.Waiters(); got != 10 {
-			t.Errorf("%d wait, the others have given up", got)
+			t.Errorf("%d waiters after the cancellation, want 10", got)
 		}
 		at(x, "14")
 		synctest.Wait()
@@ -199,7 +195,7 @@ func TestCanceledWaiterIsRemoved(t *testing.T) {
 			}
 		}
 		if failed != 11 || x.Waiters() != 0 {
-			t.Errorf("%d have given up, %d wait", failed, x.Waiters())
+			t.Errorf("%d calls failed and %d still wait, want 11 and 0", failed, x.Waiters())
 		}
 	})
 }

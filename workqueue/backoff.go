@@ -94,7 +94,7 @@ func (q *Queue[K]) setFailuresLocked(e *keyEntry[K], failures int32) {
 		e.failures = failures
 		return
 	}
-	q.idleListFor(e).remove(e)
+	q.idle.remove(e)
 	e.failures = failures
-	q.idleListFor(e).push(e)
+	q.idle.push(e)
 }

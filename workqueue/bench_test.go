@@ -84,20 +84,12 @@ func BenchmarkBackingOffHeap(b *testing.B) {
 	const n = 100_000
 	keys := someKeys(n)
 	for b.Loop() {
-		before := heap()
+		before := workqueue.HeapInUse()
 		q := workqueue.New(workqueue.Config[key]{Limiter: workqueue.Exponential(time.Hour, time.Hour)})
 		for _, k := range keys {
 			q.AddRateLimited(k, workqueue.Cause{Source: "reconcile", Event: "retry"})
 		}
-		b.ReportMetric(float64(heap()-before)/n, "B/key")
+		b.ReportMetric(float64(workqueue.HeapInUse()-before)/n, "B/key")
 		q.ShutDown()
 	}
-}
-
-func heap() int64 {
-	var m runtime.MemStats
-	runtime.GC()
-	runtime.GC()
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
 }

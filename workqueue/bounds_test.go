@@ -24,7 +24,7 @@ func TestNamespacesWithoutKeysAreRemoved(t *testing.T) {
 		q.Done(k)
 	}
 	if n := len(q.ready.namespaces); n > maxCachedIdle+maxFreeListSize {
-		t.Errorf("%d tenants are kept, want at most %d", n, maxCachedIdle+maxFreeListSize)
+		t.Errorf("%d namespaces are kept, want at most %d", n, maxCachedIdle+maxFreeListSize)
 	}
 	if n := q.entries.size; n > maxCachedIdle+maxFreeListSize {
 		t.Errorf("%d idle keys are kept, want at most %d", n, maxCachedIdle+maxFreeListSize)
@@ -43,7 +43,7 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 		q.AddRateLimited("fails", Cause{})
 		q.ShutDown()
 		q.Done("fails")
-		if q.delayTimer.timer.Stop() {
+		if q.delayed.timer.timer.Stop() {
 			t.Error("the timer was running after ShutDown")
 		}
 	})
@@ -56,7 +56,7 @@ func TestKeysWhoseRequeueDelayExpiredBecomeReadyInBatches(t *testing.T) {
 		for i := range 3 * maxDueKeysPerLock {
 			q.AddAfter(i, time.Second, Cause{})
 		}
-		q.delayTimer.stop()
+		q.delayed.timer.stop()
 		time.Sleep(2 * time.Second)
 		q.mu.Lock()
 		q.makeDueKeysReadyLocked()
@@ -77,7 +77,7 @@ func TestOverdueRequeueIsListedAsAReasonForTheNextReconcile(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})
 		q.AddAfter("b", time.Second+1, Cause{Event: "requeue-after"})
-		q.delayTimer.stop()
+		q.delayed.timer.stop()
 		time.Sleep(time.Second)
 		for key, want := range map[string]string{"a": "[requeue-after update]", "b": "[update]"} {
 			q.Add(key, Cause{Event: "update"})
@@ -94,7 +94,7 @@ func TestOverdueRequeueIsListedAsAReasonForTheNextReconcile(t *testing.T) {
 func TestQueueWorksWhenItsCountersReachTheirMaximum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{Limiter: Exponential(time.Millisecond, time.Second)})
-		q.delaySeq = math.MaxUint32 - 1
+		q.delayed.seq = math.MaxUint32 - 1
 		for _, k := range []string{"a", "b", "c", "d"} {
 			q.AddRateLimited(k, Cause{Event: "retry"})
 		}
@@ -110,12 +110,12 @@ func TestQueueWorksWhenItsCountersReachTheirMaximum(t *testing.T) {
 			q.Done(k)
 		}
 		if got := q.NumRequeues("a"); got != math.MaxInt32 {
-			t.Errorf("NumRequeues = %d", got)
+			t.Errorf("NumRequeues = %d, want it to stay at MaxInt32", got)
 		}
 		q.Add("e", Cause{Event: "update", Count: math.MaxInt})
 		q.Add("e", Cause{Event: "update", Count: 2})
 		if _, causes, _ := q.Get(t.Context()); causes[0].Count != math.MaxInt32 {
-			t.Errorf("Count = %d", causes[0].Count)
+			t.Errorf("the cause's Count = %d, want it to stay at MaxInt32", causes[0].Count)
 		}
 	})
 }
@@ -126,15 +126,15 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.Add("a", Cause{})
-		if _, _, err := q.Get(t.Context()); err != nil || q.delayTimer.timer != nil {
-			t.Fatalf("Get: %v, timer: %v", err, q.delayTimer.timer)
+		if _, _, err := q.Get(t.Context()); err != nil || q.delayed.timer.timer != nil {
+			t.Fatalf("Get: %v, timer: %v", err, q.delayed.timer.timer)
 		}
 		q.AddAfter("a", time.Second, Cause{})
 		q.Done("a")
 		q.Reset("a")
 		time.Sleep(time.Second) // the timer fires once and finds no delayed key
 		synctest.Wait()
-		if q.delayTimer.armed {
+		if q.delayed.timer.armed {
 			t.Error("the timer is set without a key to wait for")
 		}
 	})
@@ -150,7 +150,7 @@ func TestKeyInBackoffUsesAtMost140Bytes(t *testing.T) {
 		keys[i] = key{"ns", fmt.Sprint("key-", i)}
 	}
 	q := New(Config[key]{Limiter: Exponential(time.Hour, time.Hour)})
-	before := heapAlloc()
+	before := HeapInUse()
 	for _, k := range keys {
 		q.Add(k, Cause{Source: "pods", Event: "update", NewRV: "7"})
 		if _, _, err := q.Get(t.Context()); err != nil {
@@ -159,18 +159,19 @@ func TestKeyInBackoffUsesAtMost140Bytes(t *testing.T) {
 		q.AddRateLimited(k, Cause{Source: "reconcile", Event: "retry"})
 		q.Done(k)
 	}
-	each := (heapAlloc() - before) / n
+	each := (HeapInUse() - before) / n
 	if each > 140 {
-		t.Errorf("%d bytes for each key", each)
+		t.Errorf("a key in backoff takes %d bytes, want at most 140", each)
 	}
-	if q.delayed[0].delayCause != q.delayed[n-1].delayCause {
+	if q.delayed.first().delayCause != q.delayed.heap[n-1].delayCause {
 		t.Error("identical causes do not share memory")
 	}
 	q.ShutDown()
 	runtime.KeepAlive(keys)
 }
 
-func heapAlloc() int64 {
+// HeapInUse returns the size of the live heap. It collects twice, because the contents of a sync.Pool survive one collection.
+func HeapInUse() int64 {
 	var m runtime.MemStats
 	runtime.GC()
 	runtime.GC()
@@ -191,10 +192,10 @@ func TestNumberOfInternedEnqueueReasonsIsBounded(t *testing.T) {
 		}
 	}
 	if n := len(q.causePool.internedNodes); n != maxInternedCauses {
-		t.Errorf("%d reasons are shared", n)
+		t.Errorf("%d causes are shared, want %d", n, maxInternedCauses)
 	}
 	q.ShutDown()
 	if n := q.causePool.freeNodeCount; n == 0 || n > maxFreeListSize {
-		t.Errorf("%d reasons are spare", n)
+		t.Errorf("%d cause nodes are kept for reuse, want 1 to %d", n, maxFreeListSize)
 	}
 }

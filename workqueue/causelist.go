@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// maxInternedCauses limits how many distinct causes are interned. A worker pool uses only a few.
+// maxInternedCauses limits how many distinct causes delayed keys can share. A worker pool uses only a few.
 const maxInternedCauses = 16
 
 // causeNode is the compact form of a Cause (128 bytes), stored in a linked list per key.
@@ -52,6 +52,16 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 	return causes
 }
 
+// recordCauseLocked stores the cause of an add. The cause of a delay is kept apart, because
+// it counts only if the delay expires. It is ignored if an earlier schedule took precedence.
+func (q *Queue[K]) recordCauseLocked(e *keyEntry[K], request schedule, c *Cause, rescheduled bool, now int64) {
+	if request.state == Ready {
+		q.causePool.addToList(&e.causes, c, now)
+	} else if rescheduled {
+		e.delayCause = q.causePool.newDelayCause(c, q.cfg.Trace.OnCause == nil)
+	}
+}
+
 // causePool builds the cause lists of one queue and recycles their nodes.
 type causePool struct {
 	maxCauses     int
@@ -89,8 +99,8 @@ func (p *causePool) addToList(head **causeNode, c *Cause, now int64) {
 	n.firstSeenAt, n.lastSeenAt, *link = now, now, n
 }
 
-// newDelayCause returns a node for the cause of a delay or backoff. To save memory when many keys
-// back off, they share one node if mayShareNode is true and c refers to no specific object.
+// newDelayCause returns a node for the cause of a delay or backoff. Many keys back off for the same
+// reason, such as "retry". If mayShareNode is true, they share one node for it to save memory.
 func (p *causePool) newDelayCause(c *Cause, mayShareNode bool) *causeNode {
 	if c.Event == "" && c.Source == "" {
 		return nil

@@ -1,18 +1,10 @@
 package workqueue
 
-import (
-	"container/heap"
-	"slices"
-	"time"
-)
+import "time"
 
-const (
-	// maxDueKeysPerLock limits how many delayed keys become ready per lock acquisition, so that
-	// 100,000 keys that are due together do not block the workers.
-	maxDueKeysPerLock = 512
-	// minHeapCapacityToShrink is the capacity above which a mostly empty delay heap is reallocated.
-	minHeapCapacityToShrink = 4096
-)
+// maxDueKeysPerLock limits how many delayed keys become ready each time the timer takes the lock, so
+// that 100,000 keys that are due together do not block the workers.
+const maxDueKeysPerLock = 512
 
 // AddAfter enqueues key after d, or immediately if d is not positive. If the key is reconciled
 // earlier for another reason, the delay and its cause are dropped.
@@ -41,34 +33,28 @@ func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c *Cause) {
 }
 
 func (q *Queue[K]) pushDelayedLocked(e *keyEntry[K], now int64) {
-	q.delaySeq++
-	e.delaySeq = q.delaySeq
-	heap.Push(&q.delayed, e)
+	q.delayed.push(e)
 	if e.schedule.state == BackingOff {
 		q.stats.BackingOff++
 	}
 	if e.schedule.retryAfter > 0 {
-		q.earlyRetryCandidates.push(e)
+		q.earlyRetries.candidates.push(e)
 	}
-	q.delayTimer.fireNoLaterThan(now, q.delayed[0].schedule.dueAt, q.onTimer)
+	q.delayed.timer.fireNoLaterThan(now, q.delayed.first().schedule.dueAt, q.onTimer)
 }
 
 func (q *Queue[K]) removeDelayedLocked(e *keyEntry[K]) {
-	heap.Remove(&q.delayed, int(e.heapIndex))
-	if cap(q.delayed) > minHeapCapacityToShrink && len(q.delayed) < cap(q.delayed)/8 {
-		q.delayed = slices.Clone(q.delayed)
-	}
+	q.delayed.remove(e)
 	if e.schedule.state == BackingOff {
 		q.stats.BackingOff--
 	}
 	if e.schedule.retryAfter > 0 {
-		q.earlyRetryCandidates.remove(e)
+		q.earlyRetries.candidates.remove(e)
 	}
 }
 
-// expireOrCancelDelayLocked is called by Done if the key was delayed during its reconcile. It
-// cancels the delay if the queue is shutting down, or else makes the key ready if the delay is
-// over.
+// expireOrCancelDelayLocked is called by Done if the key was delayed during its reconcile. A
+// shutdown cancels that delay. If the delay has already passed, the key becomes ready.
 func (q *Queue[K]) expireOrCancelDelayLocked(e *keyEntry[K]) {
 	switch now := q.clock.nowLocked(); {
 	case q.shuttingDown:
@@ -88,18 +74,18 @@ func (q *Queue[K]) cancelDelayLocked(e *keyEntry[K]) {
 func (q *Queue[K]) onTimer() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.delayTimer.armed = false
+	q.delayed.timer.armed = false
 	q.makeDueKeysReadyLocked()
 }
 
 // makeDueKeysReadyLocked makes a batch of keys with expired delays ready, then re-arms the timer.
 func (q *Queue[K]) makeDueKeysReadyLocked() {
 	now := q.clock.nowLocked()
-	for n := 0; n < maxDueKeysPerLock && len(q.delayed) > 0 && q.delayed[0].schedule.dueAt <= now; n++ {
-		q.makeReadyLocked(q.delayed[0], now)
+	for n := 0; n < maxDueKeysPerLock && q.delayed.len() > 0 && q.delayed.first().schedule.dueAt <= now; n++ {
+		q.makeReadyLocked(q.delayed.first(), now)
 	}
-	if len(q.delayed) > 0 {
-		q.delayTimer.fireNoLaterThan(now, q.delayed[0].schedule.dueAt, q.onTimer)
+	if q.delayed.len() > 0 {
+		q.delayed.timer.fireNoLaterThan(now, q.delayed.first().schedule.dueAt, q.onTimer)
 	}
 }
 
@@ -119,64 +105,4 @@ func (q *Queue[K]) recordExpiredDelayLocked(e *keyEntry[K], now int64) {
 		}
 		q.causePool.releaseList(&e.delayCause)
 	}
-}
-
-// delayHeap is a min-heap of entries ordered by due time. It implements heap.Interface.
-type delayHeap[K comparable] []*keyEntry[K]
-
-func (h delayHeap[K]) Len() int { return len(h) }
-
-func (h delayHeap[K]) Less(i, j int) bool {
-	if h[i].schedule.dueAt != h[j].schedule.dueAt {
-		return h[i].schedule.dueAt < h[j].schedule.dueAt
-	}
-	return int32(h[i].delaySeq-h[j].delaySeq) < 0 // The subtraction stays correct when delaySeq wraps around.
-}
-
-func (h delayHeap[K]) Swap(i, j int) {
-	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = int32(i), int32(j)
-}
-
-// Push implements heap.Interface.
-func (h *delayHeap[K]) Push(x any) {
-	e := x.(*keyEntry[K]) //nolint:forcetypeassert // Only entries are pushed.
-	e.heapIndex = int32(len(*h))
-	*h = append(*h, e)
-}
-
-func (h *delayHeap[K]) Pop() any {
-	last := len(*h) - 1
-	e := (*h)[last]
-	(*h)[last] = nil
-	*h = (*h)[:last]
-	return e
-}
-
-// delayTimer is the queue's only timer. Unlike a ticker, it uses no CPU in an idle queue.
-type delayTimer struct {
-	timer    *time.Timer
-	armed    bool
-	deadline int64 // when the timer fires; never later than the earliest due time of any key
-}
-
-// fireNoLaterThan arms the timer so that callback runs by deadline. A timer that would fire earlier
-// is left alone, because one spurious wake-up is cheaper than a reset for every key.
-func (t *delayTimer) fireNoLaterThan(now, deadline int64, callback func()) {
-	if t.armed && t.deadline <= deadline {
-		return
-	}
-	t.armed, t.deadline = true, deadline
-	if t.timer == nil {
-		t.timer = time.AfterFunc(time.Duration(deadline-now), callback)
-	} else {
-		t.timer.Reset(time.Duration(deadline - now))
-	}
-}
-
-func (t *delayTimer) stop() {
-	if t.timer != nil {
-		t.timer.Stop()
-	}
-	t.armed = false
 }

@@ -2,7 +2,7 @@
 //
 // Events arrive faster than workers reconcile, and reconciles fail. The queue stores keys
 // instead of objects, so ten events for one key result in one reconcile of the latest
-// object. A bounded list of causes records why the key was enqueued. Start in workqueue.go.
+// object. A bounded list of causes records why the key was enqueued.
 //
 //	Add, AddUrgent, AddLow ───────────────────────▶ ready ──Get──▶ processing ──Done──▶ idle
 //	AddAfter ────────▶ waiting ──────┐               ▲ ▲               │ Add
@@ -22,6 +22,22 @@
 //	processing, then backing off  processing, then backing off  processing, then ready  processing, then backing off  processing, then backing off *
 //	processing, then ready        processing, then ready        processing, then ready  processing, then ready        processing, then backing off
 //	processing, then urgent       processing, then ready        processing, then ready  processing, then ready        processing, then ready
+//
+// Start reading at workqueue.go, which has Add, Get and Done. Then read delay.go for AddAfter,
+// backoff.go for AddRateLimited, and ready.go for the order in which keys run.
+//
+// # Optimizations
+//
+// A first reading can skip these files. They only save memory or time.
+//
+//	table.go        maps keys to entries in less memory than a Go map
+//	entrylist.go    moves an entry between lists without allocating
+//	idle.go         keeps the entries of idle keys for their next Add
+//	active.go       reuses the record of a reconcile in flight
+//	causelist.go    stores causes compactly
+//	delayqueue.go   serves all delays with one heap and one timer
+//	waiters.go      wakes only as many workers as there are keys
+//	release.go      retries keys early after an outage
 //
 // # Guarantees
 //

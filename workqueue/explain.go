@@ -30,8 +30,8 @@ func (q *Queue[K]) Stats() Stats {
 	defer q.mu.Unlock()
 	s := q.stats
 	s.Ready, s.ReadyLow = q.ready.len(), q.ready.byPriority[lowPriority].keyCount
-	s.Waiting = len(q.delayed) - s.BackingOff
-	s.Troubled, s.Remembered = q.earlyRetryCandidates.size, q.idleWithFailures.size
+	s.Waiting = q.delayed.len() - s.BackingOff
+	s.Troubled, s.Remembered = q.earlyRetries.candidates.size, q.idle.withFailures.size
 	now := q.clock.nowLocked()
 	for e := q.processing.head; e != nil; e = e.next {
 		if e.state() == Dirty {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -64,7 +63,7 @@ func (t floodTimes) String() string {
 // runFlood simulates n runs. It enqueues completions with AddUrgent if urgently is set, and with Add otherwise.
 func runFlood(n int, urgently bool) (times floodTimes) {
 	f := &flood{start: time.Now(), runs: map[string]*floodRun{}}
-	f.Queue = workqueue.New(workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }})
+	f.Queue = workqueue.New(workqueue.Config[string]{Namespace: beforeSlash})
 	f.enqueueCompletion = f.Add
 	if urgently {
 		f.enqueueCompletion = f.AddUrgent

@@ -9,6 +9,20 @@ const (
 	maxFreeListSize = 512
 )
 
+// idleCache keeps the entries of keys that have nothing to do, oldest first. An entry with failures is
+// kept so that the key's backoff continues to grow. Any other entry only saves an allocation in Add.
+type idleCache[K comparable] struct{ withoutFailures, withFailures entryList[K] }
+
+func (c *idleCache[K]) listFor(e *keyEntry[K]) *entryList[K] {
+	if e.failures > 0 {
+		return &c.withFailures
+	}
+	return &c.withoutFailures
+}
+
+func (c *idleCache[K]) push(e *keyEntry[K])   { c.listFor(e).push(e) }
+func (c *idleCache[K]) remove(e *keyEntry[K]) { c.listFor(e).remove(e) }
+
 // getOrCreateEntryLocked returns the entry of key, creating an idle entry if there is none.
 func (q *Queue[K]) getOrCreateEntryLocked(key K, hash uint32) *keyEntry[K] {
 	if e := q.entries.find(key, hash); e != nil {
@@ -24,10 +38,10 @@ func (q *Queue[K]) getOrCreateEntryLocked(key K, hash uint32) *keyEntry[K] {
 // newEntryLocked returns an empty entry. If the idle cache is full, it reuses the oldest idle
 // entry.
 func (q *Queue[K]) newEntryLocked(namespace string) *keyEntry[K] {
-	if q.idle.size <= maxCachedIdle {
+	if q.idle.withoutFailures.size <= maxCachedIdle {
 		return &keyEntry[K]{namespaceQueues: q.ready.retainNamespace(namespace)}
 	}
-	e := q.idle.head
+	e := q.idle.withoutFailures.head
 	q.idle.remove(e)
 	q.entries.remove(e)
 	ns := e.namespaceQueues
@@ -39,25 +53,18 @@ func (q *Queue[K]) newEntryLocked(namespace string) *keyEntry[K] {
 	return e
 }
 
-func (q *Queue[K]) idleListFor(e *keyEntry[K]) *entryList[K] {
-	if e.failures > 0 {
-		return &q.idleWithFailures
-	}
-	return &q.idle
-}
-
 // trimIdleLocked evicts the oldest idle entries until both idle lists are within their limits.
 func (q *Queue[K]) trimIdleLocked() {
-	for q.idle.size > maxCachedIdle+maxFreeListSize {
-		q.evictIdleEntryLocked(q.idle.head)
+	for q.idle.withoutFailures.size > maxCachedIdle+maxFreeListSize {
+		q.evictIdleEntryLocked(q.idle.withoutFailures.head)
 	}
-	for q.idleWithFailures.size > q.cfg.MaxRemembered {
-		q.evictIdleEntryLocked(q.idleWithFailures.head)
+	for q.idle.withFailures.size > q.cfg.MaxRemembered {
+		q.evictIdleEntryLocked(q.idle.withFailures.head)
 	}
 }
 
 func (q *Queue[K]) evictIdleEntryLocked(e *keyEntry[K]) {
-	q.idleListFor(e).remove(e)
+	q.idle.remove(e)
 	q.entries.remove(e)
 	q.ready.releaseNamespace(e.namespaceQueues)
 }

@@ -35,16 +35,16 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 			t.Fatalf("%v has leftover backoff state: %+v", e.key, e.schedule)
 		}
 	}
-	reported := [Dirty + 1]int{q.idle.size + q.idleWithFailures.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
+	reported := [Dirty + 1]int{q.idle.withoutFailures.size + q.idle.withFailures.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
 	if keys != q.entries.size || counts != reported {
 		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.entries.size, reported)
 	}
 	for place, n := range map[string][2]int{
-		"idle":        {q.idle.size + q.idleWithFailures.size, counts[Idle]},
+		"idle":        {q.idle.withoutFailures.size + q.idle.withFailures.size, counts[Idle]},
 		"ready":       {q.ready.len(), counts[Ready]},
-		"delayed":     {len(q.delayed), counts[Waiting] + counts[BackingOff]},
+		"delayed":     {q.delayed.len(), counts[Waiting] + counts[BackingOff]},
 		"processing":  {q.processing.size, counts[Processing] + counts[Dirty]},
-		"early retry": {q.earlyRetryCandidates.size, troubled},
+		"early retry": {q.earlyRetries.candidates.size, troubled},
 	} {
 		if n[0] != n[1] {
 			t.Fatalf("%d keys are in the %s list, want %d", n[0], place, n[1])
@@ -65,8 +65,8 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 	if len(perNamespace) != len(q.ready.namespaces) {
 		t.Fatalf("%d tenants have keys, %d are known", len(perNamespace), len(q.ready.namespaces))
 	}
-	if len(q.delayed) > 0 && (!q.delayTimer.armed || q.delayTimer.deadline > q.delayed[0].schedule.dueAt) {
-		t.Fatalf("the first key is due at %d, but the timer is %+v", q.delayed[0].schedule.dueAt, q.delayTimer)
+	if q.delayed.len() > 0 && (!q.delayed.timer.armed || q.delayed.timer.deadline > q.delayed.first().schedule.dueAt) {
+		t.Fatalf("the first key is due at %d, but the timer is %+v", q.delayed.first().schedule.dueAt, q.delayed.timer)
 	}
 }
 

@@ -29,8 +29,8 @@ type namespaceQueues[K comparable] struct {
 	byPriority [2]subqueue[K]
 }
 
-// subqueue holds the ready keys of one namespace at one priority level. If its last key moves to
-// another priority, the empty subqueue stays in the round-robin until it is popped.
+// subqueue holds the ready keys of one namespace at one priority level. It can be empty and still in the
+// round-robin, if its last key has moved to another priority. pop then skips and removes it.
 type subqueue[K comparable] struct {
 	urgentKeys, nonUrgentKeys entryList[K]
 	nonUrgentStarvation       starvationGuard
@@ -38,8 +38,8 @@ type subqueue[K comparable] struct {
 	next                      *subqueue[K]
 }
 
-// starvationGuard counts how often lower-priority keys were passed over. It does not use their age,
-// because after a restart all low-priority keys are old and would always go first.
+// starvationGuard gives lower-priority keys a turn after they were skipped a few times. Going by their
+// waiting time would not work: after a restart, they have all waited long and would always go first.
 type starvationGuard struct{ timesSkipped int }
 
 // isLowerPriorityTurn reports whether a lower-priority key goes next. While both priorities have

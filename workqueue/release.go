@@ -5,6 +5,12 @@ import (
 	"time"
 )
 
+// earlyRetries holds the state of Release.
+type earlyRetries[K comparable] struct {
+	candidates entryList[K] // delayed keys whose backoff Release may shorten, oldest first
+	nextAt     int64        // earliest time at which Release may make another key ready
+}
+
 // AddTroubled is like AddRateLimitedWithin, for a failure caused by an unhealthy API server. When
 // the server recovers, Release may shorten the backoff, but not below atLeast (the server's
 // Retry-After), rounded up to a second. A key whose early retry fails must wait for its next
@@ -20,13 +26,13 @@ func (q *Queue[K]) AddTroubled(key K, atLeast, atMost time.Duration, c Cause) {
 func (q *Queue[K]) Release(n int, gap time.Duration) int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.earlyRetryCandidates.size == 0 {
+	if q.earlyRetries.candidates.size == 0 {
 		return 0
 	}
 	now := q.clock.nowLocked()
 	count := 0
-	for range min(n, q.earlyRetryCandidates.size) {
-		if q.shortenBackoffLocked(q.earlyRetryCandidates.head, gap, now) {
+	for range min(n, q.earlyRetries.candidates.size) {
+		if q.shortenBackoffLocked(q.earlyRetries.candidates.head, gap, now) {
 			count++
 		}
 	}
@@ -35,24 +41,24 @@ func (q *Queue[K]) Release(n int, gap time.Duration) int {
 }
 
 func (q *Queue[K]) shortenBackoffLocked(e *keyEntry[K], retrySpacing time.Duration, now int64) bool {
-	due := max(q.nextEarlyRetryAt, now)
+	due := max(q.earlyRetries.nextAt, now)
 	if decodeRetryAfter(e.schedule.retryAfter) > now {
-		q.earlyRetryCandidates.remove(e)
-		q.earlyRetryCandidates.push(e)
+		q.earlyRetries.candidates.remove(e)
+		q.earlyRetries.candidates.push(e)
 		return false
 	}
 	if due >= e.schedule.dueAt { // Release cannot retry this key any sooner than its backoff ends.
-		q.earlyRetryCandidates.remove(e)
+		q.earlyRetries.candidates.remove(e)
 		e.schedule.retryAfter = 0
 		return false
 	}
-	q.nextEarlyRetryAt = addSaturating(due, retrySpacing)
+	q.earlyRetries.nextAt = addSaturating(due, retrySpacing)
 	q.rescheduleLocked(e, schedule{state: BackingOff, dueAt: due, flags: e.schedule.flags | flagBackoffShortened}, now)
 	return true
 }
 
-// encodeRetryAfter packs the time now + retryAfter into 32 bits. It rounds up to whole seconds and
-// adds one, so that the result is never zero. It saturates after 136 years.
+// encodeRetryAfter stores the time now + retryAfter in 32 bits, as whole seconds, rounded up. It adds
+// one, because zero means that Release may not shorten the backoff. The limit is 136 years.
 func encodeRetryAfter(now int64, retryAfter time.Duration) uint32 {
 	if retryAfter <= 0 {
 		return 1

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"millrace/workqueue"
@@ -19,6 +18,27 @@ func (r *fixture) failWithServerError(want string, retryAfter time.Duration) {
 	r.get(want)
 	r.AddTroubled(want, retryAfter, 30*time.Second, because("retry"))
 	r.Done(want)
+}
+
+func (r *fixture) addAndFailWithServerError(key string, retryAfter time.Duration) {
+	r.t.Helper()
+	r.create(key)
+	r.failWithServerError(key, retryAfter)
+}
+
+// wantRelease calls Release, and checks how many backoffs it shortens.
+func (r *fixture) wantRelease(n int, gap time.Duration, want int) {
+	r.t.Helper()
+	if got := r.Release(n, gap); got != want {
+		r.t.Fatalf("Release(%d, %v) shortened %d backoffs, want %d", n, gap, got, want)
+	}
+}
+
+func (r *fixture) wantTroubled(want int) {
+	r.t.Helper()
+	if got := r.Stats().Troubled; got != want {
+		r.t.Errorf("Release could shorten the backoff of %d keys, want %d", got, want)
+	}
 }
 
 // due returns the time until a key is ready.
@@ -38,32 +58,24 @@ func (r *fixture) due(key string) time.Duration {
 func TestOnlyBackoffsCausedByServerErrorsAreShortenedAfterOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 5 {
-			k := fmt.Sprint("ns/", i)
-			r.Add(k, because("create"))
-			r.failWithServerError(k, 0)
+			r.addAndFailWithServerError(fmt.Sprint("ns/", i), 0)
 		}
-		r.Add("ns/own", because("create"))
-		r.fail("ns/own")
-		if got := r.Stats().Troubled; got != 5 {
-			t.Fatalf("Troubled = %d, want 5", got)
-		}
+		r.addAndFail("ns/own")
+		r.wantTroubled(5)
 		time.Sleep(100 * time.Millisecond)
-		if got := r.Release(2, gap) + r.Release(2, gap); got != 4 {
-			t.Fatalf("released %d keys, want 4", got)
-		}
+		r.wantRelease(2, gap, 2)
+		r.wantRelease(2, gap, 2)
 		for i, want := range []time.Duration{0, gap, 2 * gap, 3 * gap, 900 * time.Millisecond} {
 			if got := r.due(fmt.Sprint("ns/", i)); got != want {
 				t.Errorf("key %d is due in %v, want %v", i, got, want)
 			}
 		}
 		if got := r.due("ns/own"); got != 900*time.Millisecond {
-			t.Errorf("a key that failed by itself is due in %v", got)
+			t.Errorf("a key that failed by itself is due in %v, want 900ms", got)
 		}
-		if got := lines(r.get("ns/0")); got != "test retry" {
-			t.Errorf("causes = %q", got)
-		}
+		r.getBecause("ns/0", "test retry")
 		if s := r.Stats(); s.Troubled != 1 || s.Releases != 4 {
-			t.Errorf("Troubled = %d, Releases = %d", s.Troubled, s.Releases)
+			t.Errorf("Troubled = %d, Releases = %d; want 1 and 4", s.Troubled, s.Releases)
 		}
 	})
 }
@@ -72,9 +84,7 @@ func TestOnlyBackoffsCausedByServerErrorsAreShortenedAfterOutage(t *testing.T) {
 func TestRetriesAreSpacedOutWhenManyBackoffsAreShortenedAfterOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 100 {
-			k := fmt.Sprint("ns/", i)
-			r.Add(k, because("create"))
-			r.failWithServerError(k, 0)
+			r.addAndFailWithServerError(fmt.Sprint("ns/", i), 0)
 		}
 		released := 0
 		for range 60 { // many reconciles succeed at the same time
@@ -84,10 +94,7 @@ func TestRetriesAreSpacedOutWhenManyBackoffsAreShortenedAfterOutage(t *testing.T
 			t.Fatalf("released %d, want all 100", released)
 		}
 		for ready := range 100 {
-			synctest.Wait()
-			if got := r.Len(); got != ready+1 {
-				t.Fatalf("%d keys are ready after %v, want %d", got, time.Duration(ready)*gap, ready+1)
-			}
+			r.wantReady(ready + 1)
 			time.Sleep(gap)
 		}
 	})
@@ -96,13 +103,13 @@ func TestRetriesAreSpacedOutWhenManyBackoffsAreShortenedAfterOutage(t *testing.T
 // Guarantee 16: Queue.Release retries keys early after an outage, but never before the server's Retry-After has passed.
 func TestBackoffIsNeverShortenedBelowRetryAfter(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		for range 4 {
 			r.failWithServerError("ns/a", 0)
 			time.Sleep(30 * time.Second)
 		}
 		r.failWithServerError("ns/a", 7*time.Second) // the exponential backoff of 16 s exceeds Retry-After
-		r.Add("ns/b", because("create"))
+		r.create("ns/b")
 		r.failWithServerError("ns/b", 7*time.Second) // Retry-After exceeds the backoff of 1 s
 		for range 7 {
 			r.Release(10, gap)
@@ -115,7 +122,7 @@ func TestBackoffIsNeverShortenedBelowRetryAfter(t *testing.T) {
 			}
 		}
 		if got := r.Release(10, gap); got != 1 || r.due("ns/a") != 0 {
-			t.Errorf("released %d after the pause", got)
+			t.Errorf("after Retry-After, Release shortened %d backoffs, want only that of ns/a", got)
 		}
 		r.get("ns/b")
 	})
@@ -127,10 +134,9 @@ func TestFlappingServerDoesNotCauseARetryHotLoop(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var runs []time.Duration
 		start := time.Now()
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		for time.Since(start) < 10*time.Minute {
 			r.Release(2, gap)
-			synctest.Wait()
 			if r.Len() > 0 {
 				runs = append(runs, time.Since(start).Truncate(time.Second))
 				r.failWithServerError("ns/a", 0)
@@ -139,7 +145,7 @@ func TestFlappingServerDoesNotCauseARetryHotLoop(t *testing.T) {
 		}
 		// Backoff alone would give 24 reconciles. Each of them may be followed by at most one early retry.
 		if len(runs) < 40 || len(runs) > 46 {
-			t.Errorf("%d runs in 10 minutes: %v", len(runs), runs)
+			t.Errorf("%d reconciles in 10 minutes, want 40 to 46: %v", len(runs), runs)
 		}
 	})
 }
@@ -148,52 +154,38 @@ func TestFlappingServerDoesNotCauseARetryHotLoop(t *testing.T) {
 func TestReschedulingRetriesAfterOutageNeverPostponesARetry(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
-			r.Add(k, because("create"))
-			r.failWithServerError(k, 0)
+			r.addAndFailWithServerError(k, 0)
 		}
-		if got := r.Release(1, 10*time.Second); got != 1 {
-			t.Fatalf("released %d", got)
-		}
+		r.wantRelease(1, 10*time.Second, 1)
 		r.run("ns/a")
 		if got := r.Release(2, gap); got != 0 || r.due("ns/b") != time.Second {
-			t.Errorf("released %d; ns/b is due in %v", got, r.due("ns/b"))
+			t.Errorf("Release shortened %d backoffs and ns/b is due in %v, want 0 and 1s", got, r.due("ns/b"))
 		}
 		time.Sleep(time.Second)
 		r.failWithServerError("ns/b", 0)
-		if got := r.Stats().Troubled; got != 1 {
-			t.Errorf("Troubled = %d, want the one that has failed again", got)
-		}
+		r.wantTroubled(1)
 		r.run("ns/c")
 		time.Sleep(9 * time.Second)
 		r.run("ns/b")
-		if got := r.Stats().Troubled; got != 0 {
-			t.Errorf("Troubled = %d", got)
-		}
+		r.wantTroubled(0)
 	})
 }
 
 // Queue.Release does not shorten a key's backoff twice in a row. It may do so again after a successful reconcile or an AddUrgent.
 func TestAnotherEarlyRetryIsAllowedAfterASuccessOrAnUrgentEnqueue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.failWithServerError("ns/a", 0)
+		r.addAndFailWithServerError("ns/a", 0)
 		r.Release(1, gap)
 		r.run("ns/a")
 		r.Add("ns/a", because("update"))
 		r.failWithServerError("ns/a", 0)
-		if got := r.Release(1, gap); got != 1 {
-			t.Error("not released after a success")
-		}
+		r.wantRelease(1, gap, 1)
 		time.Sleep(time.Second)
 		r.failWithServerError("ns/a", 0) // the early retry fails too
-		if got := r.Stats().Troubled; got != 0 {
-			t.Errorf("Troubled = %d", got)
-		}
+		r.wantTroubled(0)
 		r.AddUrgent("ns/a", because("spec"))
 		r.failWithServerError("ns/a", 0)
-		if got := r.Release(1, gap); got != 1 {
-			t.Error("not released after AddUrgent")
-		}
+		r.wantRelease(1, gap, 1)
 	})
 }
 
@@ -202,17 +194,14 @@ func TestOnlyKeysStillInBackoffAreRetriedEarlyAfterAnOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {
-			r.Add(k, because("create"))
-			r.failWithServerError(k, 0)
+			r.addAndFailWithServerError(k, 0)
 		}
 		r.AddUrgent("ns/urgent", because("spec"))
 		r.Reset("ns/reset")
 		r.AddRateLimitedWithin("ns/sooner", 0, time.Millisecond, because("retry"))
 		time.Sleep(time.Second)
-		synctest.Wait()
-		if got := r.Stats().Troubled; got != 0 || r.Release(10, gap) != 0 {
-			t.Errorf("Troubled = %d", got)
-		}
+		r.wantTroubled(0)
+		r.wantRelease(10, gap, 0)
 		var ready []string
 		for r.Len() > 0 {
 			k, _, err := r.Get(t.Context())
@@ -224,33 +213,25 @@ func TestOnlyKeysStillInBackoffAreRetriedEarlyAfterAnOutage(t *testing.T) {
 		}
 		slices.Sort(ready)
 		if got := fmt.Sprint(ready); got != "[ns/due ns/held ns/sooner ns/urgent]" || r.Release(10, gap) != 0 {
-			t.Errorf("ready: %s", got)
+			t.Errorf("the keys %s became ready, want all but ns/reset, and none to release while workers hold them", got)
 		}
 		r.Done("ns/held")
-		if got := r.Release(10, gap); got != 1 {
-			t.Errorf("%d released, want the one that was given back", got)
-		}
+		r.wantRelease(10, gap, 1)
 		r.ShutDown()
-		if got := r.Stats().Troubled; got != 0 || r.Release(10, gap) != 0 {
-			t.Errorf("Troubled = %d after ShutDown", got)
-		}
+		r.wantTroubled(0)
+		r.wantRelease(10, gap, 0)
 	})
 }
 
 // Guarantee 6: backoffs are bounded and never overflow.
 func TestMaximumRetryAfterDoesNotOverflow(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.failWithServerError("ns/a", math.MaxInt64)
-		r.Add("ns/b", because("create"))
-		r.failWithServerError("ns/b", 0)
-		if got := r.Release(2, math.MaxInt64); got != 1 {
-			t.Errorf("released %d", got)
-		}
+		r.addAndFailWithServerError("ns/a", math.MaxInt64)
+		r.addAndFailWithServerError("ns/b", 0)
+		r.wantRelease(2, math.MaxInt64, 1)
 		r.get("ns/b")
 		r.is("ns/a", workqueue.BackingOff)
-		r.Add("ns/c", because("create"))
-		r.failWithServerError("ns/c", 0)
+		r.addAndFailWithServerError("ns/c", 0)
 		if got := r.Release(2, gap); got != 0 || r.due("ns/c") > time.Minute {
 			t.Errorf("released %d, want 0: the previous gap never ends", got)
 		}

@@ -47,9 +47,13 @@ func (s schedule) hasFlag(flag scheduleFlags) bool { return s.flags&flag != 0 }
 
 func (s schedule) isDelayed() bool { return s.state == Waiting || s.state == BackingOff }
 
-// mergeScheduleLocked merges request into the pending schedule of e. It reports whether the state
-// or due time changed. If so, it drops the cause of the delay that was replaced.
+// mergeScheduleLocked merges request into the pending schedule of e, and reports whether the state
+// or due time changed. If request replaces a delay, the cause of that delay is dropped.
 func (q *Queue[K]) mergeScheduleLocked(e *keyEntry[K], request schedule, now int64) (rescheduled bool) {
+	if e.schedule.state == Idle { // the usual case: nothing is pending
+		q.rescheduleLocked(e, request, now)
+		return true
+	}
 	next := merge(e.activeReconcile != nil && !e.activeReconcile.keyWasReset, e.schedule, request)
 	rescheduled = next.state != e.schedule.state || next.dueAt != e.schedule.dueAt
 	if e.delayCause != nil {
@@ -73,6 +77,7 @@ func merge(inFlight bool, current, request schedule) schedule {
 		return request
 	}
 	next := scheduleThatTakesPrecedence(inFlight, current, request)
+	// The key has low priority only if both schedules have it, and high priority if either has it.
 	next.flags &^= flagLowPriority
 	next.flags |= request.flags&current.flags&flagLowPriority | (request.flags|current.flags)&flagHighPriority
 	if next.state == Ready && current.state == Ready {

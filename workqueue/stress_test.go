@@ -94,7 +94,7 @@ func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 		}
 	}
 	if s := q.Stats(); s.Ready+s.Waiting+s.BackingOff+s.Processing+s.Dirty+int(s.UnpairedDones) != 0 {
-		t.Errorf("after the drain: %+v", s)
+		t.Errorf("after Drain, Stats = %+v, want no keys and no unpaired Done", s)
 	}
 }
 
@@ -191,6 +191,6 @@ func TestEnqueueingPreviouslySeenKeyDoesNotAllocate(t *testing.T) {
 		cycle()
 	}
 	if n := testing.AllocsPerRun(1000, cycle); n != 0 {
-		t.Errorf("%v allocations", n)
+		t.Errorf("a cycle of Add, Get and Done allocates %v times, want 0", n)
 	}
 }

@@ -62,6 +62,9 @@ type Asked struct {
 // traceEnqueueLocked calls the OnAsk and OnCause hooks for an enqueue. If the queue ignored a
 // requested delay because the key was already scheduled, only OnAsk is called.
 func (q *Queue[K]) traceEnqueueLocked(e *keyEntry[K], from State, request schedule, c *Cause, rescheduled bool) {
+	if q.cfg.Trace.OnAsk == nil && q.cfg.Trace.OnCause == nil {
+		return
+	}
 	asked := Asked{Cause: *c, Urgent: request.hasFlag(flagUrgent), Low: request.hasFlag(flagLowPriority), From: from, To: e.state()}
 	if e.schedule.isDelayed() {
 		asked.Due = q.clock.toTime(e.schedule.dueAt)

@@ -3,7 +3,6 @@ package workqueue
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 )
@@ -13,31 +12,27 @@ var ErrShutDown = errors.New("workqueue is shut down")
 
 // Queue is a deduplicating, rate-limiting work queue. It is safe for concurrent use.
 type Queue[K comparable] struct {
-	cfg Config[K]
+	cfg   Config[K]
+	clock monotonicClock
 
 	mu      sync.Mutex
-	entries entryTable[K] // one entry per known key, which deduplicates adds
+	entries entryTable[K] // a map from key to entry; one entry per key is what deduplicates adds
 
-	// Each entry is in exactly one of these five collections.
-	ready            readyQueue[K] // keys that Get can return
-	processing       entryList[K]  // keys between Get and Done, including dirty keys
-	delayed          delayHeap[K]  // keys that are waiting or backing off
-	idle             entryList[K]  // recently used entries, cached to avoid allocations
-	idleWithFailures entryList[K]  // idle keys that still have a failure count
+	// Each entry is in exactly one of these four places.
+	ready      readyQueue[K] // keys that Get can return (ready.go)
+	processing entryList[K]  // keys between Get and Done, including dirty keys
+	delayed    delayQueue[K] // keys that are waiting or backing off (delayqueue.go)
+	idle       idleCache[K]  // keys with nothing to do (idle.go)
 
-	keyReadyCond cancellableCond
+	keyReadyCond cancellableCond // wakes a blocked Get
 	shuttingDown bool
 	drained      chan struct{} // closed after ShutDown once no key is ready or processing
 
-	clock                monotonicClock
-	delayTimer           delayTimer
-	delaySeq             uint32       // counter from which keyEntry.delaySeq is assigned
-	earlyRetryCandidates entryList[K] // keys whose backoff Release may shorten, oldest first
-	nextEarlyRetryAt     int64        // earliest time at which Release may make another key ready
-
-	causePool               causePool
-	activeReconcileFreeList []*activeReconcile
-	stats                   Stats // holds only the counters and BackingOff; the Stats method computes the other fields
+	// The algorithm in this file does not depend on the remaining fields.
+	earlyRetries    earlyRetries[K] // shortens backoffs after an outage (release.go)
+	causePool       causePool       // stores why each key is enqueued (causelist.go)
+	spareReconciles reconcilePool   // saves an allocation in Get (active.go)
+	stats           Stats           // only the counters and BackingOff; the Stats method computes the other fields
 }
 
 // New returns an empty queue. It starts no goroutine.
@@ -45,10 +40,10 @@ func New[K comparable](cfg Config[K]) *Queue[K] {
 	cfg = cfg.withDefaults()
 	return &Queue[K]{
 		cfg:       cfg,
+		clock:     monotonicClock{epoch: time.Now()},
 		entries:   newEntryTable[K](),
 		ready:     readyQueue[K]{namespaces: map[string]*namespaceQueues[K]{}},
 		drained:   make(chan struct{}),
-		clock:     monotonicClock{epoch: time.Now()},
 		causePool: causePool{maxCauses: cfg.MaxCauses, onRelease: cfg.Trace.OnRelease},
 	}
 }
@@ -71,32 +66,63 @@ func (q *Queue[K]) AddLow(key K, c Cause) { q.addWithFlags(key, flagLowPriority,
 func (q *Queue[K]) AddUrgent(key K, c Cause) { q.addWithFlags(key, flagUrgent|flagHighPriority, &c) }
 
 func (q *Queue[K]) addWithFlags(key K, flags scheduleFlags, c *Cause) {
-	hash, now := q.entries.hash(key), q.clock.elapsedNanos()
+	hash, now := q.entries.hash(key), q.clock.elapsedNanos() // before locking, so that the lock is held briefly
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.shuttingDown {
 		return
 	}
 	now = q.clock.ensureMonotonic(now)
-	q.enqueueLocked(q.getOrCreateEntryLocked(key, hash), schedule{state: Ready, dueAt: now, flags: flags}, c, now)
+	e := q.getOrCreateEntryLocked(key, hash)
+	q.enqueueLocked(e, schedule{state: Ready, dueAt: now, flags: flags}, c, now)
 }
 
-// enqueueLocked schedules the next reconcile of e and records its cause. If a reconcile
-// is already pending, the two requests are merged into one.
+// enqueueLocked schedules the next reconcile of e. Every kind of add ends here, also those in delay.go and backoff.go.
+// If a reconcile is already pending, merge decides which of the two schedules applies.
 func (q *Queue[K]) enqueueLocked(e *keyEntry[K], request schedule, c *Cause, now int64) {
-	from, rescheduled := e.state(), true
-	if e.schedule.state == Idle {
-		q.rescheduleLocked(e, request, now)
-	} else {
-		rescheduled = q.mergeScheduleLocked(e, request, now)
+	from := e.state()
+	rescheduled := q.mergeScheduleLocked(e, request, now)
+	q.recordCauseLocked(e, request, c, rescheduled, now)
+	q.traceEnqueueLocked(e, from, request, c, rescheduled)
+}
+
+// rescheduleLocked gives e a new schedule, and moves it to the place for its new state. An entry
+// that a worker holds is not moved until Done, so no second worker can get it.
+func (q *Queue[K]) rescheduleLocked(e *keyEntry[K], next schedule, now int64) {
+	if next.state == Ready && e.schedule.state != Ready {
+		q.countAddLocked(e.key)
 	}
-	if request.state == Ready {
-		q.causePool.addToList(&e.causes, c, now)
-	} else if rescheduled {
-		e.delayCause = q.causePool.newDelayCause(c, q.cfg.Trace.OnCause == nil)
+	if e.activeReconcile != nil {
+		e.schedule = next
+		return
 	}
-	if q.cfg.Trace.OnAsk != nil || q.cfg.Trace.OnCause != nil {
-		q.traceEnqueueLocked(e, from, request, c, rescheduled)
+	q.removeByStateLocked(e)
+	e.schedule = next
+	q.insertByStateLocked(e, now)
+}
+
+// insertByStateLocked puts e among the idle, ready or delayed keys. No worker may hold e.
+func (q *Queue[K]) insertByStateLocked(e *keyEntry[K], now int64) {
+	switch e.schedule.state {
+	case Idle:
+		q.idle.push(e)
+	case Ready:
+		q.ready.push(e)
+		q.keyReadyCond.signal()
+	default:
+		q.pushDelayedLocked(e, now)
+	}
+}
+
+// removeByStateLocked undoes insertByStateLocked. The state of e must not change in between.
+func (q *Queue[K]) removeByStateLocked(e *keyEntry[K]) {
+	switch e.schedule.state {
+	case Idle:
+		q.idle.remove(e)
+	case Ready:
+		q.ready.remove(e)
+	default:
+		q.removeDelayedLocked(e)
 	}
 }
 
@@ -104,14 +130,15 @@ func (q *Queue[K]) enqueueLocked(e *keyEntry[K], request schedule, c *Cause, now
 // valid until Done. Get returns ErrShutDown when the queue is shut down and empty. It
 // returns ctx.Err() when ctx is done, even if keys are ready.
 func (q *Queue[K]) Get(ctx context.Context) (K, []Cause, error) {
-	key, active, err := q.waitForReadyKey(ctx)
+	key, active, err := q.takeReadyKey(ctx)
 	if err != nil {
 		return key, nil, err
 	}
 	return key, active.exportCauses(q.clock.epoch), nil
 }
 
-func (q *Queue[K]) waitForReadyKey(ctx context.Context) (key K, active *activeReconcile, err error) {
+// takeReadyKey is the part of Get that needs the lock.
+func (q *Queue[K]) takeReadyKey(ctx context.Context) (key K, active *activeReconcile, err error) {
 	now := q.clock.elapsedNanos()
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -128,7 +155,7 @@ func (q *Queue[K]) waitForReadyKey(ctx context.Context) (key K, active *activeRe
 		now = q.clock.elapsedNanos()
 	}
 	if q.ready.len() > 0 {
-		q.keyReadyCond.signal() // This call may have been woken for a ready key that it will not take, so wake another worker.
+		q.keyReadyCond.signal() // This worker may have been woken for that key, so pass the signal on to another.
 	}
 	return key, nil, ctx.Err()
 }
@@ -150,52 +177,9 @@ func (q *Queue[K]) Done(key K) {
 	}
 	q.processing.remove(e)
 	q.finishReconcileLocked(e)
-	q.insertByStateLocked(e, q.clock.latestNanos)
+	q.insertByStateLocked(e, q.clock.latestNanos) // an add during the reconcile takes effect only now
 	q.trimIdleLocked()
-	if q.shuttingDown {
-		q.signalDrainedLocked()
-	}
-}
-
-// rescheduleLocked gives e a new schedule and moves it to the idle list, ready queue or delay heap.
-// An entry that is processing is not moved until Done, so no second worker can get it.
-func (q *Queue[K]) rescheduleLocked(e *keyEntry[K], next schedule, now int64) {
-	if next.state == Ready && e.schedule.state != Ready {
-		q.countAddLocked(e.key)
-	}
-	if e.activeReconcile != nil {
-		e.schedule = next
-		return
-	}
-	q.removeByStateLocked(e)
-	e.schedule = next
-	q.insertByStateLocked(e, now)
-}
-
-// insertByStateLocked puts e in an idle list, the ready queue or the delay heap. e must not be in
-// flight.
-func (q *Queue[K]) insertByStateLocked(e *keyEntry[K], now int64) {
-	switch e.schedule.state {
-	case Idle:
-		q.idleListFor(e).push(e)
-	case Ready:
-		q.ready.push(e)
-		q.keyReadyCond.signal()
-	default:
-		q.pushDelayedLocked(e, now)
-	}
-}
-
-// removeByStateLocked undoes insertByStateLocked. The state of e must not change in between.
-func (q *Queue[K]) removeByStateLocked(e *keyEntry[K]) {
-	switch e.schedule.state {
-	case Idle:
-		q.idleListFor(e).remove(e)
-	case Ready:
-		q.ready.remove(e)
-	default:
-		q.removeDelayedLocked(e)
-	}
+	q.signalIfDrainedLocked()
 }
 
 // Len returns the number of ready keys.
@@ -203,47 +187,4 @@ func (q *Queue[K]) Len() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.ready.len()
-}
-
-// ShutDown rejects further adds and drops the keys that are waiting or backing off. Get
-// returns the remaining ready and dirty keys, and then ErrShutDown. ShutDown is idempotent.
-func (q *Queue[K]) ShutDown() {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.shuttingDown {
-		return
-	}
-	q.shuttingDown = true
-	q.delayTimer.stop()
-	for len(q.delayed) > 0 {
-		q.cancelDelayLocked(q.delayed[len(q.delayed)-1])
-		q.trimIdleLocked()
-	}
-	q.keyReadyCond.broadcast()
-	q.signalDrainedLocked()
-}
-
-// Drain shuts the queue down and waits until all ready, processing and dirty keys are done.
-// Workers must keep calling Get. If ctx ends first, the error reports how many keys remain.
-func (q *Queue[K]) Drain(ctx context.Context) error {
-	q.ShutDown()
-	select {
-	case <-q.drained:
-		return nil
-	case <-ctx.Done():
-	}
-	s := q.Stats()
-	return fmt.Errorf("drain workqueue %q with %d keys queued and %d in flight: %w",
-		q.cfg.Name, s.Ready+s.Dirty, s.Processing+s.Dirty, context.Cause(ctx))
-}
-
-func (q *Queue[K]) signalDrainedLocked() {
-	if q.ready.len() > 0 || q.processing.size > 0 {
-		return
-	}
-	select {
-	case <-q.drained:
-	default:
-		close(q.drained)
-	}
 }

@@ -14,115 +14,6 @@ import (
 	"millrace/workqueue"
 )
 
-// A fixture wraps a queue of "namespace/name" keys with test helpers.
-type fixture struct {
-	*workqueue.Queue[string]
-	t *testing.T
-}
-
-func newFixture(t *testing.T, cfg workqueue.Config[string]) *fixture {
-	t.Helper()
-	if cfg.Limiter == nil {
-		cfg.Limiter = workqueue.Exponential(time.Second, 1000*time.Second)
-	}
-	return &fixture{workqueue.New(cfg), t}
-}
-
-// Explain, like the Len and Stats wrappers below, waits for any expired timer to fire before it queries the queue. Otherwise the
-// result would depend on goroutine scheduling.
-func (r *fixture) Explain(key string) workqueue.Explanation {
-	synctest.Wait()
-	return r.Queue.Explain(key)
-}
-
-func (r *fixture) Len() int {
-	synctest.Wait()
-	return r.Queue.Len()
-}
-
-func (r *fixture) Stats() workqueue.Stats {
-	synctest.Wait()
-	return r.Queue.Stats()
-}
-
-func because(event string) workqueue.Cause {
-	return workqueue.Cause{Source: "test", Event: event}
-}
-
-// get takes the next key, which must be ready by now.
-func (r *fixture) get(want string) []workqueue.Cause {
-	r.t.Helper()
-	synctest.Wait()
-	if r.Len() == 0 {
-		r.t.Fatalf("no key is ready, want %s", want)
-	}
-	got, causes, err := r.Get(context.Background())
-	if err != nil || got != want {
-		r.t.Fatalf("Get = %q, %v; want %s", got, err, want)
-	}
-	return causes
-}
-
-// run gets the next key and completes it successfully.
-func (r *fixture) run(want string) {
-	r.t.Helper()
-	r.get(want)
-	r.Forget(want)
-	r.Done(want)
-}
-
-// fail gets the next key and requeues it with backoff.
-func (r *fixture) fail(want string) {
-	r.t.Helper()
-	r.get(want)
-	r.AddRateLimited(want, because("retry"))
-	r.Done(want)
-}
-
-func (r *fixture) is(key string, want workqueue.State) {
-	r.t.Helper()
-	synctest.Wait()
-	if got := r.Explain(key).State; got != want {
-		r.t.Fatalf("%s is %v, want %v", key, got, want)
-	}
-}
-
-// readyAfter advances the clock by d, and checks that key becomes ready exactly then and no earlier.
-func (r *fixture) readyAfter(key string, d time.Duration) {
-	r.t.Helper()
-	time.Sleep(d - time.Nanosecond)
-	synctest.Wait()
-	if got := r.Explain(key).State; got == workqueue.Ready {
-		r.t.Fatalf("%s is ready before %v", key, d)
-	}
-	time.Sleep(time.Nanosecond)
-	r.is(key, workqueue.Ready)
-}
-
-// empty asserts that no key is ready, delayed or being processed.
-func (r *fixture) empty() {
-	r.t.Helper()
-	synctest.Wait()
-	s := r.Stats()
-	if n := s.Ready + s.Waiting + s.BackingOff + s.Processing + s.Dirty; n != 0 {
-		r.t.Fatalf("%d keys are left: %+v", n, s)
-	}
-}
-
-// lines formats the events that triggered a reconcile as they appear in the log.
-func lines(causes []workqueue.Cause) string {
-	var out []string
-	for _, c := range causes {
-		out = append(out, c.String())
-	}
-	return strings.Join(out, "; ")
-}
-
-func withQueue(t *testing.T, cfg workqueue.Config[string], test func(*fixture)) {
-	t.Helper()
-	synctest.Test(t, func(t *testing.T) { test(newFixture(t, cfg)) })
-}
-
 // Guarantee 3: repeated adds of a queued key result in one reconcile.
 func TestAddsAreDeduplicated(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
@@ -130,13 +21,8 @@ func TestAddsAreDeduplicated(t *testing.T) {
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "5", NewRV: "7"})
 		r.Add("ns/b", because("update"))
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "7", NewRV: "9", Count: 2})
-		if got := r.Len(); got != 2 {
-			t.Fatalf("Len = %d, want 2 keys", got)
-		}
-		causes := r.get("ns/a")
-		if got, want := lines(causes), "pods create a-pod →5; pods update a-pod 5→9 ×3"; got != want {
-			t.Errorf("causes = %q, want %q", got, want)
-		}
+		r.wantReady(2)
+		r.getBecause("ns/a", "pods create a-pod →5; pods update a-pod 5→9 ×3")
 		r.Done("ns/a")
 		r.run("ns/b")
 		r.empty()
@@ -147,21 +33,17 @@ func TestAddsAreDeduplicated(t *testing.T) {
 // Guarantee 2: no add is lost.
 func TestKeyAddedWhileBeingProcessedIsRequeuedOnceAfterDone(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		running := r.get("ns/a")
 		r.Add("ns/a", because("update"))
 		r.Add("ns/a", because("update"))
 		r.is("ns/a", workqueue.Dirty)
-		if r.Len() != 0 {
-			t.Fatal("a key that a worker has is ready for another")
-		}
+		r.wantReady(0)
 		if got := lines(running); got != "test create" {
 			t.Errorf("the causes of the in-flight reconcile changed to %q", got)
 		}
 		r.Done("ns/a")
-		if got := lines(r.get("ns/a")); got != "test update ×2" {
-			t.Errorf("causes of the second run = %q", got)
-		}
+		r.getBecause("ns/a", "test update ×2")
 		r.Done("ns/a")
 		r.empty()
 	})
@@ -174,9 +56,7 @@ func TestAddCancelsPendingAddAfter(t *testing.T) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		r.is("ns/a", workqueue.Waiting)
 		r.Add("ns/a", because("update"))
-		if got := lines(r.get("ns/a")); got != "test update" {
-			t.Errorf("causes = %q", got)
-		}
+		r.getBecause("ns/a", "test update")
 		r.Done("ns/a")
 		time.Sleep(time.Hour)
 		r.empty()
@@ -227,8 +107,7 @@ func TestAddAfterWithZeroDelayBehavesLikeAdd(t *testing.T) {
 // A delay starts when AddAfter is called, not at Done.
 func TestRequeueDelayElapsesWhileKeyIsBeingProcessed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.get("ns/a")
+		r.start("ns/a")
 		r.AddAfter("ns/a", time.Second, because("requeue-after"))
 		r.is("ns/a", workqueue.Processing)
 		time.Sleep(2 * time.Second)
@@ -244,9 +123,7 @@ func TestKeysDueTogetherKeepEnqueueOrder(t *testing.T) {
 			r.AddAfter(k, time.Second, because("requeue-after"))
 		}
 		time.Sleep(time.Second)
-		for _, k := range []string{"ns/c", "ns/a", "ns/d", "ns/b"} {
-			r.run(k)
-		}
+		r.run("ns/c", "ns/a", "ns/d", "ns/b")
 	})
 }
 
@@ -258,10 +135,7 @@ func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 			r.AddAfter(fmt.Sprintf("ns/%04d", i), time.Second, because("requeue-after"))
 		}
 		time.Sleep(time.Second)
-		synctest.Wait()
-		if got := r.Len(); got != n {
-			t.Fatalf("%d keys are ready, want %d", got, n)
-		}
+		r.wantReady(n)
 		for i := range n {
 			r.run(fmt.Sprintf("ns/%04d", i))
 		}
@@ -272,29 +146,23 @@ func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 // Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 func TestAddDoesNotEndABackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		r.is("ns/a", workqueue.BackingOff)
 		r.Add("ns/a", because("update"))
 		r.AddLow("ns/a", because("resync"))
 		r.AddAfter("ns/a", time.Millisecond, because("requeue-after"))
 		r.readyAfter("ns/a", time.Second)
-		if got := lines(r.get("ns/a")); got != "test update; test resync; test retry" {
-			t.Errorf("causes = %q", got)
-		}
+		r.getBecause("ns/a", "test update; test resync; test retry")
 	})
 }
 
 // Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 func TestAddUrgentEndsABackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		r.AddUrgent("ns/a", because("spec"))
 		r.is("ns/a", workqueue.Ready)
-		if got := r.NumRequeues("ns/a"); got != 1 {
-			t.Errorf("the urgent run has forgotten the failure: NumRequeues = %d, want 1", got)
-		}
+		r.wantFailures("ns/a", 1)
 		r.fail("ns/a")
 		r.readyAfter("ns/a", 2*time.Second)
 		r.run("ns/a")
@@ -312,7 +180,7 @@ func TestFailingKeyStaysInBackoffWhenItsOwnWritesEnqueueIt(t *testing.T) {
 				ctx, cancel := context.WithTimeout(context.Background(), 40*time.Second)
 				defer cancel()
 				runs := 0
-				r.Add("ns/a", because("create"))
+				r.create("ns/a")
 				for {
 					k, _, err := r.Get(ctx)
 					if err != nil {
@@ -340,8 +208,7 @@ func TestFailingKeyStaysInBackoffWhenItsOwnWritesEnqueueIt(t *testing.T) {
 func TestUrgentAddDuringFailingReconcileSkipsBackoff(t *testing.T) {
 	for _, first := range []string{"event", "failure"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-			r.Add("ns/a", because("create"))
-			r.get("ns/a")
+			r.start("ns/a")
 			if first == "event" {
 				r.AddUrgent("ns/a", because("spec"))
 				r.AddRateLimited("ns/a", because("retry"))
@@ -360,7 +227,7 @@ func TestUrgentAddDuringFailingReconcileSkipsBackoff(t *testing.T) {
 // Guarantee 6: backoffs are bounded and never overflow.
 func TestForgetRestartsBackoffAtBaseDelay(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		for _, seconds := range []int{1, 2, 4, 8} {
 			r.fail("ns/a")
 			r.readyAfter("ns/a", time.Duration(seconds)*time.Second)
@@ -375,8 +242,7 @@ func TestForgetRestartsBackoffAtBaseDelay(t *testing.T) {
 
 func TestForgetDoesNotShortenABackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		r.Forget("ns/a")
 		r.readyAfter("ns/a", time.Second)
 	})
@@ -390,7 +256,7 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 			r.AddRateLimitedWithin("ns/a", 3*time.Second, 30*time.Second, because("retry"))
 			r.Done("ns/a")
 		}
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		for _, seconds := range []int{3, 3, 4, 8, 16, 30, 30, 30} {
 			fail()
 			r.readyAfter("ns/a", time.Duration(seconds)*time.Second)
@@ -411,14 +277,12 @@ func TestDelayedRequeueIsReportedAsAReconcileReasonOnlyOnceItIsDue(t *testing.T)
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {
 			t.Helper()
-			if got := lines(r.get("ns/a")); got != want {
-				t.Errorf("causes = %q, want %q", got, want)
-			}
+			r.getBecause("ns/a", want)
 			r.Forget("ns/a")
 			r.AddAfter("ns/a", 59*time.Minute, because("requeue-after"))
 			r.Done("ns/a")
 		}
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		reconcile("test create")
 		for range 3 {
 			time.Sleep(time.Minute)
@@ -435,8 +299,7 @@ func TestDelayedRequeueIsReportedAsAReconcileReasonOnlyOnceItIsDue(t *testing.T)
 func TestCancelledRequeueIsNotReportedAsAReconcileReason(t *testing.T) {
 	for _, first := range []string{"event", "delay"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-			r.Add("ns/a", because("create"))
-			r.get("ns/a")
+			r.start("ns/a")
 			if first == "event" {
 				r.Add("ns/a", because("update"))
 			}
@@ -445,9 +308,7 @@ func TestCancelledRequeueIsNotReportedAsAReconcileReason(t *testing.T) {
 				r.Add("ns/a", because("update"))
 			}
 			r.Done("ns/a")
-			if got := lines(r.get("ns/a")); got != "test update" {
-				t.Errorf("%s first: causes = %q", first, got)
-			}
+			r.getBecause("ns/a", "test update")
 		})
 	}
 }
@@ -456,37 +317,29 @@ func TestCancelledRequeueIsNotReportedAsAReconcileReason(t *testing.T) {
 // reasons for the next reconcile.
 func TestRequeueAndLaterEventAreBothReportedAsReconcileReasons(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.get("ns/a")
+		r.start("ns/a")
 		r.AddAfter("ns/a", time.Second, because("requeue-after"))
 		r.AddAfter("ns/a", time.Minute, because("later"))
 		time.Sleep(2 * time.Second)
 		r.Add("ns/a", because("update"))
 		r.Done("ns/a")
-		if got := lines(r.get("ns/a")); got != "test requeue-after; test update" {
-			t.Errorf("causes = %q", got)
-		}
+		r.getBecause("ns/a", "test requeue-after; test update")
 	})
 }
 
 // Guarantee 15: Get reports "retry" as a reason for a reconcile only if the backoff elapsed, not if AddUrgent ended the backoff early.
 func TestGetReportsRetryAsReconcileReasonOnlyIfBackoffElapsed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		r.Add("ns/a", because("update"))
 		r.AddUrgent("ns/a", because("spec"))
-		if got := lines(r.get("ns/a")); got != "test update; test spec" {
-			t.Errorf("causes = %q: the retry was not due", got)
-		}
+		r.getBecause("ns/a", "test update; test spec")
 		r.Add("ns/a", because("update"))
 		r.AddRateLimited("ns/a", because("retry"))
 		r.Done("ns/a")
 		r.readyAfter("ns/a", 2*time.Second)
 		r.AddUrgent("ns/a", because("spec"))
-		if got := lines(r.get("ns/a")); got != "test update; test retry; test spec" {
-			t.Errorf("causes = %q: the retry was due", got)
-		}
+		r.getBecause("ns/a", "test update; test retry; test spec")
 	})
 }
 
@@ -497,13 +350,13 @@ func TestOnlyTheShortestRequeueDelayIsReportedAsTheReconcileReason(t *testing.T)
 		r.AddAfter("ns/a", time.Minute, because("poll"))
 		r.AddAfter("ns/a", 2*time.Minute, because("check"))
 		if got := lines(r.Explain("ns/a").Causes); got != "test poll" {
-			t.Errorf("it waits for %q", got)
+			t.Errorf("Explain reports the causes %q, want test poll", got)
 		}
 		start := time.Now()
 		time.Sleep(5 * time.Minute)
 		causes := r.get("ns/a")
 		if got := lines(causes); got != "test poll" {
-			t.Errorf("causes = %q", got)
+			t.Errorf("Get returned the causes %q, want test poll", got)
 		}
 		if got := causes[0].First.Sub(start); got != time.Minute {
 			t.Errorf("the delay is reported as expiring after %v, want 1m", got)
@@ -512,27 +365,20 @@ func TestOnlyTheShortestRequeueDelayIsReportedAsTheReconcileReason(t *testing.T)
 		r.AddRateLimited("ns/a", because("retry"))
 		r.Done("ns/a")
 		time.Sleep(time.Hour)
-		if got := lines(r.get("ns/a")); got != "test retry" {
-			t.Errorf("causes = %q, and the failure had superseded the delay", got)
-		}
+		r.getBecause("ns/a", "test retry")
 	})
 }
 
 // Guarantee 7: Reset clears a key's failure count and cancels its pending delay or backoff.
 func TestResetClearsFailuresAndDelays(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		r.Add("ns/a", because("old"))
 		r.Reset("ns/a")
 		r.is("ns/a", workqueue.Idle)
-		if got := r.NumRequeues("ns/a"); got != 0 {
-			t.Errorf("NumRequeues = %d after Reset", got)
-		}
+		r.wantFailures("ns/a", 0)
 		r.Add("ns/a", because("new"))
-		if got := lines(r.get("ns/a")); got != "test new" {
-			t.Errorf("causes = %q: those of the object before are among them", got)
-		}
+		r.getBecause("ns/a", "test new")
 		r.AddRateLimited("ns/a", because("retry"))
 		r.Done("ns/a")
 		r.readyAfter("ns/a", time.Second)
@@ -542,8 +388,7 @@ func TestResetClearsFailuresAndDelays(t *testing.T) {
 // The object is recreated while the old object is still being reconciled.
 func TestFailedReconcileSkipsBackoffIfObjectWasRecreatedMeanwhile(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.fail("ns/a")
+		r.addAndFail("ns/a")
 		time.Sleep(time.Second)
 		r.get("ns/a")
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
@@ -552,9 +397,7 @@ func TestFailedReconcileSkipsBackoffIfObjectWasRecreatedMeanwhile(t *testing.T) 
 		r.AddRateLimited("ns/a", because("retry")) // the old object's reconcile fails after the Reset
 		r.Done("ns/a")
 		r.is("ns/a", workqueue.Ready)
-		if got := r.NumRequeues("ns/a"); got != 1 {
-			t.Errorf("NumRequeues = %d, want 1: only the failure after the Reset", got)
-		}
+		r.wantFailures("ns/a", 1)
 		r.run("ns/a")
 		r.empty()
 	})
@@ -577,10 +420,7 @@ func TestKeysFromWatchEventsAreServedBeforeKeysFromInitialList(t *testing.T) {
 			r.AddLow(fmt.Sprintf("ns/low-%d", i), because("initial"))
 		}
 		r.Add("ns/news", because("update"))
-		r.run("ns/news")
-		r.run("ns/low-0")
-		r.run("ns/low-1")
-		r.run("ns/low-2")
+		r.run("ns/news", "ns/low-0", "ns/low-1", "ns/low-2")
 		r.empty()
 	})
 }
@@ -592,20 +432,12 @@ func TestLowPriorityKeyIsNotStarved(t *testing.T) {
 		r.AddLow("ns/low-1", because("resync"))
 		r.Add("ns/x", because("update"))
 		r.Add("ns/y", because("update"))
-		var order []string
-		for range 8 {
-			k, _, err := r.Get(context.Background())
-			if err != nil {
-				t.Fatal(err)
-			}
+		for _, k := range []string{"ns/x", "ns/y", "ns/x", "ns/low-0", "ns/y", "ns/x", "ns/y", "ns/low-1"} {
+			r.get(k)
 			if k == "ns/x" || k == "ns/y" {
 				r.Add(k, because("update"))
 			}
 			r.Done(k)
-			order = append(order, strings.TrimPrefix(k, "ns/"))
-		}
-		if got, want := strings.Join(order, " "), "x y x low-0 y x y low-1"; got != want {
-			t.Errorf("order = %s, want %s", got, want)
 		}
 	})
 }
@@ -620,21 +452,17 @@ func TestAddPromotesLowPriorityKey(t *testing.T) {
 		if got := r.Stats().ReadyLow; got != 2 {
 			t.Errorf("ReadyLow = %d, want 2", got)
 		}
-		r.run("ns/b")
-		r.run("ns/a")
-		r.run("ns/c")
+		r.run("ns/b", "ns/a", "ns/c")
 	})
 }
 
 func TestReadyKeyKeepsPositionWhenAddedAgain(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.Add("ns/b", because("create"))
+		r.create("ns/a", "ns/b")
 		r.Add("ns/a", because("update"))
 		r.AddUrgent("ns/a", because("spec"))
 		r.AddRateLimited("ns/a", because("retry"))
-		r.run("ns/a")
-		r.run("ns/b")
+		r.run("ns/a", "ns/b")
 	})
 }
 
@@ -643,32 +471,24 @@ func TestRetryKeepsPriority(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddLow("ns/low", because("initial"))
 		r.fail("ns/low")
-		r.Add("ns/news", because("create"))
-		r.fail("ns/news")
+		r.addAndFail("ns/news")
 		time.Sleep(time.Second)
-		synctest.Wait()
 		if s := r.Stats(); s.Ready != 2 || s.ReadyLow != 1 {
 			t.Fatalf("ready %d, of them low %d; want 2 and 1", s.Ready, s.ReadyLow)
 		}
-		r.run("ns/news")
-		r.run("ns/low")
+		r.run("ns/news", "ns/low")
 	})
 }
 
 // Guarantee 9: namespaces are served round-robin.
 // A backlog of 10,000 keys in one namespace must not delay other namespaces (invariant I14).
 func TestNamespacesAreServedRoundRobin(t *testing.T) {
-	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
-	withQueue(t, cfg, func(r *fixture) {
+	withQueue(t, workqueue.Config[string]{Namespace: beforeSlash}, func(r *fixture) {
 		for i := range 10_000 {
-			r.Add(fmt.Sprintf("flood/%d", i), because("create"))
+			r.create(fmt.Sprintf("flood/%d", i))
 		}
-		r.Add("quiet/1", because("create"))
-		r.Add("quiet/2", because("create"))
-		r.Add("calm/1", because("create"))
-		for _, k := range []string{"flood/0", "quiet/1", "calm/1", "flood/1", "quiet/2", "flood/2", "flood/3"} {
-			r.run(k)
-		}
+		r.create("quiet/1", "quiet/2", "calm/1")
+		r.run("flood/0", "quiet/1", "calm/1", "flood/1", "quiet/2", "flood/2", "flood/3")
 	})
 }
 
@@ -676,14 +496,10 @@ func TestNamespacesAreServedRoundRobin(t *testing.T) {
 // This lets a controller record completed runs before it starts new ones.
 func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
-			r.Add(k, because("create"))
-		}
+		r.create("ns/a", "ns/b", "ns/c")
 		r.AddUrgent("ns/d", because("ended"))
 		r.AddUrgent("ns/b", because("ended")) // promotes a key that is already queued
-		for _, k := range []string{"ns/d", "ns/b", "ns/a", "ns/c"} {
-			r.run(k)
-		}
+		r.run("ns/d", "ns/b", "ns/a", "ns/c")
 		r.empty()
 	})
 }
@@ -693,7 +509,7 @@ func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 func TestNonUrgentKeyIsNotStarved(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{PlainEvery: 3}, func(r *fixture) {
 		for i := range 3 {
-			r.Add(fmt.Sprint("ns/plain-", i), because("create"))
+			r.create(fmt.Sprint("ns/plain-", i))
 		}
 		r.AddUrgent("ns/x", because("ended"))
 		r.AddUrgent("ns/y", because("ended"))
@@ -714,14 +530,12 @@ func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddUrgent("ns/a", because("ended"))
 		r.fail("ns/a")
-		r.Add("ns/b", because("create"))
+		r.create("ns/b")
 		r.readyAfter("ns/a", time.Second)
-		r.Add("ns/c", because("create"))
+		r.create("ns/c")
 		r.run("ns/a")
 		r.Add("ns/a", because("update"))
-		for _, k := range []string{"ns/b", "ns/c", "ns/a"} {
-			r.run(k)
-		}
+		r.run("ns/b", "ns/c", "ns/a")
 		r.empty()
 	})
 }
@@ -729,16 +543,12 @@ func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
 // Guarantee 9: namespaces are served round-robin.
 // Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
-	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
-	withQueue(t, cfg, func(r *fixture) {
+	withQueue(t, workqueue.Config[string]{Namespace: beforeSlash}, func(r *fixture) {
 		for i := range 1000 {
 			r.AddUrgent(fmt.Sprint("busy/", i), because("ended"))
 		}
-		r.Add("quiet/1", because("create"))
-		r.Add("quiet/2", because("create"))
-		for _, k := range []string{"busy/0", "quiet/1", "busy/1", "quiet/2", "busy/2"} {
-			r.run(k)
-		}
+		r.create("quiet/1", "quiet/2")
+		r.run("busy/0", "quiet/1", "busy/1", "quiet/2", "busy/2")
 	})
 }
 
@@ -765,15 +575,13 @@ func TestDoneWithoutGetIsIgnored(t *testing.T) {
 	cfg.Trace.OnUnpairedDone = func(k string) { unpaired = append(unpaired, k) }
 	withQueue(t, cfg, func(r *fixture) {
 		r.Done("ns/never-seen")
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		r.Done("ns/a") // the key is ready, but no worker holds it
 		r.get("ns/a")
 		r.Add("ns/a", because("update"))
 		r.Done("ns/a")
 		r.Done("ns/a") // one Done too many
-		if got := r.Len(); got != 1 {
-			t.Fatalf("Len = %d, want 1", got)
-		}
+		r.wantReady(1)
 		r.run("ns/a")
 		r.empty()
 		if want := []string{"ns/never-seen", "ns/a", "ns/a"}; !slices.Equal(unpaired, want) || r.Stats().UnpairedDones != 3 {
@@ -786,17 +594,15 @@ func TestDoneWithoutGetIsIgnored(t *testing.T) {
 // ShutDown must also be safe to call twice.
 func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/fails", because("create"))
-		r.fail("ns/fails")
+		r.addAndFail("ns/fails")
 		r.AddAfter("ns/later", time.Minute, because("requeue-after"))
-		r.Add("ns/dirty", because("create"))
-		r.get("ns/dirty")
+		r.start("ns/dirty")
 		r.Add("ns/dirty", because("update"))
-		r.Add("ns/ready", because("create"))
+		r.create("ns/ready")
 
 		r.ShutDown()
 		r.ShutDown()
-		r.Add("ns/new", because("create"))
+		r.create("ns/new")
 		r.AddAfter("ns/new", time.Second, because("requeue-after"))
 		r.AddUrgent("ns/fails", because("spec"))
 		r.run("ns/ready")
@@ -813,8 +619,7 @@ func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
 
 func TestShutDownDropsRetryOfKeyBeingProcessed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
-		r.Add("ns/a", because("create"))
-		r.get("ns/a")
+		r.start("ns/a")
 		r.AddRateLimited("ns/a", because("retry"))
 		r.ShutDown()
 		r.Done("ns/a")
@@ -842,8 +647,7 @@ func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 				done = append(done, k)
 			}
 		}
-		r.Add("ns/a", because("create"))
-		r.Add("ns/b", because("create"))
+		r.create("ns/a", "ns/b")
 		go worker()
 		synctest.Wait() // the worker now holds ns/a
 		r.Add("ns/a", because("update"))
@@ -860,9 +664,7 @@ func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 
 func TestDrainReportsRemainingKeysOnTimeout(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Name: "taskrun"}, func(r *fixture) {
-		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
-			r.Add(k, because("create"))
-		}
+		r.create("ns/a", "ns/b", "ns/c")
 		r.get("ns/a")
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
@@ -882,9 +684,9 @@ func TestGetReturnsWhenItsContextEnds(t *testing.T) {
 		synctest.Wait()
 		cancel()
 		if err := <-result; !errors.Is(err, context.Canceled) {
-			t.Errorf("Get = %v", err)
+			t.Errorf("a cancelled Get returned %v, want context.Canceled", err)
 		}
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		if _, _, err := r.Get(ctx); !errors.Is(err, context.Canceled) {
 			t.Errorf("Get with an ended context took a key: %v", err)
 		}
@@ -907,7 +709,7 @@ func TestCancelledGetWakesNextWaiter(t *testing.T) {
 			synctest.Wait()
 			go take(ctx) // the queue wakes the most recent waiter first, so it will pick this worker
 			synctest.Wait()
-			r.Add("ns/a", because("create"))
+			r.create("ns/a")
 			cancel()
 			synctest.Wait()
 			if len(got) != 1 {
@@ -929,7 +731,7 @@ func TestShutDownWakesEveryWorker(t *testing.T) {
 		r.ShutDown()
 		for range n {
 			if err := <-ended; !errors.Is(err, workqueue.ErrShutDown) {
-				t.Errorf("Get = %v", err)
+				t.Errorf("a waiting Get returned %v after ShutDown, want ErrShutDown", err)
 			}
 		}
 	})
@@ -960,8 +762,7 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{MaxRemembered: 100}, func(r *fixture) {
 		for i := range 1000 {
 			k := fmt.Sprintf("ns/%d", i)
-			r.Add(k, because("create"))
-			r.fail(k)
+			r.addAndFail(k)
 			time.Sleep(time.Second)
 			r.get(k)
 			r.Done(k) // Forget is not called, so the queue keeps the key's failure count
@@ -970,9 +771,8 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 		if got := r.Stats().Remembered; got != 100 {
 			t.Errorf("%d keys are remembered, want 100", got)
 		}
-		if first, last := r.NumRequeues("ns/0"), r.NumRequeues("ns/999"); first != 0 || last != 1 {
-			t.Errorf("failures of the first key %d, of the last %d; want 0 and 1", first, last)
-		}
+		r.wantFailures("ns/0", 0)
+		r.wantFailures("ns/999", 1)
 		r.Forget("ns/999")
 		if got := r.Stats().Remembered; got != 99 {
 			t.Errorf("%d keys are remembered after Forget, want 99", got)
@@ -985,11 +785,11 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
-	before := heap()
+	before := workqueue.HeapInUse()
 	for i := range n {
 		q.Add(fmt.Sprintf("ns/key-number-%d", i), because("create"))
 	}
-	full := heap() - before
+	full := workqueue.HeapInUse() - before
 	for range n {
 		k, _, err := q.Get(context.Background())
 		if err != nil {
@@ -997,7 +797,7 @@ func TestQueueReleasesMemory(t *testing.T) {
 		}
 		q.Done(k)
 	}
-	left := heap() - before
+	left := workqueue.HeapInUse() - before
 	runtime.KeepAlive(q)
 	if left > full/20 {
 		t.Errorf("%d of %d bytes are kept when every key is idle", left, full)
@@ -1015,13 +815,13 @@ func TestStatsAndTraceReportQueueActivity(t *testing.T) {
 		OnRetry: func(k string, n int, d time.Duration) { say("retry %s, failure %d, in %v", k, n, d) },
 	}}
 	withQueue(t, cfg, func(r *fixture) {
-		r.Add("ns/a", because("create"))
+		r.create("ns/a")
 		r.Add("ns/a", because("update"))
 		time.Sleep(2 * time.Second)
 		r.get("ns/a")
 		time.Sleep(3 * time.Second)
 		r.Add("ns/a", because("update"))
-		r.Add("ns/b", because("create"))
+		r.create("ns/b")
 		time.Sleep(time.Second)
 		r.get("ns/b")
 		r.AddAfter("ns/c", time.Minute, because("requeue-after"))
@@ -1059,11 +859,11 @@ func TestExplainReportsKeyStateAndTimes(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		start := time.Now()
 		if x := r.Explain("ns/a"); x.State != workqueue.Idle || x.Causes != nil {
-			t.Errorf("an unknown key is %+v", x)
+			t.Errorf("Explain of an unknown key = %+v, want idle without causes", x)
 		}
 		r.AddLow("ns/a", because("initial"))
 		if x := r.Explain("ns/a"); x.State != workqueue.Ready || !x.Low || !x.ReadySince.Equal(start) {
-			t.Errorf("a low key is %+v", x)
+			t.Errorf("Explain after AddLow = %+v, want ready at low priority since the start", x)
 		}
 		time.Sleep(time.Second)
 		r.get("ns/a")
@@ -1071,41 +871,29 @@ func TestExplainReportsKeyStateAndTimes(t *testing.T) {
 		x := r.Explain("ns/a")
 		if x.State != workqueue.Processing || x.Failures != 1 || !x.Due.Equal(start.Add(2*time.Second)) ||
 			!x.ProcessingSince.Equal(start.Add(time.Second)) || lines(x.Running) != "test initial" || lines(x.Causes) != "test retry" {
-			t.Errorf("a key that fails is %+v", x)
+			t.Errorf("Explain during a failing reconcile = %+v, want processing since 1s, due at 2s, with 1 failure and both causes", x)
 		}
 		r.Done("ns/a")
 		if x := r.Explain("ns/a"); x.State != workqueue.BackingOff || len(x.Running) > 0 {
-			t.Errorf("a key that has failed is %+v", x)
+			t.Errorf("Explain after a failed reconcile = %+v, want backing off with nothing running", x)
 		}
 	})
 }
 
 // HoldBack delays a key like a backoff, but does not increase its failure count.
 func TestAddUrgentEndsThrottlingDelayButAddDoesNot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		q := workqueue.New(workqueue.Config[string]{})
-		for _, c := range []struct {
-			enqueue func()
-			want    time.Duration
-		}{
-			{func() { q.Add("a", workqueue.Cause{Source: "pods", Event: "update"}) }, time.Minute},
-			{func() { q.AddUrgent("a", workqueue.Cause{Source: "pods", Event: "delete"}) }, time.Second},
-		} {
-			begun := time.Now()
-			q.HoldBack("a", time.Minute, workqueue.Cause{Source: "pool", Event: "held-back"})
-			time.Sleep(time.Second)
-			c.enqueue()
-			key, _, err := q.Get(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got := time.Since(begun); got != c.want {
-				t.Errorf("it ran after %v, want %v", got, c.want)
-			}
-			q.Done(key)
-			if n := q.NumRequeues("a"); n != 0 {
-				t.Errorf("it has failed %d times", n)
-			}
-		}
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
+		r.HoldBack("ns/a", time.Minute, because("held-back"))
+		time.Sleep(time.Second)
+		r.Add("ns/a", because("update"))
+		r.readyAfter("ns/a", 59*time.Second)
+		r.wantFailures("ns/a", 0)
+		r.run("ns/a")
+
+		r.HoldBack("ns/a", time.Minute, because("held-back"))
+		time.Sleep(time.Second)
+		r.AddUrgent("ns/a", because("delete"))
+		r.get("ns/a")
+		r.wantFailures("ns/a", 0)
 	})
 }
