@@ -5,8 +5,6 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/fifo"
-	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/adopt"
 	"millrace/internal/controller/config"
@@ -60,30 +58,26 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 			return a.Config.Mode == config.ModeControllerOnly && tekton.Stopped("tekton-pipelines-controller")
 		},
 	}
-	taskRuns.Handlers = []func(indexer.Change){handler.When(a.Leading, c.Handler(c.TaskRuns))}
-	pipelineRuns.Handlers = []func(indexer.Change){handler.When(a.Leading, c.Handler(c.PipelineRuns))}
+	taskRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.TaskRuns)}
+	pipelineRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.PipelineRuns)}
 	enqueueAll := func(change indexer.Change) {
 		c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: change.Type.String()})
 	}
-	deployments.Handlers = []func(indexer.Change){handler.When(a.Leading, enqueueAll)}
-	statefulSets.Handlers = deployments.Handlers
+	deployments.LeaderHandlers = []func(indexer.Change){enqueueAll}
+	statefulSets.LeaderHandlers = deployments.LeaderHandlers
 
-	cfg := reconcile.PoolConfig{Workers: 4, DrainTimeout: a.Config.Drain, Trace: a.Metrics.Pool("adoption", 4)}
-	for _, cache := range []*manager.Informer{taskRuns, pipelineRuns, deployments, statefulSets, a.pipelineRuns} {
-		cfg.Sources = append(cfg.Sources, cache.Source())
-	}
-	a.AddPool(reconcile.NewPool("adoption", queue, c.Reconcile, cfg), func() { c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: "take-over"}) })
+	a.AddPool(queue, c.Reconcile, reconcile.PoolConfig{
+		Sources: manager.Sources(taskRuns, pipelineRuns, deployments, statefulSets, a.pipelineRuns),
+		Workers: 4, DrainTimeout: a.Config.Drain, Trace: a.Metrics.Pool("adoption", 4),
+	}, func() { c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: "take-over"}) })
 	// Tekton's events controller reports every run, also Millrace's.
 	a.OthersSendCloudEvents = func() bool { return !tekton.Stopped("tekton-events-controller") }
 }
 
 // watchFacets caches only the metadata and facets of Tekton's objects.
-func (a *app) watchFacets(client rest.Interface, resource string, cfg reflector.Config) *manager.Informer {
-	name, namespace := "tekton/"+resource, cfg.Namespace
-	hooks, store := a.InformerHooks(name), indexer.New(name)
-	strip := transform.Cut(wire.Path{"spec"}, wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
-	deltas := fifo.New(store, hooks.FIFO(fifo.Config{Transform: strip}))
-	cfg = hooks.Reflector(cfg)
-	cfg.Namespace, cfg.Format, cfg.Room = namespace, wire.JSON, deltas.Room
-	return hooks.Register(reflector.New(client, resource, deltas, cfg), deltas, store)
+func (a *app) watchFacets(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
+	cfg := a.InformerConfig("tekton/"+resource, source)
+	cfg.Reflector.Namespace, cfg.Reflector.Format = source.Namespace, wire.JSON
+	cfg.FIFO.Transform = transform.Cut(wire.Path{"spec"}, wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
+	return newInformer(client, resource, cfg)
 }

@@ -2,16 +2,12 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
-	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -24,179 +20,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/yaml"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/controller/config"
-	"millrace/internal/controller/manager"
 	"millrace/shard"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/race"
 )
-
-// pipeListener is an in-memory net.Listener, which works with the virtual time of testing/synctest.
-type pipeListener struct {
-	conns chan net.Conn
-	over  chan struct{}
-}
-
-func newPipeListener() *pipeListener { return &pipeListener{make(chan net.Conn), make(chan struct{})} }
-
-func (p *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case c := <-p.conns:
-		return c, nil
-	case <-p.over:
-		return nil, net.ErrClosed
-	}
-}
-
-func (p *pipeListener) Close() error {
-	select {
-	case <-p.over:
-	default:
-		close(p.over)
-	}
-	return nil
-}
-
-func (p *pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "pipes"} }
-
-func (p *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	here, there := net.Pipe()
-	select {
-	case p.conns <- there:
-		return here, nil
-	case <-p.over:
-		return nil, errors.New("connection refused")
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
-// An installation runs the controller and its webhook against a simulated API server to which the install manifests were applied.
-type installation struct {
-	t          *testing.T
-	server     *apiserver.Server
-	link       *apiserver.Link // the controller's connection to the server
-	actor      apiserver.Actor
-	flags      []string // additional command-line flags
-	random     func(resource string) rand.Source
-	ops, hooks *pipeListener
-	seen       []apiserver.Exchange
-}
-
-// install runs a test against a new installation in a synctest bubble, and returns the requests that the server received.
-func install(t *testing.T, cfg apiserver.Config, test func(*installation)) (seen []apiserver.Exchange) {
-	t.Helper()
-	return installWith(t, cfg, func(*installation) {}, test)
-}
-
-// installWith is like install, but calls setup before the controller starts.
-func installWith(t *testing.T, cfg apiserver.Config, setup, test func(*installation)) (seen []apiserver.Exchange) {
-	t.Helper()
-	silenceKlog(t)
-	synctest.Test(t, func(t *testing.T) {
-		i := &installation{t: t, ops: newPipeListener(), hooks: newPipeListener()}
-		cfg.OnExchange = func(e apiserver.Exchange) { i.seen = append(i.seen, e) }
-		i.server = apiserver.New(cfg)
-		i.actor = i.server.Actor("admin")
-		i.apply("manifests/base/namespace.yaml", "manifests/base/info.yaml", "manifests/base/webhook.yaml",
-			"crds/tekton.dev_tasks.yaml", "crds/tekton.dev_taskruns.yaml", "crds/tekton.dev_pipelines.yaml", "crds/tekton.dev_pipelineruns.yaml")
-		ctx, stop := context.WithCancel(t.Context())
-		ended := make(chan error, 2)
-		serving, stopServer := context.WithCancel(context.WithoutCancel(ctx))
-		go func() { _ = i.server.Run(serving); ended <- nil }()
-		i.link = i.server.Connect("millrace")
-		setup(i)
-		transport := &http.Transport{DialContext: i.link.Dial}
-		go func() { ended <- i.program(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
-		defer func() {
-			stop()
-			if err := <-ended; err != nil {
-				t.Errorf("the controller exited with an error: %v", err)
-			}
-			i.link.Disconnect()
-			transport.CloseIdleConnections()
-			stopServer()
-			if err := <-ended; err != nil {
-				t.Errorf("the server exited with an error: %v", err)
-			}
-			seen = i.seen
-			time.Sleep(24 * time.Hour) // let sleeping goroutines exit, so that the synctest bubble can end
-		}()
-		test(i)
-	})
-	return seen
-}
-
-func (i *installation) program(ctx context.Context, rc *rest.Config) error {
-	flags := []string{"--pod-name=millrace-1", "--entrypoint-image=registry.example.com/millrace", "--leader-elect=false"}
-	cfg, err := config.Parse(append(flags, i.flags...), func(string) string { return "" })
-	if err != nil {
-		return err
-	}
-	cfg.Version = "v1.2.3"
-	return manager.Run(ctx, cfg, rc, manager.Host{Random: i.random, Listen: func(_ context.Context, _, address string) (net.Listener, error) {
-		switch address {
-		case cfg.Bind:
-			return i.ops, nil
-		case cfg.WebhookBind:
-			return i.hooks, nil
-		default:
-			return newPipeListener(), nil
-		}
-	}}, wiring)
-}
-
-// apply creates the objects in the manifest files, skipping kinds that the model server lacks.
-func (i *installation) apply(files ...string) {
-	i.t.Helper()
-	resources := map[string]string{
-		"Namespace": "namespaces", "ConfigMap": "configmaps", "CustomResourceDefinition": "customresourcedefinitions",
-		"MutatingWebhookConfiguration": "mutatingwebhookconfigurations", "ValidatingWebhookConfiguration": "validatingwebhookconfigurations",
-	}
-	for _, file := range files {
-		raw, err := os.ReadFile(file)
-		if err != nil {
-			i.t.Fatal(err)
-		}
-		for documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(raw), 4096); ; {
-			var object map[string]any
-			if err := documents.Decode(&object); errors.Is(err, io.EOF) {
-				break
-			} else if err != nil {
-				i.t.Fatal(err)
-			}
-			kind, _ := object["kind"].(string)
-			if resources[kind] == "" {
-				continue
-			}
-			if _, err := i.actor.Create(resources[kind], object); err != nil {
-				i.t.Fatalf("%s: %v", file, err)
-			}
-		}
-	}
-}
-
-func (i *installation) ready() string { return i.probe("/readyz") }
-
-// probe returns the status and body of a GET on the health and metrics port.
-func (i *installation) probe(path string) string {
-	i.t.Helper()
-	client := http.Client{Transport: &http.Transport{DialContext: i.ops.dial, DisableKeepAlives: true}, Timeout: time.Second}
-	resp, err := client.Get("http://millrace" + path)
-	if err != nil {
-		i.t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		i.t.Fatal(err)
-	}
-	return resp.Status + " " + strings.TrimSpace(string(body))
-}
 
 // bundles returns the caBundle of the four CRDs and the two webhook configurations.
 func (i *installation) bundles() map[string][]byte {
@@ -265,8 +94,8 @@ func (i *installation) validate(bundle []byte, object string) (*admissionv1.Admi
 func TestWebhookCertificateIsTrustedByEveryCABundleWhenReplicaIsReady(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
-		if got := i.ready(); got != "200 OK ok" {
-			t.Fatalf("after five seconds: %s", got)
+		if got := i.probe("/readyz"); got != "200 OK ok" {
+			t.Fatalf("/readyz after five seconds: got %q, want 200", got)
 		}
 		for holder, bundle := range i.bundles() {
 			r, err := i.validate(bundle, `{"spec":{"steps":[{"name":"UPPER","image":"x"}]}}`)
@@ -312,7 +141,7 @@ func TestWebhookKeepsServingDuringShutdown(t *testing.T) {
 		go func() { // the controller is stopped as soon as the enclosing function returns
 			time.Sleep(3 * time.Second)
 			if _, err := i.validate(bundle, `{}`); err != nil {
-				t.Errorf("three seconds after the stop: %v", err)
+				t.Errorf("a webhook request three seconds after the stop failed: %v", err)
 			}
 		}()
 		synctest.Wait()
@@ -326,8 +155,8 @@ func TestCertificateIsReplacedBeforeItExpires(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installation) {
 		for day := range 6 { // the first certificate is replaced on day 5
 			time.Sleep(24 * time.Hour)
-			if got := i.ready(); got != "200 OK ok" {
-				t.Fatalf("on day %d: %s", day+1, got)
+			if got := i.probe("/readyz"); got != "200 OK ok" {
+				t.Fatalf("/readyz on day %d: got %q, want 200", day+1, got)
 			}
 			for holder, bundle := range i.bundles() {
 				if _, err := i.validate(bundle, `{}`); err != nil {
@@ -336,20 +165,6 @@ func TestCertificateIsReplacedBeforeItExpires(t *testing.T) {
 			}
 		}
 	})
-}
-
-// wants sends a GET request to the path, and checks that the response has the given prefix and contains all the given words.
-func (i *installation) wants(path, begin string, words ...string) {
-	i.t.Helper()
-	got := i.probe(path)
-	if !strings.HasPrefix(got, begin) {
-		i.t.Errorf("%s: %q, want %s", path, got, begin)
-	}
-	for _, word := range words {
-		if !strings.Contains(got, word) {
-			i.t.Errorf("%s: %q does not contain %q", path, got, word)
-		}
-	}
 }
 
 // The liveness probe must pass during the outage. Otherwise the kubelet would restart the container, and
@@ -385,7 +200,7 @@ func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 func TestReadinessProbeFailsWhileInformersAreStarting(t *testing.T) {
 	asked, wired := "", ""
 	setup := func(i *installation) {
-		i.random = func(resource string) rand.Source {
+		i.host.Random = func(resource string) rand.Source {
 			if resource == crds.ResourceTaskRuns {
 				asked, wired = i.probe("/readyz"), resource
 			}
@@ -401,6 +216,8 @@ func TestReadinessProbeFailsWhileInformersAreStarting(t *testing.T) {
 	}
 }
 
+const leaderMetric = `leader_election_master_status{name="millrace-controller"}`
+
 // An alert depends on the leader election metric, so it must be exported even before startup completes.
 func TestLeaderMetricIsZeroWhileStartupWaitsForAPIServer(t *testing.T) {
 	setup := func(i *installation) {
@@ -408,12 +225,11 @@ func TestLeaderMetricIsZeroWhileStartupWaitsForAPIServer(t *testing.T) {
 		i.server.Down()
 	}
 	installWith(t, apiserver.Config{}, setup, func(i *installation) {
-		const leads = `leader_election_master_status{name="millrace-controller"} `
 		time.Sleep(time.Minute)
-		i.wants("/metrics", "200 OK", leads+"0\n")
+		i.wantMetric(leaderMetric, "0")
 		i.server.Up()
 		time.Sleep(time.Minute)
-		i.wants("/metrics", "200 OK", leads+"1\n")
+		i.wantMetric(leaderMetric, "1")
 	})
 }
 
@@ -436,14 +252,13 @@ func TestLeaderIsNotReadyWhenForbiddenToListLeases(t *testing.T) {
 	var over atomic.Bool
 	setup := func(i *installation) { i.flags = []string{"--leader-elect=true"} }
 	installWith(t, apiserver.Config{Interference: leaseListForbidden{over: &over}}, setup, func(i *installation) {
-		const leads = `leader_election_master_status{name="millrace-controller"} `
 		time.Sleep(5 * time.Minute)
-		i.wants("/metrics", "200 OK", leads+"0\n")
+		i.wantMetric(leaderMetric, "0")
 		i.wants("/readyz", "503", "acquired leadership but cannot read shard Leases", "no right")
 		i.wants("/healthz", "200 OK ok")
 		over.Store(true)
 		time.Sleep(10 * time.Second)
-		i.wants("/metrics", "200 OK", leads+"1\n")
+		i.wantMetric(leaderMetric, "1")
 		i.wants("/readyz", "200 OK ok")
 	})
 }
@@ -460,16 +275,14 @@ func TestLeaderIsReadyWhileWaitingForShardedReplicasToStop(t *testing.T) {
 			Annotations: map[string]string{"millrace/claim": shard.Range{}.String()},
 		}}
 		claim.Spec.HolderIdentity, claim.Spec.LeaseDurationSeconds, claim.Spec.RenewTime = &holder, &lasts, &now
-		if _, err := i.actor.Create("leases", claim); err != nil {
-			i.t.Fatal(err)
-		}
+		i.create("leases", claim)
 	}
 	installWith(t, apiserver.Config{}, setup, func(i *installation) {
 		time.Sleep(5 * time.Minute)
-		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 0`)
+		i.wantMetric(leaderMetric, "0")
 		i.wants("/readyz", "200 OK ok")
 		time.Sleep(time.Hour) // the shard's Lease expires
-		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 1`)
+		i.wantMetric(leaderMetric, "1")
 	})
 }
 
@@ -510,12 +323,7 @@ func TestConversionWebhookErrorOnInitialListDoesNotBlockReadiness(t *testing.T) 
 
 func TestStartupCreatesMissingConfigMapsAndWritesVersionToPipelinesInfo(t *testing.T) {
 	existing := func(i *installation) {
-		if _, err := i.actor.Create("configmaps", map[string]any{
-			"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"enable-api-fields": "stable"},
-			"metadata": map[string]any{"namespace": "tekton-pipelines", "name": "feature-flags"},
-		}); err != nil {
-			i.t.Fatal(err)
-		}
+		i.createYAML("configmaps", `{metadata: {namespace: tekton-pipelines, name: feature-flags}, data: {enable-api-fields: stable}}`)
 	}
 	installWith(t, apiserver.Config{}, existing, func(i *installation) {
 		time.Sleep(time.Minute)

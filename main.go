@@ -1,8 +1,11 @@
 // Millrace serves Tekton's API (tekton.dev/v1) on a Kubernetes cluster.
 //
-// This file wires one informer pipeline for each resource, by hand:
+// This file wires and starts one informer pipeline for each resource, by hand:
 //
 //	API server ──LIST/WATCH──▶ reflector ──▶ transform ──▶ fifo ──▶ indexer ──▶ handler ──▶ workqueue ──▶ reconcile
+//
+// Begin at the function start. It connects the stages (newInformer, newController, addWorkers), starts
+// the reflectors and indexers (startInformer), and runs the workers once their caches have synced (runWorkers).
 //
 // Handlers decide which run an event concerns:
 //
@@ -15,17 +18,21 @@
 //	Pipeline, Task, StepAction,
 //	ServiceAccount, LimitRange         nothing: reconcilers only read these caches
 //
-// handlers.go has the event filters, workers.go the queues and reconcilers, and
+// handlers.go has the event filters, workers.go the reconcilers, and
 // beside.go what Millrace needs to share a cluster with Tekton.
-// internal/controller/manager runs what is wired here. It adds metrics, tracing, leader
-// election and sharding through hooks.
+// internal/controller/manager decides when to call start and runWorkers. It adds metrics,
+// tracing, leader election and sharding through hooks.
 package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"runtime/debug"
+	"sync"
 
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -37,13 +44,16 @@ import (
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/runs"
 	"millrace/predicate"
+	"millrace/reconcile"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
+	"millrace/shard"
 	"millrace/transform"
 	"millrace/wire"
+	"millrace/workqueue"
 )
 
 // version is set by the linker: make build, make image.
@@ -61,7 +71,83 @@ func main() {
 	os.Exit(millrace.Execute(context.Background(), os.Args[1:], os.Getenv, os.Stdout, os.Stderr))
 }
 
-func wiring(scope *manager.Scope) { newApp(scope) }
+// wiring hands this file's functions to the manager.
+var wiring = manager.Wiring{Start: start, NewInformer: newInformer, StartInformer: startInformer} //nolint:gochecknoglobals // It is never modified.
+
+// start wires the controller and starts its informers, which run on every replica until ctx is
+// cancelled. The manager calls the returned function only on the leader.
+func start(ctx context.Context, group *errgroup.Group, scope *manager.Scope) func(context.Context) error {
+	a := newApp(scope)
+	for _, informer := range a.Informers() {
+		startInformer(ctx, group, informer)
+	}
+	return a.runWorkers
+}
+
+// newInformer connects reflector → transform → FIFO → indexer for one resource. The
+// transform is part of cfg.FIFO. Every informer in the process is built here.
+func newInformer(client rest.Interface, resource string, cfg manager.InformerConfig) *manager.Informer {
+	store := indexer.New(cfg.Name)
+	deltas := fifo.New(store, cfg.FIFO)
+	cfg.Reflector.Room = deltas.Room // the initial list waits while the FIFO is full
+
+	// With sharding, ask only for this replica's namespaces. Older API servers send them all, so also drop the others here.
+	cfg.Reflector.ShardSelector, cfg.Reflector.ShardFiltered = cfg.Shard.Selector(), true
+	sink := shard.Over(deltas, cfg.Shard, cfg.OnForeign)
+
+	source := reflector.New(client, resource, sink, cfg.Reflector)
+	return cfg.Register(source, deltas, store)
+}
+
+// startInformer starts an informer's goroutines. The reflector lists and watches, and fills the FIFO. The
+// indexer empties the FIFO into the cache, and calls the handlers. The packer compresses idle objects.
+func startInformer(ctx context.Context, group *errgroup.Group, informer *manager.Informer) {
+	handlers := informer.AllHandlers()
+	group.Go(func() error { return informer.Reflector.Run(ctx) })
+	group.Go(func() error { return informer.Indexer.Run(ctx, informer.FIFO, handlers...) }) //nolint:staticcheck // Name the stage that runs.
+	if informer.Packer != nil {
+		group.Go(func() error { return informer.Packer.Run(ctx) })
+	}
+}
+
+// A controller holds the work queue of one kind of run, and the state that its workers share.
+type controller struct {
+	queue *manager.Queue
+	gate  *reconcile.Gate // delays a run's next reconcile until the caches show its last writes
+	hooks *manager.ControllerHooks
+}
+
+// newController creates the queue that handlers add keys to. It is rate-limited, and fair between namespaces.
+func (a *app) newController(name, resource string) controller {
+	hooks := a.ControllerHooks(name, resource)
+	queue := workqueue.New(hooks.Queue(workqueue.Config[types.NamespacedName]{
+		Namespace: func(key types.NamespacedName) string { return key.Namespace },
+	}))
+	return controller{queue, reconcile.NewGate(), hooks}
+}
+
+// addWorkers creates the pool of workers that take keys from c's queue and call fn. caches are the
+// informers that fn reads. Until they have synced, an object that exists could look deleted.
+func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
+	pool := reconcile.NewPool(c.hooks.Name(), c.queue, c.hooks.Func(fn), c.hooks.Pool(reconcile.PoolConfig{
+		Sources: manager.Sources(caches...), // the pool waits for these to sync
+		Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate,
+	}))
+	c.hooks.Register(c.queue, pool, active)
+}
+
+// runWorkers runs every pool. A pool first waits for its caches to sync, and then starts its workers.
+// When ctx is cancelled, the workers finish their current reconciles, and runWorkers returns.
+func (a *app) runWorkers(ctx context.Context) error {
+	pools := a.Pools()
+	errs := make([]error, len(pools))
+	var running sync.WaitGroup
+	for i, pool := range pools {
+		running.Go(func() { errs[i] = pool.Run(ctx) })
+	}
+	running.Wait()
+	return errors.Join(errs...)
+}
 
 // app holds the informers, queues and reconcilers.
 type app struct {
@@ -109,15 +195,10 @@ func newApp(scope *manager.Scope) *app {
 	return a
 }
 
-// newInformer connects reflector → transform → FIFO → indexer for one resource. The transform
-// strips some fields, so check transform.Default before you read a new field from a cache.
-func (a *app) newInformer(client rest.Interface, resource string, cfg reflector.Config) *manager.Informer {
-	hooks := a.InformerHooks(resource)
-	store := indexer.New(resource)
-	deltas := fifo.New(store, hooks.FIFO(fifo.Config{Transform: a.Transform}))
-	cfg.Room = deltas.Room // the initial list waits while the FIFO is full
-	source := reflector.New(client, resource, hooks.Sink(deltas), hooks.Reflector(cfg))
-	return hooks.Register(source, deltas, store)
+// watch adds an informer for this replica's namespaces. Its transform strips some
+// fields, so check transform.Default before you read a new field from a cache.
+func (a *app) watch(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
+	return newInformer(client, resource, a.InformerConfig(resource, source))
 }
 
 // watchPipelineRuns enqueues a PipelineRun when its spec changes. Status updates are
@@ -125,22 +206,21 @@ func (a *app) newInformer(client rest.Interface, resource string, cfg reflector.
 func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 	const resource = crds.ResourcePipelineRuns
 	a.pipelineRunFacets = pipelinerun.InnerFacets()
-	a.pipelineRuns = a.newInformer(a.API.Tekton, resource, reflector.Config{
+	a.pipelineRuns = a.watch(a.API.Tekton, resource, reflector.Config{
 		Kind: crds.KindPipelineRun, Format: wire.JSON, Facets: append(a.conflicts.Facets(), a.pipelineRunFacets.List()...),
 		LabelSelector: a.ownSelector(""), ResyncPeriod: a.Config.Resync,
 	})
 	a.activePipelineRuns = runs.NewActive(a.pipelineRuns.Indexer, succeeded)
 	a.pipelineRuns.Live = a.runOrOwnerActive
-	a.pipelineRuns.Handlers = []func(indexer.Change){
-		a.recordChildExists(crds.KindPipelineRun),
-		a.forgetCompletedPipelineRun,
-		handler.When(a.Leading, handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedWithRunningChild),
+	a.pipelineRuns.Handlers = []func(indexer.Change){a.recordChildExists(crds.KindPipelineRun), a.forgetCompletedPipelineRun}
+	a.pipelineRuns.LeaderHandlers = []func(indexer.Change){
+		handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedWithRunningChild),
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
-			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed")))),
-		handler.When(a.Leading, a.enqueueParent(resource, a.pipelineRunFacets)),
-		handler.When(a.Leading, a.enqueueNextInConcurrencyGroup(a.pipelineRuns, a.pipelineRunController)),
-		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindPipelineRun)),
-		handler.When(a.Leading, a.conflicts.Handler(crds.KindPipelineRun)),
+			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed"))),
+		a.enqueueParent(resource, a.pipelineRunFacets),
+		a.enqueueNextInConcurrencyGroup(a.pipelineRuns, a.pipelineRunController),
+		a.CloudEvents.Handler(crds.KindPipelineRun),
+		a.conflicts.Handler(crds.KindPipelineRun),
 	}
 }
 
@@ -148,20 +228,19 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 func (a *app) watchTaskRuns(succeeded wire.Facet) {
 	const resource = crds.ResourceTaskRuns
 	a.taskRunFacets = pipelinerun.TaskRunFacets()
-	a.taskRuns = a.newInformer(a.API.Tekton, resource, reflector.Config{
+	a.taskRuns = a.watch(a.API.Tekton, resource, reflector.Config{
 		Kind: crds.KindTaskRun, Format: wire.JSON, Facets: append(a.conflicts.Facets(), a.taskRunFacets.List()...),
 		LabelSelector: a.ownSelector(""), ResyncPeriod: a.Config.Resync,
 	})
 	a.activeTaskRuns = runs.NewActive(a.taskRuns.Indexer, succeeded)
 	a.taskRuns.Live = a.runOrOwnerActive
-	a.taskRuns.Handlers = []func(indexer.Change){
-		a.recordChildExists(crds.KindTaskRun),
-		a.forgetCompletedTaskRun,
-		handler.When(a.Leading, runs.Enqueue(resource, a.activeTaskRuns, a.taskRunController.queue)),
-		handler.When(a.Leading, a.newPipelineRunBatcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets))),
-		handler.When(a.Leading, a.enqueueNextInConcurrencyGroup(a.taskRuns, a.taskRunController)),
-		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindTaskRun)),
-		handler.When(a.Leading, a.conflicts.Handler(crds.KindTaskRun)),
+	a.taskRuns.Handlers = []func(indexer.Change){a.recordChildExists(crds.KindTaskRun), a.forgetCompletedTaskRun}
+	a.taskRuns.LeaderHandlers = []func(indexer.Change){
+		runs.Enqueue(resource, a.activeTaskRuns, a.taskRunController.queue),
+		a.newPipelineRunBatcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets)),
+		a.enqueueNextInConcurrencyGroup(a.taskRuns, a.taskRunController),
+		a.CloudEvents.Handler(crds.KindTaskRun),
+		a.conflicts.Handler(crds.KindTaskRun),
 	}
 }
 
@@ -169,14 +248,14 @@ func (a *app) watchTaskRuns(succeeded wire.Facet) {
 func (a *app) watchCustomRuns() {
 	const resource = crds.ResourceCustomRuns
 	a.customRunFacets = pipelinerun.CustomRunFacets()
-	a.customRuns = a.newInformer(a.API.TektonBeta, resource, reflector.Config{
+	a.customRuns = a.watch(a.API.TektonBeta, resource, reflector.Config{
 		Kind: crds.KindCustomRun, Format: wire.JSON, Facets: a.customRunFacets.List(), LabelSelector: a.ownSelector(""),
 	})
 	a.customRuns.Live = a.activePipelineRuns.OwnerRunning
-	a.customRuns.Handlers = []func(indexer.Change){
-		a.recordChildExists(crds.KindCustomRun),
-		handler.When(a.Leading, a.enqueueParent(resource, a.customRunFacets)),
-		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindCustomRun)),
+	a.customRuns.Handlers = []func(indexer.Change){a.recordChildExists(crds.KindCustomRun)}
+	a.customRuns.LeaderHandlers = []func(indexer.Change){
+		a.enqueueParent(resource, a.customRunFacets),
+		a.CloudEvents.Handler(crds.KindCustomRun),
 	}
 }
 
@@ -184,15 +263,15 @@ func (a *app) watchCustomRuns() {
 // urgent: its run skips any backoff and goes ahead of runs that have not started.
 func (a *app) watchPods(phase, node wire.Facet) {
 	selector := a.ownSelector(taskrun.PodSelector)
-	a.pods = a.newInformer(a.API.Core, "pods", reflector.Config{
+	a.pods = a.watch(a.API.Core, "pods", reflector.Config{
 		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase, node), LabelSelector: selector,
 	})
 	a.pods.Live = a.activeTaskRuns.OwnerRunning
-	a.pods.Handlers = []func(indexer.Change){
-		handler.When(deleted, a.recordDeletedPod),
-		handler.When(a.Leading, handler.EnqueueOwner("pods", tektonKind(crds.KindTaskRun), a.taskRunController.queue, deleted, podCompleted(phase))),
-		handler.When(a.Leading, a.concurrencyGroups.WatchPods(a.pods.Indexer, a.API.Core, selector)),
-		handler.When(predicate.And(a.Leading, podLeftPending(phase)), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
+	a.pods.Handlers = []func(indexer.Change){handler.When(deleted, a.recordDeletedPod)}
+	a.pods.LeaderHandlers = []func(indexer.Change){
+		handler.EnqueueOwner("pods", tektonKind(crds.KindTaskRun), a.taskRunController.queue, deleted, podCompleted(phase)),
+		a.concurrencyGroups.WatchPods(a.pods.Indexer, a.API.Core, selector),
+		handler.When(podLeftPending(phase), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
 	}
 }
 
@@ -202,22 +281,20 @@ func (a *app) watchNodes(facets runs.NodeFacets) {
 	if a.Config.WatchNamespace != "" {
 		return
 	}
-	hooks, store := a.InformerHooks("nodes"), indexer.New("nodes")
-	strip := transform.Cut(wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
-	deltas := fifo.New(store, hooks.FIFO(fifo.Config{Transform: strip}))
-	cfg := hooks.Reflector(reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{facets.NodeReady}, Room: deltas.Room})
-	cfg.ShardSelector = ""
-	informer := hooks.Register(reflector.New(a.API.Core, "nodes", deltas, cfg), deltas, store)
-	nodes := runs.NewNodes(store, a.pods.Indexer, facets)
+	cfg := a.InformerConfig("nodes", reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{facets.NodeReady}})
+	cfg.FIFO.Transform = transform.Cut(wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
+	cfg.Shard = shard.Range{}
+	informer := newInformer(a.API.Core, "nodes", cfg)
+	nodes := runs.NewNodes(informer.Indexer, a.pods.Indexer, facets)
 	informer.Optional, a.nodeState = true, nodes.State
-	informer.Handlers = []func(indexer.Change){handler.When(a.Leading, nodes.EnqueueTaskRuns(a.taskRunController.queue))}
+	informer.LeaderHandlers = []func(indexer.Change){nodes.EnqueueTaskRuns(a.taskRunController.queue)}
 }
 
 // watchReferences caches the resources that runs refer to. They have no handlers.
 func (a *app) watchReferences() {
-	a.pipelines = a.newInformer(a.API.Tekton, crds.ResourcePipelines, reflector.Config{Kind: crds.KindPipeline, Format: wire.JSON})
-	a.tasks = a.newInformer(a.API.Tekton, crds.ResourceTasks, reflector.Config{Kind: crds.KindTask, Format: wire.JSON})
-	a.stepActions = a.newInformer(a.API.TektonBeta, crds.ResourceStepActions, reflector.Config{Kind: crds.KindStepAction, Format: wire.JSON})
-	a.serviceAccounts = a.newInformer(a.API.Core, "serviceaccounts", reflector.Config{Kind: "ServiceAccount", Format: wire.Protobuf})
-	a.limitRanges = a.newInformer(a.API.Core, "limitranges", reflector.Config{Kind: "LimitRange", Format: wire.Protobuf})
+	a.pipelines = a.watch(a.API.Tekton, crds.ResourcePipelines, reflector.Config{Kind: crds.KindPipeline, Format: wire.JSON})
+	a.tasks = a.watch(a.API.Tekton, crds.ResourceTasks, reflector.Config{Kind: crds.KindTask, Format: wire.JSON})
+	a.stepActions = a.watch(a.API.TektonBeta, crds.ResourceStepActions, reflector.Config{Kind: crds.KindStepAction, Format: wire.JSON})
+	a.serviceAccounts = a.watch(a.API.Core, "serviceaccounts", reflector.Config{Kind: "ServiceAccount", Format: wire.Protobuf})
+	a.limitRanges = a.watch(a.API.Core, "limitranges", reflector.Config{Kind: "LimitRange", Format: wire.Protobuf})
 }

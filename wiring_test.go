@@ -29,18 +29,17 @@ import (
 )
 
 // newTestApp wires the informers and controllers for all namespaces, without starting them.
-func newTestApp(t *testing.T, server http.RoundTripper) *app {
+func newTestApp(t *testing.T, server http.RoundTripper, flags ...string) *app {
 	t.Helper()
-	cfg, err := config.Parse([]string{"--entrypoint-image=registry.example.com/millrace"}, func(string) string { return "" })
+	cfg, err := config.Parse(append(flags, "--entrypoint-image=registry.example.com/millrace", "--pack-after=0"), func(string) string { return "" })
 	if err != nil {
 		t.Fatal(err)
 	}
-	var a *app
-	if _, err := manager.NewTestScope(t.Context(), cfg, &rest.Config{Host: "http://api", Transport: server},
-		func(s *manager.Scope) { a = newApp(s) }); err != nil {
+	scope, err := manager.NewTestScope(t.Context(), cfg, &rest.Config{Host: "http://api", Transport: server})
+	if err != nil {
 		t.Fatal(err)
 	}
-	return a
+	return newApp(scope)
 }
 
 // Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in memory, uncompressed.
@@ -90,7 +89,7 @@ func (u blockingReader) Read([]byte) (int, error) {
 
 // notify calls an informer's event handlers with a change.
 func notify(c *manager.Informer, change indexer.Change) {
-	for _, handle := range c.Handlers {
+	for _, handle := range c.AllHandlers() {
 		handle(change)
 	}
 }
@@ -252,10 +251,10 @@ func runHarness(t *testing.T, fill, test func(w *harness)) {
 		w.app = newTestApp(t, &w.server)
 		ctx, cancel := context.WithCancel(t.Context())
 		parts, ctx := errgroup.WithContext(ctx)
-		parts.Go(func() error { return w.Work(ctx) })
-		synctest.Wait() // wait for startup, after which the event handlers enqueue keys
+		w.TakeOver()
+		parts.Go(func() error { return w.runWorkers(ctx) })
 		for _, c := range w.Informers() {
-			parts.Go(func() error { return c.Run(ctx, c.FIFO, c.Handlers...) })
+			parts.Go(func() error { return c.Run(ctx, c.FIFO, c.AllHandlers()...) })
 			c.FIFO.Begin()
 		}
 		fill(w)

@@ -7,13 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
-	"millrace/internal/controller/runs"
 	"millrace/internal/remote/trust"
-	"millrace/reconcile"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/prestart"
@@ -21,33 +18,6 @@ import (
 	"millrace/reconcile/taskrun"
 	"millrace/workqueue"
 )
-
-// A controller holds the work queue of one kind of run, and the state that its workers share.
-type controller struct {
-	queue *manager.Queue
-	gate  *reconcile.Gate // delays a run's next reconcile until the caches show its last writes
-	hooks *manager.ControllerHooks
-}
-
-// newController creates a rate-limited queue that is fair between namespaces.
-func (a *app) newController(name, resource string) controller {
-	hooks := a.ControllerHooks(name, resource)
-	queue := workqueue.New(hooks.Queue(workqueue.Config[types.NamespacedName]{
-		Namespace: func(key types.NamespacedName) string { return key.Namespace },
-	}))
-	return controller{queue, reconcile.NewGate(), hooks}
-}
-
-// addWorkers creates the pool that takes keys from c's queue and calls fn.
-// The workers start after the given caches have synced.
-func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
-	cfg := reconcile.PoolConfig{Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate}
-	for _, cache := range caches {
-		cfg.Sources = append(cfg.Sources, cache.Source())
-	}
-	pool := reconcile.NewPool(c.hooks.Name(), c.queue, c.hooks.Func(fn), c.hooks.Pool(cfg))
-	c.hooks.Register(c.queue, pool, active)
-}
 
 // resolutionHooks connects the built-in resolvers. They download in the background and
 // then enqueue the run.
@@ -138,8 +108,8 @@ func (a *app) addPrestart() {
 		parts.PriorityClasses = prestart.PriorityClasses(a.API.Core)
 	}
 	a.waitingPods = prestart.New(parts)
-	a.pods.Handlers = append(a.pods.Handlers, handler.When(a.Leading, a.waitingPods.HandlePod))
-	a.taskRuns.Handlers = append(a.taskRuns.Handlers, handler.When(a.Leading, a.waitingPods.HandleTaskRun))
+	a.pods.LeaderHandlers = append(a.pods.LeaderHandlers, a.waitingPods.HandlePod)
+	a.taskRuns.LeaderHandlers = append(a.taskRuns.LeaderHandlers, a.waitingPods.HandleTaskRun)
 }
 
 // addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from

@@ -18,7 +18,7 @@ func TestEntrypointImageIsTakenFromControllerContainerNotInjectedSidecars(t *tes
 		notFound := refused(http.StatusNotFound, "NotFound") // the response to each of the four ConfigMap requests
 		api, start := newStartup(t, &scriptedServer{responses: []http.RoundTripper{notFound, notFound, notFound, notFound, pod}}, "--pod-name=millrace-1")
 		if !start.run(t.Context()) || api.EntrypointImage != "ours" {
-			t.Errorf("%s: %q", name, api.EntrypointImage)
+			t.Errorf("%s: startup chose the entrypoint image %q, want ours", name, api.EntrypointImage)
 		}
 	}
 	deployment, err := os.ReadFile("../../../manifests/base/deployment.yaml")

@@ -36,7 +36,7 @@ func TestDebugServerRunsUntilCancelled(t *testing.T) {
 		ended <- serveDebug(ctx, config.Config{DebugBind: address}, &rest.Config{Host: "https://server"}, host, pages)
 	}()
 	if got := get(t, "http://"+address+"/debug/key"); got != "200 because\n" {
-		t.Error(got)
+		t.Errorf("GET /debug/key from loopback: got %q, want 200 because", got)
 	}
 	gone := make(chan struct{})
 	go func() {

@@ -1,13 +1,9 @@
 package manager
 
 import (
-	"slices"
-
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/fifo"
 	"millrace/handler"
-	"millrace/indexer"
 	"millrace/internal/controller/inspect"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
@@ -15,57 +11,8 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/taskrun"
-	"millrace/reflector"
-	"millrace/shard"
 	"millrace/workqueue"
 )
-
-// InformerHooks connect the stages of one informer to metrics, tracing, the
-// debug page and sharding.
-type InformerHooks struct {
-	scope      *Scope
-	resource   string
-	stageHooks metrics.Chain
-}
-
-// InformerHooks returns the hooks for a resource. If the resource has a
-// controller, call [Scope.ControllerHooks] first.
-func (s *Scope) InformerHooks(resource string) InformerHooks {
-	return InformerHooks{s, resource, newInformerHooks(s.Metrics, s.process.inspector, s.Tracer, resource)}
-}
-
-// FIFO adds the hooks to a FIFO's configuration.
-func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
-	cfg.Trace = h.stageHooks.FIFO
-	return cfg
-}
-
-// Sink returns the reflector's output: the FIFO, wrapped to drop objects of other shards. The
-// reflector receives such objects if the API server does not support filtering by shard.
-func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
-	return shard.Over(deltas, h.scope.namespaceRange, h.stageHooks.Foreign)
-}
-
-// Reflector adds the hooks and the scope's namespaces to a reflector's configuration.
-func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
-	s := h.scope
-	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.namespaceRange.Selector(), true
-	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.apiSuccessSignal, s.process.host.Random(h.resource), h.stageHooks.Source
-	for _, c := range s.controllers {
-		if c.resource == h.resource {
-			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.prunerFacets(h.resource))
-		}
-	}
-	return cfg
-}
-
-// Register hands the stages to the manager, which runs them and checks their health.
-func (h InformerHooks) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
-	h.stageHooks.Watch(source, deltas, store)
-	informer := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
-	h.scope.informers = append(h.scope.informers, informer)
-	return informer
-}
 
 // Queue is a work queue of object keys.
 type Queue = workqueue.Queue[types.NamespacedName]
@@ -129,8 +76,7 @@ func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
 	return h.tracing.PipelineRuns(h.scope.Metrics.PipelineRuns(h.scope.RunMetrics(active)))
 }
 
-// Register hands the queue and pool to the manager, which runs the pool while this
-// replica leads.
+// Register adds the queue and pool to the metrics, the debug page and [Scope.Pools].
 func (h *ControllerHooks) Register(queue *Queue, pool *reconcile.Pool, active runs.Active) {
 	h.queue, h.pool, h.activeRuns = queue, pool, active
 	h.registerQueueMetrics(queue)

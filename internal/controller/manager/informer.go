@@ -1,22 +1,16 @@
 package manager
 
 import (
-	"context"
 	"runtime/debug"
 	"slices"
-	"time"
-
-	"golang.org/x/sync/errgroup"
-	"k8s.io/client-go/rest"
 
 	"millrace/fifo"
+	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/controller/inspect"
 	"millrace/internal/controller/metrics"
-	"millrace/internal/controller/tracing"
 	"millrace/reconcile"
 	"millrace/reflector"
-	"millrace/transform"
+	"millrace/shard"
 	"millrace/wire"
 )
 
@@ -27,60 +21,112 @@ type Informer struct {
 
 	FIFO      *fifo.FIFO
 	Reflector *reflector.Reflector
-	Handlers  []func(indexer.Change)
+	Packer    *indexer.Packer // compresses idle objects; nil if compression is off
+
+	// Handlers run on every replica. LeaderHandlers run after them, and only on the leader, so that
+	// a standby replica keeps its caches warm and its queues empty.
+	Handlers, LeaderHandlers []func(indexer.Change)
 	// Live selects objects that are in use and must stay uncompressed. Nil selects none.
 	Live func(*wire.Object) bool
 	// Optional means that the replica is ready without this cache, so that an installation whose
 	// RBAC rules predate the informer keeps working.
 	Optional bool
+
+	leading        func(indexer.Change) bool
+	beforeHandlers func(resource string) // Host.Handling, or nil
 }
 
-// newInformer builds an informer for an object that the manager itself watches,
-// such as a settings ConfigMap. It is not sharded.
-func newInformer(client rest.Interface, resource string, strip transform.Func, hooks metrics.Chain, cfg reflector.Config) Informer {
-	c := Informer{Indexer: indexer.New(resource)}
-	c.FIFO = fifo.New(c.Indexer, fifo.Config{Transform: strip, Trace: hooks.FIFO})
-	cfg.Trace, cfg.Room = hooks.Source, c.FIFO.Room
-	c.Reflector = reflector.New(client, resource, c.FIFO, cfg)
-	hooks.Watch(c.Reflector, c.FIFO, c.Indexer)
+// AllHandlers returns the handlers to pass to Indexer.Run, in the order in which they must run.
+func (c *Informer) AllHandlers() []func(indexer.Change) {
+	handlers := slices.Clone(c.Handlers)
+	for _, handle := range c.LeaderHandlers {
+		handlers = append(handlers, handler.When(c.leading, handle))
+	}
+	if c.beforeHandlers != nil && len(handlers) > 0 {
+		handlers = slices.Insert(handlers, 0, func(indexer.Change) { c.beforeHandlers(c.Name()) })
+	}
+	if c.Packer != nil {
+		handlers = append(handlers, c.Packer.Handle)
+	}
+	return handlers
+}
+
+// Sources returns the sync states of informers, so that a worker pool can wait for their caches.
+func Sources(informers ...*Informer) []reconcile.Source {
+	sources := make([]reconcile.Source, len(informers))
+	for i, c := range informers {
+		sources[i] = reconcile.Source{Name: c.Name(), Synced: c.Synced(), LastError: c.Reflector.LastError}
+	}
+	return sources
+}
+
+// An InformerConfig configures the stages of one informer. The manager fills it in with the hooks
+// for metrics, tracing and the debug page, and [Wiring.NewInformer] builds the stages from it.
+type InformerConfig struct {
+	Name      string // names the cache in logs and probes
+	Reflector reflector.Config
+	FIFO      fifo.Config
+	Shard     shard.Range // the namespaces to cache; the zero value selects all
+	OnForeign func()      // counts an object that was dropped because it is outside Shard
+
+	watchStages func(*reflector.Reflector, *fifo.FIFO, *indexer.Indexer)
+	scope       *Scope // nil for the manager's own informers, which outlive every scope
+}
+
+// InformerConfig returns the configuration of an informer that caches the scope's namespaces. name is
+// usually the resource. If the resource has a controller, call [Scope.ControllerHooks] first.
+func (s *Scope) InformerConfig(name string, source reflector.Config) InformerConfig {
+	source.Namespace = s.Config.WatchNamespace
+	for _, c := range s.controllers {
+		if c.resource == name {
+			source.Facets = slices.Concat(source.Facets, c.tracing.Facets(), s.prunerFacets(name))
+		}
+	}
+	cfg := s.process.informerConfig(name, source, s.process.informerHooks(s.Metrics, name))
+	cfg.FIFO.Transform, cfg.Shard, cfg.scope = s.transform, s.namespaceRange, s
+	return cfg
+}
+
+func (p *process) informerConfig(name string, source reflector.Config, hooks metrics.Chain) InformerConfig {
+	source.Pulse, source.Rand, source.Trace = p.clients.apiSuccessSignal, p.host.Random(name), hooks.Source
+	return InformerConfig{Name: name, Reflector: source, FIFO: fifo.Config{Trace: hooks.FIFO}, OnForeign: hooks.Foreign, watchStages: hooks.Watch}
+}
+
+// informerHooks connects an informer to metrics, the debug page and tracing.
+func (p *process) informerHooks(registry *metrics.Registry, name string) metrics.Chain {
+	hooks, debugHooks := registry.Chain(name), p.inspector.Resource(name)
+	watch := hooks.Watch
+	hooks.Source = p.tracer.Resource(name).Source(debugHooks.Source(hooks.Source))
+	hooks.Watch = func(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) {
+		watch(source, deltas, store)
+		debugHooks.Attach(source, deltas, store)
+	}
+	return hooks
+}
+
+// Register adds the stages that were built from cfg to the metrics and probes, and returns them as an Informer.
+func (cfg InformerConfig) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
+	cfg.watchStages(source, deltas, store)
+	c := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
+	if cfg.scope != nil {
+		cfg.scope.addInformer(c)
+	}
 	return c
 }
 
-// newInformerHooks connects an informer to metrics, the debug page and tracing.
-func newInformerHooks(registry *metrics.Registry, inspector *inspect.Inspector, tracer *tracing.Tracer, resource string) metrics.Chain {
-	trace, debugHooks := registry.Chain(resource), inspector.Resource(resource)
-	watch := trace.Watch
-	trace.Source = tracer.Resource(resource).Source(debugHooks.Source(trace.Source))
-	trace.Watch = func(source *reflector.Reflector, f *fifo.FIFO, store *indexer.Indexer) {
-		watch(source, f, store)
-		debugHooks.Attach(source, f, store)
+func (s *Scope) addInformer(c *Informer) {
+	c.leading = s.Leading
+	if s.Config.Shards == 0 {
+		c.beforeHandlers = s.process.host.Handling
 	}
-	return trace
-}
-
-// run starts the reflector and the indexer. extraHandlers run after c.Handlers.
-func (c Informer) run(ctx context.Context, group *errgroup.Group, extraHandlers ...func(indexer.Change)) {
-	handlers := slices.Concat(c.Handlers, extraHandlers)
-	group.Go(func() error { return c.Reflector.Run(ctx) })
-	group.Go(func() error { return c.Run(ctx, c.FIFO, handlers...) })
-}
-
-// Source returns the informer's sync state, so that a worker pool can wait for the cache.
-func (c Informer) Source() reconcile.Source {
-	return reconcile.Source{Name: c.Name(), Synced: c.Synced(), LastError: c.Reflector.LastError}
-}
-
-// runWithCompression is like run, and also compresses objects that have been unused for the given
-// time.
-func (c Informer) runWithCompression(ctx context.Context, group *errgroup.Group, after time.Duration) {
-	if after == 0 {
-		c.run(ctx, group)
-		return
+	if s.Config.PackAfter != 0 {
+		c.Packer = indexer.NewPacker(c.Indexer, indexer.PackConfig{
+			After: s.Config.PackAfter,
+			Live:  func(o *wire.Object) bool { return c.Live != nil && c.Live(o) }, // the wiring sets c.Live later
+			Trace: indexer.PackTrace{Swept: freeOSMemoryAfterCompression()},
+		})
 	}
-	trace := indexer.PackTrace{Swept: freeOSMemoryAfterCompression()}
-	packer := indexer.NewPacker(c.Indexer, indexer.PackConfig{After: after, Live: c.Live, Trace: trace})
-	c.run(ctx, group, packer.Handle)
-	group.Go(func() error { return packer.Run(ctx) })
+	s.informers = append(s.informers, c)
 }
 
 // freeOSMemoryAfterCompression returns a hook that releases memory to the OS each time cache

@@ -2,7 +2,7 @@
 // metrics, health, debug and webhook servers, leader election and sharding.
 //
 // It does not decide what is watched or reconciled. The caller passes a [Wiring],
-// which builds informer pipelines and worker pools in a [Scope].
+// which builds and starts the informer pipelines and worker pools of a [Scope].
 package manager
 
 import (
@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
@@ -30,9 +29,7 @@ import (
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/tracing"
 	"millrace/reconcile"
-	"millrace/reflector"
 	"millrace/shard"
-	"millrace/wire"
 )
 
 // Host lets a simulation replace the network and randomness. The zero value uses the real ones.
@@ -41,7 +38,7 @@ type Host struct {
 	Listen func(ctx context.Context, network, address string) (net.Listener, error)
 	// Random returns the source of backoff jitter for a resource's reflector.
 	Random func(resource string) rand.Source
-	// Handling is called on the informer's goroutine before it handles each change.
+	// Handling is called on the informer's goroutine before it handles each change, unless sharding is on.
 	Handling func(resource string)
 	// Collector is the transport for exporting traces.
 	Collector http.RoundTripper
@@ -102,7 +99,7 @@ func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host H
 	}
 	leaseCtx, onLeaseLost := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer onLeaseLost(nil)
-	if p.webhook, err = newWebhookServer(ctx, cfg, p.clients, p.registry, p.host, p.reflectorConfig); err != nil {
+	if p.webhook, err = p.newWebhookServer(ctx); err != nil {
 		return err
 	}
 	if l := p.webhook.listener; l != nil {
@@ -166,9 +163,9 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 	}
 	runWorkers := mode(cacheCtx, group)
 	for _, c := range p.settingsInformers {
-		c.start(cacheCtx, group, p.clients.Settings)
+		p.startSettingsInformer(cacheCtx, group, c)
 	}
-	p.webhook.run(cacheCtx, group)
+	p.webhook.run(cacheCtx, group, p.wiring)
 	return runWorkers
 }
 
@@ -180,18 +177,15 @@ func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.Ca
 		setLeaderMetric = p.registry.Leader(leader.LeaseName) // the gauge is 0 until the workers start
 	}
 	return func(cacheCtx context.Context, group *errgroup.Group) func(context.Context) error {
-		s := newScope(leaseCtx, p, shard.Range{})
-		s.prependEventHook(p.host.Handling)
-		p.currentScope.Store(s)
-		s.startInformers(cacheCtx, group)
+		lead := newScope(leaseCtx, p, shard.Range{}).start(cacheCtx, group)
 		return func(ctx context.Context) error {
 			if !p.cfg.LeaderElect {
-				return leader.UnlessStopped(ctx, s.Work)(ctx)
+				return leader.UnlessStopped(ctx, lead)(ctx)
 			}
 			work := func(ctx context.Context) error {
 				setLeaderMetric(true)
 				defer setLeaderMetric(false)
-				return s.Work(ctx)
+				return lead(ctx)
 			}
 			return leader.Run(ctx, p.cfg, p.clients.leaderLock, leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader, work)), onLeaseLost)
 		}
@@ -238,19 +232,6 @@ func (p *process) ownedNamespaceFraction() float64 {
 	return s.namespaceRange.Fraction()
 }
 
-func (p *process) reflectorConfig(resource, kind string, format wire.Format) reflector.Config {
-	return reflector.Config{Kind: kind, Namespace: p.cfg.WatchNamespace, Format: format, Pulse: p.clients.apiSuccessSignal, Rand: p.host.Random(resource)}
-}
-
-// watchConfigMap builds the informer for one settings ConfigMap. A change enqueues no runs.
-func (p *process) watchConfigMap(name string) settingsInformer {
-	source := p.reflectorConfig("configmaps", "ConfigMap", wire.Protobuf)
-	source.Namespace, source.FieldSelector = p.cfg.Namespace, "metadata.name="+name
-	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(),
-		newInformerHooks(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
-	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.clients.initialConfigMaps[name])
-}
-
 func (p *process) probes(ctx context.Context) *healthProbes {
 	return &healthProbes{
 		checkReady: func() error { return p.checkReady(ctx) },
@@ -269,7 +250,7 @@ func (p *process) checkReady(ctx context.Context) error {
 	informers, shardingErr := p.unshardedInformers(), error(nil)
 	if !p.shardBecameReady.Load() {
 		if s != nil {
-			required := slices.DeleteFunc(s.Informers(), func(c Informer) bool { return c.Optional })
+			required := slices.DeleteFunc(s.Informers(), func(c *Informer) bool { return c.Optional })
 			informers = append(p.excludeBlockedOnConversion(required), informers...)
 		}
 		shardingErr = p.checkShardingReady()
@@ -281,15 +262,15 @@ func (p *process) checkReady(ctx context.Context) error {
 	return err
 }
 
-func (p *process) informersAndPools() (informers []Informer, pools []*reconcile.Pool) {
+func (p *process) informersAndPools() (informers []*Informer, pools []*reconcile.Pool) {
 	informers = p.unshardedInformers()
 	if s := p.currentScope.Load(); s != nil {
-		return append(s.Informers(), informers...), s.workerPools()
+		return append(s.Informers(), informers...), s.Pools()
 	}
 	return informers, nil
 }
 
-func (p *process) unshardedInformers() (informers []Informer) {
+func (p *process) unshardedInformers() (informers []*Informer) {
 	for _, c := range p.settingsInformers {
 		informers = append(informers, c.Informer)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/client-go/rest"
@@ -21,16 +22,24 @@ import (
 	"millrace/transform"
 )
 
-// Wiring builds informers and controllers in a scope. It must not start them.
-// The manager calls it once, or with sharding each time the replica's range changes.
-type Wiring func(*Scope)
+// Wiring builds and starts the informers and workers. The manager decides when.
+type Wiring struct {
+	// NewInformer connects the stages of one informer, and StartInformer starts its goroutines in group.
+	// The manager calls them for the objects that it watches itself, such as the settings ConfigMaps.
+	NewInformer   func(client rest.Interface, resource string, cfg InformerConfig) *Informer
+	StartInformer func(ctx context.Context, group *errgroup.Group, informer *Informer)
+
+	// Start builds the informers and controllers of a scope, and starts the informers. The manager calls
+	// it once, or with sharding each time the replica's range changes. The manager calls the returned
+	// function when this replica becomes the leader, and cancels its context to drain the workers.
+	Start func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
+}
 
 // A Scope holds the informers and controllers for one range of namespaces, which is
 // all namespaces unless sharding is on. Its caches start empty and its metrics at zero.
 type Scope struct {
 	Config      config.Config
 	API         *Clients
-	Transform   transform.Func // strips the fields that no reconciler reads
 	Metrics     *metrics.Registry
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
@@ -39,6 +48,7 @@ type Scope struct {
 
 	process           *process
 	namespaceRange    shard.Range
+	transform         transform.Func // strips the fields that no reconciler reads
 	cancelOnLeaseLoss func(reconcile.Func) reconcile.Func
 	standby           runs.Standby
 	informers         []*Informer
@@ -47,23 +57,29 @@ type Scope struct {
 	onTakeOver        []func()
 }
 
-// newScope creates a Scope and calls the Wiring. Cancelling leaseCtx cancels the scope's
-// reconciles.
+// newScope returns an empty Scope. Cancelling leaseCtx cancels the scope's reconciles.
 func newScope(leaseCtx context.Context, p *process, hashRange shard.Range) *Scope {
 	s := &Scope{
-		Config: p.cfg, API: p.clients, Transform: p.clients.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.tracer,
-		process: p, namespaceRange: hashRange,
+		Config: p.cfg, API: p.clients, Metrics: p.registry.Part(), Tracer: p.tracer,
+		process: p, namespaceRange: hashRange, transform: p.clients.Settings.Now().Transform(),
 		cancelOnLeaseLoss: func(fn reconcile.Func) reconcile.Func { return leader.While(leaseCtx, fn) },
 	}
 	s.CloudEvents = s.newCloudEventSender()
-	p.wiring(s)
 	return s
 }
 
-// NewTestScope wires a scope with default settings and starts no stage, so that a
-// test can drive the stages itself. The clients are closed when ctx ends.
-func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Config, wiring Wiring) (*Scope, error) {
-	p, err := newProcess(cfg, restConfig, Host{}, wiring)
+// start has the Wiring fill the scope and start its informers, which run until cacheCtx is
+// cancelled. It returns the function to run while this replica leads.
+func (s *Scope) start(cacheCtx context.Context, group *errgroup.Group) (lead func(context.Context) error) {
+	runWorkers := s.process.wiring.Start(cacheCtx, group, s)
+	s.process.currentScope.Store(s)
+	return func(ctx context.Context) error { return s.lead(ctx, runWorkers) }
+}
+
+// NewTestScope returns an empty scope with default settings, so that a test can wire
+// and drive the stages itself. The clients are closed when ctx ends.
+func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Config) (*Scope, error) {
+	p, err := newProcess(cfg, restConfig, Host{}, Wiring{})
 	if err != nil {
 		return nil, err
 	}
@@ -72,20 +88,14 @@ func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Confi
 	return newScope(ctx, p, shard.Range{}), nil
 }
 
-// Leading is a predicate that is true once this replica is the leader. Handlers use it so that a
-// standby replica keeps its caches warm and its queues empty.
+// Leading is a predicate that is true once this replica is the leader.
 func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsOver(c) }
 
 // Informers returns the registered informers.
-func (s *Scope) Informers() []Informer {
-	all := make([]Informer, len(s.informers))
-	for i, informer := range s.informers {
-		all[i] = *informer
-	}
-	return all
-}
+func (s *Scope) Informers() []*Informer { return slices.Clone(s.informers) }
 
-func (s *Scope) workerPools() []*reconcile.Pool {
+// Pools returns the registered worker pools.
+func (s *Scope) Pools() []*reconcile.Pool {
 	all := make([]*reconcile.Pool, 0, len(s.controllers)+len(s.otherPools))
 	for _, c := range s.controllers {
 		all = append(all, c.pool)
@@ -93,24 +103,11 @@ func (s *Scope) workerPools() []*reconcile.Pool {
 	return append(all, s.otherPools...)
 }
 
-// AddPool runs a pool that reconciles no kind of run while this replica leads. takeOver fills its queue first.
-func (s *Scope) AddPool(pool *reconcile.Pool, takeOver func()) {
-	s.otherPools, s.onTakeOver = append(s.otherPools, pool), append(s.onTakeOver, takeOver)
-}
-
-// prependEventHook makes each informer that has handlers call hook before them. hook may be nil.
-func (s *Scope) prependEventHook(hook func(resource string)) {
-	for _, c := range s.informers {
-		if hook != nil && len(c.Handlers) > 0 {
-			c.Handlers = slices.Insert(c.Handlers, 0, func(indexer.Change) { hook(c.Name()) })
-		}
-	}
-}
-
-func (s *Scope) startInformers(ctx context.Context, group *errgroup.Group) {
-	for _, c := range s.informers {
-		c.runWithCompression(ctx, group, s.Config.PackAfter)
-	}
+// AddPool registers a worker pool that reconciles no kind of run. Like every pool, it cancels its reconciles
+// if the Lease is lost. takeOver fills the queue when this replica becomes the leader.
+func (s *Scope) AddPool(queue *Queue, fn reconcile.Func, cfg reconcile.PoolConfig, takeOver func()) {
+	s.otherPools = append(s.otherPools, reconcile.NewPool(queue.Name(), queue, s.cancelOnLeaseLoss(fn), cfg))
+	s.onTakeOver = append(s.onTakeOver, takeOver)
 }
 
 // TakeOver switches this replica from standby to leader, and enqueues every cached run.
@@ -123,27 +120,21 @@ func (s *Scope) TakeOver() {
 	}
 }
 
-// Work calls TakeOver, and runs the worker pools until ctx is cancelled and they have drained. It
+// lead calls TakeOver, and runs the workers until ctx is cancelled and they have drained. It
 // also runs the pruner, and sends CloudEvents until the last worker has stopped.
-func (s *Scope) Work(ctx context.Context) error {
+func (s *Scope) lead(ctx context.Context, runWorkers func(context.Context) error) error {
 	s.TakeOver()
 	sending, stopSending := context.WithCancel(context.WithoutCancel(ctx))
 	var sender errgroup.Group
 	sender.Go(func() error { return s.CloudEvents.Run(sending) })
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error {
-		s.runPruner(ctx)
-		return nil
-	})
-	pools := s.workerPools()
-	errs := make([]error, len(pools))
-	for i, pool := range pools {
-		group.Go(func() error {
-			errs[i] = pool.Run(ctx)
-			return errs[i]
-		})
-	}
-	_ = group.Wait() // it returns only the first error, but the drain timeouts of all pools expire together
+	pruning, stopPruning := context.WithCancel(ctx)
+	var pruner sync.WaitGroup
+	pruner.Go(func() { s.runPruner(pruning) })
+
+	err := runWorkers(ctx)
+
+	stopPruning()
+	pruner.Wait()
 	stopSending()
-	return errors.Join(errors.Join(errs...), sender.Wait())
+	return errors.Join(err, sender.Wait())
 }

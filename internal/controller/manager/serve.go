@@ -51,7 +51,7 @@ func writeProbeResult(w http.ResponseWriter, err error) {
 }
 
 // readinessCheck returns a check that fails during shutdown and until the informers have synced.
-func readinessCheck(ctx context.Context, informers ...Informer) func() error {
+func readinessCheck(ctx context.Context, informers ...*Informer) func() error {
 	return func() error {
 		if ctx.Err() != nil {
 			return errors.New("stopping")
@@ -68,7 +68,7 @@ func readinessCheck(ctx context.Context, informers ...Informer) func() error {
 	}
 }
 
-func hasSynced(c Informer) bool {
+func hasSynced(c *Informer) bool {
 	select {
 	case <-c.Synced():
 		return true
@@ -82,7 +82,7 @@ func hasSynced(c Informer) bool {
 const indexerStallTimeout = 5 * time.Minute
 
 // livenessCheck returns a check that fails if a reflector, an indexer or a worker is stalled.
-func livenessCheck(informers []Informer, pools ...*reconcile.Pool) func() error {
+func livenessCheck(informers []*Informer, pools ...*reconcile.Pool) func() error {
 	return func() error {
 		errs := make([]error, 0, 2*len(informers)+len(pools))
 		for _, c := range informers {
@@ -95,7 +95,7 @@ func livenessCheck(informers []Informer, pools ...*reconcile.Pool) func() error 
 	}
 }
 
-func indexerStalled(c Informer) error {
+func indexerStalled(c *Informer) error {
 	if since, ok := c.FIFO.Oldest(); ok && time.Since(since) > indexerStallTimeout {
 		return fmt.Errorf("the %s indexer is stalled: an event has waited %v in the FIFO", c.Name(), time.Since(since).Round(time.Second))
 	}

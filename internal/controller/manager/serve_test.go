@@ -26,14 +26,14 @@ import (
 func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	pods, tasks := indexer.New("pods"), indexer.New("tasks")
-	ready := readinessCheck(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
+	ready := readinessCheck(ctx, &Informer{Indexer: pods}, &Informer{Indexer: tasks})
 	markSynced(t, tasks)
 	if err := ready(); err == nil || !strings.Contains(err.Error(), "pods") || strings.Contains(err.Error(), "tasks") {
-		t.Errorf("with pods missing: %v", err)
+		t.Errorf("with only pods unsynced, the readiness check returned %v, want an error that names only pods", err)
 	}
 	markSynced(t, pods)
 	if err := ready(); err != nil {
-		t.Errorf("with all there: %v", err)
+		t.Errorf("with all caches synced, the readiness check returned %v, want nil", err)
 	}
 	stop()
 	if err := ready(); err == nil {
@@ -83,7 +83,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newUnsyncedScope()} {
 		p.currentScope.Store(next)
 		if err := ready(); err != nil {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: the readiness check returned %v, want nil", what, err)
 		}
 	}
 	stop()
@@ -99,25 +99,25 @@ func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 		p.cfg.LeaseDuration = 15 * time.Second
 		ready := p.probes(t.Context()).checkReady
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {
-			t.Errorf("before the election starts: %v", err)
+			t.Errorf("before the election starts, the readiness check returned %v, want errNoShardAssignment", err)
 		}
 		now := time.Now()
 		p.electionStart.Store(&now)
 		time.Sleep(p.cfg.LeaseDuration - time.Second)
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {
-			t.Errorf("while waiting for a shard: %v", err)
+			t.Errorf("while waiting for a shard, the readiness check returned %v, want errNoShardAssignment", err)
 		}
 		mine := newUnsyncedScope()
 		mine.markSynced(t)
 		p.currentScope.Store(mine)
 		if err := ready(); err != nil {
-			t.Errorf("with a shard: %v", err)
+			t.Errorf("with a shard, the readiness check returned %v, want nil", err)
 		}
 		p.shardBecameReady.Store(false)
 		p.currentScope.Store(nil)
 		time.Sleep(time.Second)
 		if err := ready(); err != nil {
-			t.Errorf("as a standby after one lease duration: %v", err)
+			t.Errorf("as a standby after one lease duration, the readiness check returned %v, want nil", err)
 		}
 	})
 }
@@ -149,24 +149,24 @@ func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
 // The liveness probe must fail if the indexer stops processing queued events, because a restart fixes that. An idle indexer is healthy.
 func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pods := Informer{Indexer: indexer.New("pods")}
+		pods := &Informer{Indexer: indexer.New("pods")}
 		pods.FIFO = fifo.New(pods.Indexer, fifo.Config{})
 		pods.Reflector = reflector.New(&rest.RESTClient{}, "pods", pods.FIFO, reflector.Config{})
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 		pool := reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{})
-		live := livenessCheck([]Informer{pods}, pool)
+		live := livenessCheck([]*Informer{pods}, pool)
 		time.Sleep(time.Hour)
 		if err := live(); err != nil {
-			t.Errorf("while nothing happens: %v", err)
+			t.Errorf("with an idle indexer, the liveness check returned %v, want nil", err)
 		}
 		pods.FIFO.Bookmark("7") // The indexer is not running, so this event stays queued.
 		time.Sleep(indexerStallTimeout)
 		if err := live(); err != nil {
-			t.Errorf("after %v: %v", indexerStallTimeout, err)
+			t.Errorf("after %v, the liveness check returned %v, want nil", indexerStallTimeout, err)
 		}
 		time.Sleep(time.Second)
 		if err := live(); err == nil || !strings.Contains(err.Error(), "the pods indexer is stalled: an event has waited 5m1s") {
-			t.Errorf("after a second more: %v", err)
+			t.Errorf("a second later, the liveness check returned %v, want an error that the pods indexer is stalled", err)
 		}
 	})
 }
@@ -182,15 +182,15 @@ func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
 		}
 		time.Sleep(4 * time.Minute)
 		if err := live(); err != nil {
-			t.Errorf("after four minutes: %v", err)
+			t.Errorf("after a reconcile of four minutes, the liveness check returned %v, want nil", err)
 		}
 		time.Sleep(time.Minute)
 		if err := live(); err == nil || !strings.Contains(err.Error(), "a worker of taskrun") {
-			t.Errorf("after five minutes: %v", err)
+			t.Errorf("after a reconcile of five minutes, the liveness check returned %v, want an error that names the worker", err)
 		}
 		queue.Done(key)
 		if err := live(); err != nil {
-			t.Errorf("when it has come back: %v", err)
+			t.Errorf("after the reconcile returned, the liveness check returned %v, want nil", err)
 		}
 	})
 }

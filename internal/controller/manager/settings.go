@@ -16,6 +16,7 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/reconcile/call"
+	"millrace/reflector"
 	"millrace/wire"
 )
 
@@ -104,23 +105,29 @@ func awaitValidSettings(ctx context.Context, s *settings.Settings) bool {
 	}
 }
 
+// A settingsInformer watches one settings ConfigMap.
 type settingsInformer struct {
-	Informer
+	*Informer
 
 	key        types.NamespacedName
 	initialUID types.UID // empty if the ConfigMap did not exist at startup
 }
 
-func newSettingsInformer(c Informer, key types.NamespacedName, initial *corev1.ConfigMap) settingsInformer {
-	if initial == nil {
-		return settingsInformer{Informer: c, key: key}
+// watchConfigMap builds the informer for one settings ConfigMap. A change enqueues no runs.
+func (p *process) watchConfigMap(name string) settingsInformer {
+	source := reflector.Config{Kind: "ConfigMap", Format: wire.Protobuf, Namespace: p.cfg.Namespace, FieldSelector: "metadata.name=" + name}
+	cfg := p.informerConfig("configmaps", source, p.informerHooks(p.registry, "configmaps/"+name))
+	cfg.FIFO.Transform = p.clients.Settings.Now().Transform()
+	c := settingsInformer{Informer: p.wiring.NewInformer(p.clients.Core, "configmaps", cfg), key: types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}}
+	if initial := p.clients.initialConfigMaps[name]; initial != nil {
+		c.initialUID = initial.UID
 	}
-	return settingsInformer{c, key, initial.UID}
+	return c
 }
 
-// start runs the informer and applies every change of the ConfigMap to s.
-func (c settingsInformer) start(ctx context.Context, group *errgroup.Group, s *settings.Settings) {
-	key, log := c.key, klog.FromContext(ctx)
+// startSettingsInformer runs c and applies every change of its ConfigMap to the settings.
+func (p *process) startSettingsInformer(ctx context.Context, group *errgroup.Group, c settingsInformer) {
+	s, key, log := p.clients.Settings, c.key, klog.FromContext(ctx)
 	c.Handlers = []func(indexer.Change){func(change indexer.Change) {
 		if change.New == nil {
 			s.Gone(key.Name, change.Old.UID())
@@ -133,7 +140,7 @@ func (c settingsInformer) start(ctx context.Context, group *errgroup.Group, s *s
 		}
 		s.Take(key.Name, configMap.UID, configMap.Data)
 	}}
-	c.run(ctx, group)
+	p.wiring.StartInformer(ctx, group, c.Informer)
 	// Check that the ConfigMap still exists. A deletion before the initial list produces no event.
 	group.Go(func() error {
 		select {

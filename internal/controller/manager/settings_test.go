@@ -78,6 +78,6 @@ func TestAdmissionOptionsAreReadFromFeatureFlagsAndConfigDefaults(t *testing.T) 
 	if !o.ParamEnum || !o.CEL || o.MaxMatrix != 12 || len(o.ForbiddenEnv) != 2 || !o.Resolver("git") || !o.Resolver("custom") || o.Resolver("unknown") ||
 		d.RunTimeout() != 7*time.Minute || d.ServiceAccount != "builder" || d.Manager() != "us" ||
 		d.Resolver != "git" || d.PodTemplate.NodeSelector["disk"] != "ssd" {
-		t.Errorf("%+v", o)
+		t.Errorf("AdmissionOptions = %+v, want every value of the two ConfigMaps", o)
 	}
 }

@@ -41,8 +41,6 @@ func (p *process) shardLeases() *shard.Leases {
 
 // runNamespaceRange runs the informers and workers for one range, until ctx is cancelled.
 func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange shard.Range) error {
-	s := newScope(leaseCtx, p, hashRange)
-	p.currentScope.Store(s)
 	defer func() {
 		p.currentScope.Store(nil)
 		p.registry.Part() // Part discards the previous child registry, which holds this range's metrics
@@ -50,13 +48,13 @@ func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange sha
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
 	group, cacheCtx := errgroup.WithContext(cacheCtx)
-	s.startInformers(cacheCtx, group)
+	lead := newScope(leaseCtx, p, hashRange).start(cacheCtx, group)
 	group.Go(func() error {
 		defer stopCaches()
 		workCtx, stop := context.WithCancel(ctx)
 		defer stop()
 		defer context.AfterFunc(cacheCtx, stop)() // stop when any component fails
-		return leader.UnlessStopped(ctx, s.Work)(workCtx)
+		return leader.UnlessStopped(ctx, lead)(workCtx)
 	})
 	return group.Wait()
 }

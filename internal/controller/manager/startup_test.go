@@ -106,7 +106,7 @@ func TestStartupRetriesEveryError(t *testing.T) {
 						}
 					}
 					if !strings.Contains(failed, trouble) {
-						t.Errorf("/readyz says %q", failed)
+						t.Errorf("/readyz says %q, want it to contain %q", failed, trouble)
 					}
 					if !<-completed || !errors.Is(start.notReadyReason(), errStartingInformers) {
 						t.Errorf("startup did not complete: %v", start.notReadyReason())
@@ -139,10 +139,10 @@ func TestStartupBacksOffDuringOutage(t *testing.T) {
 			t.Error("startup succeeded during the outage")
 		}
 		if err := start.notReadyReason(); err == nil || !strings.Contains(err.Error(), "InternalError") {
-			t.Errorf("/readyz says %v", err)
+			t.Errorf("/readyz says %v, want the server's InternalError", err)
 		}
 		if n := len(server.asked); n < answered+60 || n > answered+122 {
-			t.Errorf("%d requests in ten minutes", n)
+			t.Errorf("%d requests in ten minutes, want %d to %d", n, answered+60, answered+122)
 		}
 		for _, path := range server.asked[answered:] {
 			if path != "/version" {
@@ -184,7 +184,7 @@ func TestCancellationInterruptsStartup(t *testing.T) {
 		defer stop()
 		from := time.Now()
 		if start.run(ctx) || time.Since(from) != 7*time.Second {
-			t.Errorf("ended after %v", time.Since(from))
+			t.Errorf("a startup that was cancelled after 7s ended after %v, want it to fail at once", time.Since(from))
 		}
 	})
 }
@@ -199,7 +199,7 @@ func TestStartupLogsEachFailure(t *testing.T) {
 		}
 		if lines := strings.Count(log.String(), "\n"); lines != 1 || !strings.Contains(log.String(), "feature-flags: Forbidden") ||
 			!strings.Contains(log.String(), "after=") {
-			t.Errorf("%d lines:\n%s", lines, log.String())
+			t.Errorf("one failure logged %d lines, want one with the error and the retry delay:\n%s", lines, log.String())
 		}
 	})
 }

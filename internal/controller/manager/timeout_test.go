@@ -67,7 +67,7 @@ func TestCallerCancellationIsNotReportedAsTimeout(t *testing.T) {
 		must(t, err)
 		resp, err := withHeaderTimeout(slowServer{answer: time.Hour}).RoundTrip(req)
 		if !errors.Is(err, context.DeadlineExceeded) {
-			t.Error(err)
+			t.Errorf("a request whose context expired returned %v, want context.DeadlineExceeded", err)
 		}
 		if resp != nil {
 			_ = resp.Body.Close()

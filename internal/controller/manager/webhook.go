@@ -55,8 +55,8 @@ func crdsWithConversion() []string {
 // A webhookServer runs on every replica. It serves the webhook, and reconciles the certificate when
 // the Secret, a webhook configuration or a CRD changes. The zero value is disabled.
 type webhookServer struct {
-	informers          []Informer
-	policyInformers    []Informer // readiness does not depend on these
+	informers          []*Informer
+	policyInformers    []*Informer // readiness does not depend on these
 	certificateWorkers *reconcile.Pool
 	certificateQueue   handler.Queue
 	certificateKeeper  *certificate.Keeper
@@ -65,8 +65,8 @@ type webhookServer struct {
 }
 
 // newWebhookServer wires the certificate controller and opens the webhook's port.
-func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, registry *metrics.Registry, host Host,
-	reflectorConfig func(resource, kind string, format wire.Format) reflector.Config) (h webhookServer, err error) {
+func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err error) {
+	cfg, api, registry := p.cfg, p.clients, p.registry
 	if cfg.WebhookBind == "" {
 		return webhookServer{}, nil
 	}
@@ -94,14 +94,15 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		}
 	}
 
-	informerFor := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
-		source := reflectorConfig(resource, kind, wire.JSON)
-		source.Namespace, source.FieldSelector = namespace, "metadata.name="+name
-		return newInformer(client, resource, strip, registry.Chain(resource+"/"+name), source)
+	informerFor := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) *Informer {
+		source := reflector.Config{Kind: kind, Format: wire.JSON, Namespace: namespace, FieldSelector: "metadata.name=" + name}
+		informerConfig := p.informerConfig(resource, source, registry.Chain(resource+"/"+name))
+		informerConfig.FIFO.Transform = strip
+		return p.wiring.NewInformer(client, resource, informerConfig)
 	}
 	// watchByName adds an informer for a single object. The callers strip the large CRD schemas and
 	// the Secret's data from the caches.
-	watchByName := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
+	watchByName := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) *Informer {
 		c := informerFor(client, namespace, resource, name, kind, strip)
 		h.informers = append(h.informers, c)
 		return c
@@ -110,12 +111,12 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 	watchByName(api.Core, cfg.Namespace, "secrets", webhookSecretName, "Secret", transform.Chain(strip, transform.Cut(wire.Path{"data"})))
 	mutating := watchByName(api.admissionRegistration, "", certificate.ResourceMutating, webhookConfigurationName, "MutatingWebhookConfiguration", strip)
 	validating := watchByName(api.admissionRegistration, "", certificate.ResourceValidating, webhookConfigurationName, "ValidatingWebhookConfiguration", strip)
-	definitions := map[string]Informer{}
+	definitions := map[string]*Informer{}
 	for _, name := range crdsWithConversion() {
 		definitions[name] = watchByName(api.apiExtensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
 			transform.Chain(strip, transform.Cut(wire.Path{"spec", "versions"}, wire.Path{"status"})))
 	}
-	h.policyInformers = []Informer{
+	h.policyInformers = []*Informer{
 		informerFor(api.admissionRegistration, "", "validatingadmissionpolicies", crds.PolicySidecars, "ValidatingAdmissionPolicy", strip),
 		informerFor(api.admissionRegistration, "", "validatingadmissionpolicybindings", crds.PolicySidecars, "ValidatingAdmissionPolicyBinding", strip),
 	}
@@ -136,16 +137,12 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 			Extensions:   api.apiExtensions,
 		})
 	registry.Certificate(h.certificateKeeper.Expires)
-	var sources []reconcile.Source
-	for _, c := range h.informers {
-		sources = append(sources, c.Source())
-	}
 	h.certificateWorkers = reconcile.NewPool("certificate", queue, h.reconcileCertificate, reconcile.PoolConfig{
 		Workers: 1, // certificate.Keeper is not safe for concurrent reconciles
 		Trace:   registry.Pool("certificate", 1),
-		Sources: sources,
+		Sources: Sources(h.informers...),
 	})
-	if h.listener, err = host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
+	if h.listener, err = p.host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
 		return webhookServer{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
 	}
 	return h, nil
@@ -159,7 +156,7 @@ const policyLoadTime = 5 * time.Second
 // false if the webhook is off, or if the controller may not watch them.
 func (s *Scope) SidecarPolicyInstalled() bool {
 	informers := s.process.webhook.policyInformers
-	return len(informers) > 0 && !slices.ContainsFunc(informers, func(c Informer) bool {
+	return len(informers) > 0 && !slices.ContainsFunc(informers, func(c *Informer) bool {
 		object, ok, err := indexer.Read[metav1.PartialObjectMetadata](c.Indexer).Get(types.NamespacedName{Name: crds.PolicySidecars})
 		return !ok || err != nil || time.Since(object.CreationTimestamp.Time) < policyLoadTime
 	})
@@ -175,7 +172,7 @@ func (h webhookServer) reconcileCertificate(ctx context.Context, _ types.Namespa
 	return reconcile.Result{RequeueAfter: after}, err
 }
 
-func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
+func (h webhookServer) run(ctx context.Context, group *errgroup.Group, wiring Wiring) {
 	if h.listener == nil {
 		return
 	}
@@ -186,10 +183,10 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 			return []types.NamespacedName{{Name: certificateQueueKey}}
 		}
 		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
-		c.run(ctx, group)
+		wiring.StartInformer(ctx, group, c)
 	}
 	for _, c := range h.policyInformers {
-		c.run(ctx, group)
+		wiring.StartInformer(ctx, group, c)
 	}
 	group.Go(func() error { return h.certificateWorkers.Run(ctx) })
 	group.Go(func() error {
