@@ -62,7 +62,7 @@ func TestSettingAConditionKeepsConditionsOfOtherTypes(t *testing.T) {
 	conditions := Conditions{{Type: "Ready", Status: corev1.ConditionTrue}}
 	set(t, &conditions, unknown("Started", ""), noon, true)
 	if len(conditions) != 2 || conditions[0].Type != "Ready" {
-		t.Errorf("%+v", conditions)
+		t.Errorf("got the conditions %+v, want two, Ready first", conditions)
 	}
 	if _, ok := conditions.Get("Absent"); ok {
 		t.Error("found a condition that is not there")

@@ -54,7 +54,7 @@ func TestParamValueUnmarshalReplacesPreviousValue(t *testing.T) {
 	value := NewObject(map[string]string{"old": "x"})
 	must(t, json.Unmarshal([]byte(`{"new":"y"}`), &value))
 	if !value.Equal(NewObject(map[string]string{"new": "y"})) {
-		t.Errorf("%+v", value)
+		t.Errorf("decoded %+v, want an object with only new=y", value)
 	}
 	must(t, json.Unmarshal([]byte(`"s"`), &value))
 	if value.Type != ParamTypeString || value.ObjectVal != nil {

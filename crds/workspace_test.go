@@ -10,6 +10,6 @@ func TestWorkspaceUsageAcceptsLowercaseMountPath(t *testing.T) {
 	var task Task
 	must(t, json.Unmarshal([]byte(`{"spec":{"steps":[{"workspaces":[{"name":"w","mountpath":"/w"}]}]}}`), &task))
 	if got := task.Spec.Steps[0].Workspaces[0]; got != (WorkspaceUsage{Name: "w", MountPath: "/w"}) {
-		t.Errorf("%+v", got)
+		t.Errorf("the step's workspace is %+v, want only the name w and the mount path /w", got)
 	}
 }

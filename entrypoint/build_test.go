@@ -17,7 +17,7 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 			build := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", file, ".")
 			build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 			if out, err := build.CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
+				t.Fatalf("building the entrypoint failed: %v\n%s", err, out)
 			}
 			info, err := os.Stat(file)
 			must(t, err)

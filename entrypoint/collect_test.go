@@ -103,7 +103,7 @@ func TestResultsSidecarRejectsPathTraversalInResultNames(t *testing.T) {
 	for _, flags := range [][]string{{"-results", "../x"}, {"-results", ".."}, {"-step_result", "../x"}, {"-step_result", "x"}} {
 		c := newPod(t).collector(flags...)
 		if _ = c.Run(); c.ProcessState.ExitCode() != exitUsage {
-			t.Errorf("%v: %d", flags, c.ProcessState.ExitCode())
+			t.Errorf("with the flags %v, the exit code is %d, want %d", flags, c.ProcessState.ExitCode(), exitUsage)
 		}
 	}
 }

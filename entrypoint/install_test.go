@@ -15,7 +15,7 @@ func TestInitCopiesTheEntrypointBinary(t *testing.T) {
 	must(t, os.WriteFile(to+".part", []byte("half"), 0o444))
 	for range 2 { // Init containers can restart, so the copy must be idempotent.
 		if out, err := exec.Command(program, "init", program, to).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
+			t.Fatalf("entrypoint init failed: %v\n%s", err, out)
 		}
 	}
 	info, err := os.Stat(to)
@@ -34,11 +34,11 @@ func TestInitExitsNonZeroOnWrongArgumentsOrMissingSourceFile(t *testing.T) {
 	for _, args := range [][]string{{"init"}, {"init", "a"}, {"init", "a", "b", "c"}} {
 		out, err := exec.Command(program, args...).CombinedOutput()
 		if err == nil || err.Error() != "exit status 2" {
-			t.Errorf("%q: %v: %s", args, err, out)
+			t.Errorf("entrypoint %q returned %v, want exit status 2\n%s", args, err, out)
 		}
 	}
 	out, err := exec.Command(program, "init", "/no/such", filepath.Join(t.TempDir(), "x")).CombinedOutput()
 	if err == nil || err.Error() != "exit status 1" {
-		t.Errorf("%v: %s", err, out)
+		t.Errorf("the entrypoint returned %v, want exit status 1\n%s", err, out)
 	}
 }

@@ -89,7 +89,7 @@ func TestScriptIsNotInTheCommandLine(t *testing.T) {
 	file := p.path("scripts", "s")
 	out := p.step([]string{"-script", "#!/bin/sh\ncat /proc/$PPID/cmdline # needle", "-script_file", file}, file).wantExit(0).stdout.String()
 	if strings.Contains(out, "needle") || !strings.Contains(out, "-script_file") {
-		t.Errorf("command line: %q", out)
+		t.Errorf("the command line is %q, want -script_file and not the script's text", out)
 	}
 }
 

@@ -152,7 +152,7 @@ func (c *container) exit() int {
 		c.pod.t.Fatal(err)
 	}
 	if strings.Contains(c.stderr.String(), "DATA RACE") {
-		c.pod.t.Errorf("%s: %s", c.name, c.stderr)
+		c.pod.t.Errorf("%s reported a data race:\n%s", c.name, c.stderr)
 	}
 	return c.ProcessState.ExitCode()
 }

@@ -19,7 +19,7 @@ func TestMkdirContinuesAfterAnError(t *testing.T) {
 	p.must(os.WriteFile(p.path("workspace", "file"), nil, 0o644))
 	out, err := exec.Command(program, "mkdir", p.path("workspace", "file"), p.path("workspace", "dir")).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "not a directory") {
-		t.Errorf("%v: %s", err, out)
+		t.Errorf("got the error %v and the output %q, want success and \"not a directory\"", err, out)
 	}
 	p.sh("test -d dir").wantExit(0)
 }

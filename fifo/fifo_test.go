@@ -55,7 +55,7 @@ func TestPopReturnsConsumerErrorWithoutRequeuing(t *testing.T) {
 	r.do("begin =a/u1@1 =b/u2@1 commit@2")
 	for range 2 {
 		if err := r.Pop(context.Background(), func(fifo.Entry) error { return errProcess }); !errors.Is(err, errProcess) {
-			t.Errorf("%v", err)
+			t.Errorf("Pop returned %v, want the callback's error", err)
 		}
 	}
 	if !r.Idle() || !r.synced() {
@@ -100,11 +100,11 @@ func TestLenCountsQueuedKeys(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("bookmark@1 +a/u1@2 ~a/u1@3 +b/u2@4")
 	if r.Len() != 2 {
-		t.Errorf("%d", r.Len())
+		t.Errorf("Len = %d, want 2", r.Len())
 	}
 	r.pop()
 	if r.Len() != 0 {
-		t.Errorf("%d", r.Len())
+		t.Errorf("Len = %d, want 0", r.Len())
 	}
 }
 
@@ -121,6 +121,6 @@ func TestDoneHookIsCalledAfterEachProcessedEntry(t *testing.T) {
 	r.do("+a/u1@1 bookmark@2")
 	r.pop()
 	if len(done) != 1 || done[0] != "a Added u1@1 →2" {
-		t.Errorf("%q", done)
+		t.Errorf("Pop processed %q, want only a Added u1@1 →2", done)
 	}
 }

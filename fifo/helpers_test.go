@@ -128,7 +128,7 @@ func (r *fixture) do(script string) {
 			err = map[byte]func(*wire.Object) error{'+': r.Add, '~': r.Update, '-': r.Delete, '=': r.Item}[word[0]](o)
 		}
 		if err != nil {
-			r.t.Fatalf("%s: %v", step, err)
+			r.t.Fatalf("the step %s failed: %v", step, err)
 		}
 	}
 }

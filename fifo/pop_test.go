@@ -62,12 +62,12 @@ func TestPopReturnsWhenContextIsDone(t *testing.T) {
 		synctest.Wait()
 		cancel(why)
 		if err := <-done; !errors.Is(err, why) {
-			t.Errorf("%v", err)
+			t.Errorf("a waiting Pop returned %v, want the cause of the cancellation", err)
 		}
 		r.do("+a/u1@1")
 		err := r.Pop(ctx, func(fifo.Entry) error { t.Error("popped after the end"); return nil })
 		if !errors.Is(err, why) {
-			t.Errorf("%v", err)
+			t.Errorf("Pop with a cancelled context returned %v, want the cause of the cancellation", err)
 		}
 		r.expect("a Added u1@1 →1") // the entry is still queued
 	})
@@ -82,7 +82,7 @@ func TestBlockedPopReturnsErrClosedWhenQueueIsClosed(t *testing.T) {
 		synctest.Wait()
 		r.Close()
 		if err := <-done; !errors.Is(err, fifo.ErrClosed) {
-			t.Errorf("%v", err)
+			t.Errorf("a waiting Pop returned %v after Close, want ErrClosed", err)
 		}
 	})
 }
@@ -94,18 +94,18 @@ func TestPopDrainsQueueAfterClose(t *testing.T) {
 	r.Close()
 	r.Close()
 	if err := r.Add(obj(t, "c", "u3", "4")); !errors.Is(err, fifo.ErrClosed) {
-		t.Errorf("add: %v", err)
+		t.Errorf("Add after Close returned %v, want ErrClosed", err)
 	}
 	if err := r.Delete(obj(t, "a", "u1", "4")); !errors.Is(err, fifo.ErrClosed) {
-		t.Errorf("delete: %v", err)
+		t.Errorf("Delete after Close returned %v, want ErrClosed", err)
 	}
 	r.do("resync begin commit@5 bookmark@6")
 	r.expect("a Added u1@1 initial →", "b Added u2@2 initial →3")
 	if !r.synced() {
-		t.Error("not synced")
+		t.Error("the FIFO is not synced after its initial list was popped")
 	}
 	if err := r.Pop(t.Context(), r.store.take); !errors.Is(err, fifo.ErrClosed) {
-		t.Errorf("%v", err)
+		t.Errorf("Pop on a closed, empty queue returned %v, want ErrClosed", err)
 	}
 }
 

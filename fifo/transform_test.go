@@ -66,15 +66,15 @@ func TestTransformErrorAffectsOnlyOneObject(t *testing.T) {
 	r.Begin()
 	r.do("=a/u1@1")
 	if err := r.Item(obj(t, "bad", "u2", "2")); !errors.Is(err, errTransform) {
-		t.Errorf("item: %v", err)
+		t.Errorf("Item returned %v, want the transform's error", err)
 	}
 	r.do("=c/u3@3 commit@4")
 	r.expect("a Added u1@1 initial →", "c Added u3@3 initial →4")
 	if !r.synced() {
-		t.Error("not synced")
+		t.Error("the FIFO is not synced after its initial list was popped")
 	}
 	if err := r.Add(obj(t, "bad", "u2", "5")); !errors.Is(err, errTransform) {
-		t.Errorf("add: %v", err)
+		t.Errorf("Add returned %v, want the transform's error", err)
 	}
 	r.do("~c/u3@6")
 	r.expect("Bookmark →5", "c Updated u3@6 →6")
@@ -90,12 +90,12 @@ func TestTransformPanicBecomesError(t *testing.T) {
 	}})
 	r.Begin()
 	if err := r.Item(obj(t, "bad", "u2", "2")); err == nil || err.Error() != "transform n/bad: panic: index out of range" {
-		t.Errorf("item: %v", err)
+		t.Errorf("Item returned %v, want the transform's panic as an error", err)
 	}
 	r.do("=c/u3@3 commit@4")
 	r.expect("c Added u3@3 initial →4")
 	if err := r.Delete(obj(t, "bad", "u2", "5")); err != nil {
-		t.Errorf("delete: %v", err)
+		t.Errorf("Delete of an object that the transform panics on returned %v, want nil", err)
 	}
 	r.expect("Bookmark →5")
 }
@@ -111,7 +111,7 @@ func TestRelistKeepsObjectRejectedByTransform(t *testing.T) {
 	refuse = true
 	r.Begin()
 	if err := r.Item(obj(t, "a", "u1", "2")); !errors.Is(err, errTransform) {
-		t.Errorf("%v", err)
+		t.Errorf("Item returned %v, want the transform's error", err)
 	}
 	r.Commit("3")
 	r.expect("Bookmark →3")
@@ -135,7 +135,7 @@ func TestAddFailsIfTransformChangesNameUIDOrResourceVersion(t *testing.T) {
 	} {
 		r := newFixture(t, fifo.Config{Transform: func(*wire.Object) (*wire.Object, error) { return other, nil }})
 		if err := r.Add(obj(t, "a", "u1", "1")); err == nil || r.Len() != 0 {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Add returned %v and Len = %d, want an error and 0", name, err, r.Len())
 		}
 	}
 }

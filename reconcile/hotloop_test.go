@@ -89,7 +89,7 @@ func TestReconcileThatKeepsTriggeringItselfByWritingIsThrottled(t *testing.T) {
 			t.Errorf("%d runs in ten minutes", runs)
 		}
 		if alarms := r.pool.Alarms(); len(alarms) != 1 || alarms[0].Kind != reconcile.HotLoop {
-			t.Errorf("alarms: %+v", alarms)
+			t.Errorf("Alarms = %+v, want one hot loop", alarms)
 		}
 		// An update from another writer ends the throttling.
 		before := runs
@@ -118,10 +118,10 @@ func TestExternalEventsAndSlowRequeuesAreNotThrottled(t *testing.T) {
 		r.q.Add(keyB, because("create"))
 		r.enqueueRepeatedly(keyA, 10*time.Millisecond, time.Minute)
 		if runs[keyA] != 6000 || runs[keyB] < 59 {
-			t.Errorf("runs: %v", runs)
+			t.Errorf("got the reconcile counts %v, want 6000 for %s and at least 59 for %s", runs, keyA, keyB)
 		}
 		if alarms := r.pool.Alarms(); len(alarms) != 0 || r.pool.Damped() != 0 {
-			t.Errorf("alarms: %+v", alarms)
+			t.Errorf("Alarms = %+v and Damped = %d, want neither", alarms, r.pool.Damped())
 		}
 		r.stopCleanly()
 	})
@@ -159,7 +159,7 @@ func TestRepeatedPanicsGetLongBackoff(t *testing.T) {
 		alarms := r.pool.Alarms()
 		var caught *reconcile.PanicError
 		if len(alarms) != 1 || alarms[0].Kind != reconcile.Poison || alarms[0].Runs != 5 || !errors.As(alarms[0].Err, &caught) {
-			t.Errorf("alarms: %+v", alarms)
+			t.Errorf("Alarms = %+v, want one Poison alarm with 5 runs and a PanicError", alarms)
 		}
 		poisoned = false
 		r.q.AddUrgent(keyA, because("update"))

@@ -42,7 +42,7 @@ func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 		want := step.set
 		want.LastTransitionTime = step.since
 		if diff := cmp.Diff(want, conditions[1]); diff != "" {
-			t.Errorf("step %d: %s", i, diff)
+			t.Errorf("the condition after step %d (-want +got):\n%s", i, diff)
 		}
 	}
 	if len(conditions) != 2 || conditions[0].Type != "Other" {

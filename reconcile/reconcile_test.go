@@ -453,7 +453,7 @@ func TestConflictBackoffIsCapped(t *testing.T) {
 					t.Errorf("reconciled %s after the conflicts ended, want at most 5s", late)
 				}
 				if runs > 150 {
-					t.Errorf("%d runs in ten minutes of conflicts", runs)
+					t.Errorf("%d reconciles in ten minutes of conflicts, want at most 150", runs)
 				}
 				r.stopCleanly()
 			})
@@ -479,10 +479,10 @@ func TestForbiddenErrorIsRetriedWithBackoffOf1To30Seconds(t *testing.T) {
 		synctest.Wait()
 		first := slices.IndexFunc(runs, func(at time.Time) bool { return at.Sub(runs[0]) > 30*time.Second })
 		if first > 6 {
-			t.Errorf("%d runs in the first half minute", first)
+			t.Errorf("%d reconciles in the first half minute, want at most 6", first)
 		}
 		if late := runs[len(runs)-1].Sub(given); late < 0 || late > 30*time.Second {
-			t.Errorf("reconciled %s after the permission was granted, want at most 30s", late)
+			t.Errorf("the last reconcile was at %v, counted from when the permission was granted; want 0s to 30s", late)
 		}
 		r.stopCleanly()
 	})

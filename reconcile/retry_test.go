@@ -127,7 +127,7 @@ func TestRetryAfterHeaderIsRespectedEvenIfOtherReconcilesSucceed(t *testing.T) {
 		r.enqueueRepeatedly(keyB, 100*time.Millisecond, 10*time.Minute)
 		synctest.Wait()
 		if len(runs) != 6 {
-			t.Errorf("%d runs: %v", len(runs), runs)
+			t.Errorf("got %d reconciles, want 6: %v", len(runs), runs)
 		}
 		for i := range runs[1:] {
 			if got := runs[i+1] - runs[i]; got < 7*time.Second {

@@ -66,7 +66,7 @@ func TestKeyUIDAndLabelsStayReadableAfterMetadataIsStripped(t *testing.T) {
 	made := apply(t, transform.Cut(wire.Path{"metadata"}), o)
 	label, _ := made.Label("app")
 	if made.Key() != o.Key() || made.UID() != o.UID() || made.ResourceVersion() != o.ResourceVersion() || label != "web" {
-		t.Errorf("%v %s %s %s", made.Key(), made.UID(), made.ResourceVersion(), label)
+		t.Errorf("the result has the key %v, UID %s, version %s and label %q; want those of %s", made.Key(), made.UID(), made.ResourceVersion(), label, o)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestTypedTransformModifiesDecodedObject(t *testing.T) {
 	made := apply(t, f, scan(t, pod))
 	p, err := wire.Decode[corev1.Pod](made)
 	if err != nil || len(p.Spec.Containers) != 0 || p.Spec.NodeName != "n1" {
-		t.Errorf("%v, %v", p.Spec, err)
+		t.Errorf("the transformed pod decodes to %v, %v; want no containers and the node n1", p.Spec, err)
 	}
 	if made.Key() != scan(t, pod).Key() || made.ResourceVersion() != "41" {
 		t.Errorf("%v at %s", made.Key(), made.ResourceVersion())
@@ -99,7 +99,7 @@ func TestTypedTransformReturnsDecodeError(t *testing.T) {
 	f := transform.Typed(func(*corev1.Pod) {})
 	var decode *wire.DecodeError
 	if _, err := f(scan(t, `{"metadata":{"name":"a"},"spec":5}`)); !errors.As(err, &decode) {
-		t.Errorf("%v", err)
+		t.Errorf("transforming an undecodable object returned %v, want a DecodeError", err)
 	}
 }
 

@@ -31,7 +31,7 @@ func forEachBorrowed(t *testing.T, see func(way string, o *wire.Object)) {
 		}
 		e, err := new(wire.Scanner).Events(f, strings.NewReader(stream)).Next()
 		if err != nil {
-			t.Fatalf("%s: %v", way, err)
+			t.Fatalf("reading the %s failed: %v", way, err)
 		}
 		see(way, e.Object)
 	}
@@ -48,7 +48,7 @@ func forEachBorrowed(t *testing.T, see func(way string, o *wire.Object)) {
 		"bare item": `{"kind":"PodList","apiVersion":"v1","items":[{` + podMembers + `]}`,
 	} {
 		if _, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(list), item(way)); err != nil {
-			t.Fatalf("%s: %v", way, err)
+			t.Fatalf("listing the %s failed: %v", way, err)
 		}
 	}
 	if _, err := new(wire.Scanner).List(wire.Protobuf, bytes.NewReader(listOf(t, "PodList", tagged(2, 2, body))), item("protobuf item")); err != nil {
@@ -181,6 +181,6 @@ func TestReadingNextEventOverwritesUncopiedObject(t *testing.T) {
 	check(t, "its resourceVersion", version, "1")
 	check(t, "owned copy", own.String(), "n/a@1")
 	if !strings.Contains(string(own.Bytes()), `"name":"a"`) {
-		t.Errorf("%s", own.Bytes())
+		t.Errorf("the owned copy holds %s, want the object a", own.Bytes())
 	}
 }

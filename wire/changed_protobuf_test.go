@@ -51,7 +51,7 @@ func TestProtobufChangesAreDetectedOutsideIgnoredPaths(t *testing.T) {
 			test.edit(after)
 			a, b := scanProtobuf(t, before), scanProtobuf(t, after)
 			if got := wire.Changed(a, b, test.except...); got != test.want {
-				t.Errorf("changed: %v", got)
+				t.Errorf("Changed = %v, want %v", got, test.want)
 			}
 			if got := wire.Changed(b, a, test.except...); got != test.want {
 				t.Errorf("changed, the other way round: %v", got)

@@ -79,7 +79,7 @@ func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {
 		if _, err := scanProtobuf(t, p).Cut(managedFields, path(t, text)); !errors.Is(err, wire.ErrPath) {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("Cut(%s) returned %v, want ErrPath", text, err)
 		}
 	}
 	const want = "strip field spec.containers.env from Pod ci/hello-pod: wire: this path is not supported in protobuf; " +

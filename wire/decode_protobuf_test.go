@@ -62,7 +62,7 @@ func TestProtobufObjectDoesNotAliasInput(t *testing.T) {
 	clear(raw)
 	v, _ := o.Label("tekton.dev/taskRun")
 	if o.Key().String() != "ci/hello-pod" || v != "hello" || o.Owners()[0].Kind != "TaskRun" {
-		t.Errorf("%v, %q, %v", o, v, o.Owners())
+		t.Errorf("got %v with the label %q and the owners %v, want ci/hello-pod, hello and a TaskRun", o, v, o.Owners())
 	}
 	if _, err := wire.Decode[corev1.Pod](o); err != nil {
 		t.Error(err)
@@ -83,7 +83,7 @@ func TestProtobufTypeMismatchIsDecodeError(t *testing.T) {
 	}
 	for _, err := range []error{noUnmarshal, noStruct, badSpec} {
 		if _, ok := errors.AsType[*wire.DecodeError](err); !ok {
-			t.Errorf("%T: %v", err, err)
+			t.Errorf("decoding returned the %T %v, want a DecodeError", err, err)
 		}
 	}
 }

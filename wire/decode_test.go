@@ -62,7 +62,7 @@ func TestDecodeTypeMismatchIsDecodeError(t *testing.T) {
 	_, err := wire.Decode[corev1.Pod](o)
 	var decode *wire.DecodeError
 	if !errors.As(err, &decode) {
-		t.Fatalf("%T: %v", err, err)
+		t.Fatalf("decoding returned the %T %v, want a DecodeError", err, err)
 	}
 	if decode.Key != o.Key() || decode.Type != "v1.Pod" || !strings.Contains(err.Error(), "n/a") {
 		t.Errorf("%v of type %q: %v", decode.Key, decode.Type, err)
@@ -76,6 +76,6 @@ func TestDecodedListItemGetsKindAndAPIVersionFromItsList(t *testing.T) {
 	}
 	u, err := wire.Decode[unstructured.Unstructured](items[0])
 	if err != nil || u.GetKind() != "Pod" || u.GetAPIVersion() != "v1" {
-		t.Errorf("%s %s, %v", u.GetAPIVersion(), u.GetKind(), err)
+		t.Errorf("decoded the kind %s %s with the error %v, want v1 Pod", u.GetAPIVersion(), u.GetKind(), err)
 	}
 }

@@ -69,7 +69,7 @@ func TestProtobufWatchErrorEventIsDecodedAsStatus(t *testing.T) {
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	e, err := protobufEvents(framed(t, "ERROR", encodeProtobuf(t, &status))).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 || e.Status.Kind != "Status" {
-		t.Fatalf("%+v, %v", e, err)
+		t.Fatalf("Next = %+v, %v; want a Status with 410 Expired", e, err)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestProtobufErrorEventWithoutStatusIsReportedAsStatus500(t *testing.T) {
 	for _, object := range [][]byte{nil, []byte("gone"), encodeProtobuf(t, podOf(t, bigPod)), envelope(t, []byte("\xff")), other} {
 		e, err := protobufEvents(framed(t, "ERROR", object)).Next()
 		if err != nil || e.Status == nil || !strings.Contains(e.Status.Message, "without a Status") || e.Status.Code != 500 || len(e.Status.Message) > 4000 {
-			t.Errorf("%+v, %v", e, err)
+			t.Errorf("Next = %+v, %v; want a 500 Status that says \"without a Status\" in at most 4000 bytes", e, err)
 		}
 	}
 }
@@ -88,7 +88,7 @@ func TestProtobufWatchYieldsSameEventsHoweverInputIsChunked(t *testing.T) {
 		framed(t, "MODIFIED", encodeProtobuf(t, podOf(t, bigPod))), framed(t, "ADDED", nil), protobufBookmark(t, "9", nil)}, nil)
 	want := readAll(protobufEvents(stream))
 	if len(want) != 5 || want[4] != "EOF" {
-		t.Fatalf("%q", want)
+		t.Fatalf("the whole stream yields %q, want four events and EOF", want)
 	}
 	expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.OneByteReader(bytes.NewReader(stream)))), want...)
 	expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.DataErrReader(bytes.NewReader(stream)))), want...)
@@ -135,10 +135,10 @@ func TestProtobufParseErrorNamesTheObject(t *testing.T) {
 	_, err := protobufEvents(framed(t, "ADDED", envelope(t, tagged(1, 2, meta)))).Next()
 	bad, ok := errors.AsType[*wire.ScanError](err)
 	if !ok || bad.Key.String() != "shop/web" || bad.ResourceVersion != "41" {
-		t.Errorf("%+v", err)
+		t.Errorf("Next returned %+v, want an error that names shop/web at version 41", err)
 	}
 	if _, ok := errors.AsType[*wire.SyntaxError](err); !ok || !strings.Contains(err.Error(), "invalid protobuf") {
-		t.Errorf("%v", err)
+		t.Errorf("Next returned %v, want a SyntaxError about invalid protobuf", err)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestHugeFrameLengthIsNotPreallocated(t *testing.T) {
 	}
 	_, err := protobufEvents(binary.BigEndian.AppendUint32(nil, wire.MaxFrame-3), []byte("x")).Next()
 	if !errors.Is(err, wire.ErrTooLarge) {
-		t.Errorf("%v", err)
+		t.Errorf("Next on an oversized event returned %v, want ErrTooLarge", err)
 	}
 }
 

@@ -65,7 +65,7 @@ func TestWatchErrorEventIsDecodedAsStatus(t *testing.T) {
 	e, err := events(`{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","metadata":{},` +
 		`"status":"Failure","message":"too old resource version: 1 (5)","reason":"Expired","code":410}}`).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 {
-		t.Fatalf("%+v, %v", e, err)
+		t.Fatalf("Next = %+v, %v; want a Status with 410 Expired", e, err)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestErrorEventWithoutStatusIsReportedAsStatus500(t *testing.T) {
 	for _, object := range []string{`{"kind":"Pod","metadata":{"name":"a"}}`, `"gone"`, `{"status":5}`} {
 		e, err := events(`{"type":"ERROR","object":` + object + `}`).Next()
 		if err != nil || e.Status == nil || !strings.Contains(e.Status.Message, object) || e.Status.Code != 500 {
-			t.Errorf("%+v, %v", e, err)
+			t.Errorf("Next = %+v, %v; want a 500 Status that quotes %s", e, err, object)
 		}
 	}
 }
@@ -179,7 +179,7 @@ func TestMalformedWatchEventIsReportedWithoutWaitingForMoreInput(t *testing.T) {
 	}
 	var scan *wire.ScanError
 	if err := <-got; !errors.As(err, &scan) {
-		t.Errorf("%v", err)
+		t.Errorf("Next returned %v, want a %T", err, scan)
 	}
 }
 
@@ -210,7 +210,7 @@ func TestFrameSizeIsLimited(t *testing.T) {
 	r := new(wire.Scanner).Events(wire.JSON, endless)
 	for range 2 {
 		if _, err := r.Next(); !errors.Is(err, wire.ErrTooLarge) {
-			t.Fatalf("%v", err)
+			t.Fatalf("Next on an oversized event returned %v, want ErrTooLarge", err)
 		}
 	}
 }
@@ -226,7 +226,7 @@ func (e endless) Read(p []byte) (int, error) {
 
 func TestReaderThatKeepsReturningZeroBytesFailsWithErrNoProgress(t *testing.T) {
 	if _, err := new(wire.Scanner).Events(wire.JSON, idle{}).Next(); !errors.Is(err, io.ErrNoProgress) {
-		t.Errorf("%v", err)
+		t.Errorf("Next on a reader that never returns data returned %v, want io.ErrNoProgress", err)
 	}
 }
 
@@ -252,13 +252,13 @@ func TestNestingDepthIsLimited(t *testing.T) {
 func TestUnknownFormatIsRejected(t *testing.T) {
 	const cbor = wire.Protobuf + 1
 	if _, err := wire.Scan(cbor, []byte("{}")); !errors.Is(err, wire.ErrFormat) {
-		t.Errorf("scan: %v", err)
+		t.Errorf("Scan of CBOR returned %v, want ErrFormat", err)
 	}
 	if _, err := new(wire.Scanner).Events(cbor, strings.NewReader("x")).Next(); !errors.Is(err, wire.ErrFormat) {
-		t.Errorf("events: %v", err)
+		t.Errorf("Events of CBOR returned %v, want ErrFormat", err)
 	}
 	if _, err := new(wire.Scanner).List(cbor, strings.NewReader("x"), nil); !errors.Is(err, wire.ErrFormat) {
-		t.Errorf("list: %v", err)
+		t.Errorf("List of CBOR returned %v, want ErrFormat", err)
 	}
 }
 

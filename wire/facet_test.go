@@ -65,7 +65,7 @@ func TestFieldExtractionReturnsValueAtPath(t *testing.T) {
 		}
 		first, known := facetsOf(t, run, f).Facet(f)
 		if !known || len(want) == 0 && first != "" || len(want) > 0 && first != want[0] {
-			t.Errorf("%s: %q, %v", path, first, known)
+			t.Errorf("Facet(%s) = %q, %v; want the first of %q, and true", path, first, known, want)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func TestCompressedObjectKeepsExtractedFields(t *testing.T) {
 		t.Error("an undeclared facet is reported as known")
 	}
 	if values, known := packed.FacetValues(phase); !known || !slices.Equal(values, []string{"Running"}) {
-		t.Errorf("%q, %v", values, known)
+		t.Errorf("FacetValues of the compressed object = %q, %v; want Running and true", values, known)
 	}
 }
 
@@ -261,7 +261,7 @@ func TestRequestingExtractionOfInvalidFieldPathPanics(t *testing.T) {
 		func() {
 			defer func() {
 				if reported := fmt.Sprint(recover()); !strings.Contains(reported, strconv.Quote(path)) {
-					t.Errorf("%q: %s", path, reported)
+					t.Errorf("the facet %q panicked with %s, want a panic that quotes the path", path, reported)
 				}
 			}()
 			wire.NewFacet(path)

@@ -121,7 +121,7 @@ func TestProtobufListContinuesAfterBadItem(t *testing.T) {
 				return err
 			})
 		if err != nil || len(got) != 3 || got[0] != "a" || !strings.HasPrefix(got[1], "bad") || got[2] != "b" {
-			t.Errorf("%q: %q, %v", bad, got, err)
+			t.Errorf("a list with the item %q yields %q, %v; want a, a bad item and b", bad, got, err)
 		}
 	}
 }

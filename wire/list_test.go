@@ -35,7 +35,7 @@ func TestListMetadataIsParsedWhetherItPrecedesOrFollowsItems(t *testing.T) {
 			t.Fatalf("%d items, %v: %s", len(got), err, body)
 		}
 		if want := (wire.ListMeta{ResourceVersion: "77", Continue: "next", RemainingItemCount: 3}); about != want {
-			t.Errorf("%+v: %s", about, body)
+			t.Errorf("List returned the metadata %+v, want %+v, for %s", about, want, body)
 		}
 	}
 }
@@ -62,7 +62,7 @@ func TestListItemsInheritKind(t *testing.T) {
 			}
 			// The scanner inserts kind and apiVersion into list items, which moves their metadata. Stripping a metadata field must still work.
 			if got := string(cut(t, items[0], wire.Path{"metadata", "name"}).Bytes()); got != strings.Replace(test.want, `"name":"a"`, "", 1) {
-				t.Errorf("without name: %s", got)
+				t.Errorf("cutting the name gives %s, want %s without its name", got, test.want)
 			}
 		})
 	}
@@ -137,7 +137,7 @@ func TestListContinuesAfterBadItem(t *testing.T) {
 			return nil
 		})
 	if err != nil || meta.ResourceVersion != "9" {
-		t.Fatalf("%+v, %v", meta, err)
+		t.Fatalf("List = %+v, %v; want resourceVersion 9", meta, err)
 	}
 	if strings.Join(good, " ") != "a c" || strings.Join(bad, " ") != "n/b@4 /@ /@" {
 		t.Errorf("good %q, bad %q", good, bad)
@@ -162,7 +162,7 @@ func TestNonListIsRejected(t *testing.T) {
 		`{"items":{}}`, `{"items":[],"metadata":{"resourceVersion":7}}`, `{"metadata":[],"items":[]}`,
 	} {
 		if _, _, err := list(body); err == nil {
-			t.Errorf("accepted: %s", body)
+			t.Errorf("List accepted %s, want an error", body)
 		}
 	}
 }

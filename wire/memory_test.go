@@ -103,15 +103,15 @@ func TestTooManyOwnersAreRejected(t *testing.T) {
 	_, err := wire.Scan(wire.JSON, []byte(raw(most+1)))
 	bad, ok := errors.AsType[*wire.ScanError](err)
 	if !ok || !errors.Is(err, wire.ErrManyOwners) || bad.Key.String() != "n/a" {
-		t.Errorf("one more: %v", err)
+		t.Errorf("scanning one owner too many returned %v, want ErrManyOwners for n/a", err)
 	}
 	meta := append(tagged(1, 2, []byte("a")), []byte(strings.Repeat(string(tagged(13, 2, nil)), most))...)
 	if _, err := wire.Scan(wire.Protobuf, envelope(t, tagged(1, 2, meta))); err != nil {
-		t.Errorf("in protobuf: %v", err)
+		t.Errorf("scanning the owners as protobuf returned %v, want nil", err)
 	}
 	meta = append(meta, tagged(13, 2, nil)...)
 	if _, err := wire.Scan(wire.Protobuf, envelope(t, tagged(1, 2, meta))); !errors.Is(err, wire.ErrManyOwners) {
-		t.Errorf("in protobuf, one more: %v", err)
+		t.Errorf("scanning one owner too many as protobuf returned %v, want ErrManyOwners", err)
 	}
 }
 

@@ -252,7 +252,7 @@ func TestCorruptCompressedDataNeverPanicsOrChangesObjectKey(t *testing.T) {
 		case errors.As(err, &decode) && decode.Key == o.Key():
 			failed++
 		case err != nil:
-			t.Errorf("byte %d: %v", i, err)
+			t.Errorf("with byte %d damaged, got the unexpected error %v", i, err)
 		case back.Key() != o.Key():
 			t.Errorf("byte %d: it is now %s", i, back.Key())
 		}

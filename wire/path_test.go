@@ -19,7 +19,7 @@ func TestParsePathRoundTrips(t *testing.T) {
 	for text, want := range tests {
 		got, err := wire.ParsePath(text)
 		if err != nil || !slices.Equal(got, want) {
-			t.Errorf("%s: %q, %v", text, got, err)
+			t.Errorf("parsing %s returned %q, %v; want %q", text, got, err, want)
 		}
 		if want.String() != text {
 			t.Errorf("%q is written %s, want %s", want, want, text)

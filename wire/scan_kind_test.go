@@ -61,7 +61,7 @@ func TestScannerRestrictedToOneKindRejectsOthers(t *testing.T) {
 			}
 			return nil
 		}); err != nil {
-			t.Errorf("%s: %v", format, err)
+			t.Errorf("scanning %s failed: %v", format, err)
 		}
 		if want := wanted[format]; bad != 1 || good != want {
 			t.Errorf("%s: %d valid items, want %d; %d invalid items, want 1", format, good, want, bad)

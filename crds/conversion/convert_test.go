@@ -316,7 +316,7 @@ func TestErrorsNameTheField(t *testing.T) {
 		}
 	}
 	if _, err := Convert(read(t, "{apiVersion: tekton.dev/v1, kind: Task, metadata: {}}"), "v2"); err == nil || !strings.Contains(err.Error(), `"v2"`) {
-		t.Errorf("another version: %v", err)
+		t.Errorf("converting to v2 returned %v, want an error that names that version", err)
 	}
 	large := read(t, "{apiVersion: tekton.dev/v1beta1, kind: Task, metadata: {}, spec: {stepTemplate: {}}}")
 	large["spec"].(map[string]any)["stepTemplate"].(map[string]any)["name"] = strings.Repeat("x", maxAnnotationsBytes)

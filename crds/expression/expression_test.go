@@ -40,7 +40,7 @@ func TestExpressionCostIsBounded(t *testing.T) {
 		strings.Repeat("{1:", 100) + "1" + strings.Repeat("}", 100) + " == {1: 1}":             "expression recursion limit exceeded",
 	} {
 		if _, err := Evaluate(expression); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%.40s: %v", expression, err)
+			t.Errorf("Evaluate(%.40s) returned %v, want an error with %q", expression, err, want)
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestCELCheckReportsCompileErrorsButNotRuntimeErrors(t *testing.T) {
 	} {
 		err := Check(expression)
 		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
-			t.Errorf("%s: %v", expression, err)
+			t.Errorf("%s: got the error %v, want %q", expression, err, want)
 		}
 	}
 }

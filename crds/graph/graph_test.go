@@ -111,7 +111,7 @@ func TestLongCycleDescriptionIsTruncated(t *testing.T) {
 	}
 	_, faults := draw(spec)
 	if len(faults) != 1 || !strings.HasSuffix(faults[0].Value, "t9 after t10, and so on") {
-		t.Errorf("%+v", faults)
+		t.Errorf("got the faults %+v, want one cycle that is abbreviated after t9", faults)
 	}
 }
 

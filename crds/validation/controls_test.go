@@ -80,6 +80,6 @@ func TestValidationReportsRetryAnnotationThatWouldHaveNoEffect(t *testing.T) {
 	custom.APIVersion, custom.Kind = "example.dev/v1", "Wait"
 	errs, _ := validation.Pipeline(&crds.Pipeline{Spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", TaskSpec: custom}}}}, validation.Options{})
 	if len(errs) != 1 || errs[0].Field != "spec.tasks[0].taskSpec.metadata.annotations[millrace.dev/retry-on]" {
-		t.Errorf("custom task: %v", errs)
+		t.Errorf("validating a custom task returned %v, want one error for its retry-on annotation", errs)
 	}
 }

@@ -99,7 +99,7 @@ func TestEveryErrorSuggestsAFix(t *testing.T) {
 		must(t, err)
 		for line := range strings.Lines(string(table)) {
 			if line = strings.TrimSuffix(line, "\n"); strings.HasPrefix(line, "refused ") && !output.MatchString(line) {
-				t.Errorf("%s: %s", file, line)
+				t.Errorf("%s has the line %q, want it to match %s", file, line, output)
 			}
 		}
 	}

@@ -19,7 +19,7 @@ func startTour(t *testing.T) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "tour")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../examples/tour").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+		t.Fatalf("building the tour failed: %v\n%s", err, out)
 	}
 	tour := exec.CommandContext(t.Context(), binary, "-web", "127.0.0.1:0")
 	tour.Stderr = os.Stderr

@@ -32,6 +32,6 @@ func TestDeletedRunInStaleCacheIsSkippedForTenSecondsThenRechecked(t *testing.T)
 	a.Note(key, "u1", now)
 	look("removed from the cache", "", now, 0, false)
 	if len(a.byKey) != 0 {
-		t.Errorf("remembered: %v", a.byKey)
+		t.Errorf("the entries %v are still remembered, want none", a.byKey)
 	}
 }

@@ -83,7 +83,7 @@ func TestStatusAppendReturnsNoPatchIfTheChangeIsNotAListAppend(t *testing.T) {
 		after := one
 		change(&after)
 		if patch, err := StatusAppend(one, after, "7"); patch != nil || err != nil {
-			t.Errorf("%s: %s %v", name, patch, err)
+			t.Errorf("%s: StatusAppend = %s, %v; want no patch and no error", name, patch, err)
 		}
 	}
 	if patch, err := StatusAppend(crds.PipelineRunStatus{}, one, "7"); patch != nil || err != nil {

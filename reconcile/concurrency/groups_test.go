@@ -171,7 +171,7 @@ func TestOldestRunIsAdmittedFirstInAnyReconcileOrder(t *testing.T) {
 		}
 		r.admit("ab", "b")
 		if !slices.Equal(r.waits, []time.Duration{0, 0, time.Minute}) {
-			r.t.Errorf("wait times: %v", r.waits)
+			r.t.Errorf("the runs waited %v, want 0s, 0s and 1m", r.waits)
 		}
 	})
 }

@@ -79,7 +79,7 @@ func TestCoscheduledPodPrefersTheNodeOfEarlierPods(t *testing.T) {
 	Apply(pod, "n1")
 	preferred := pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 	if got := fmt.Sprint(preferred); got != "[{100 {[] [{metadata.name In [n1]}]}}]" {
-		t.Errorf("preferred nodes: %s", got)
+		t.Errorf("the preferred nodes are %s, want n1 with the weight 100", got)
 	}
 	if pod.Spec.Affinity.PodAntiAffinity != nil {
 		t.Error("the pod avoids other groups, which would cancel the preference")

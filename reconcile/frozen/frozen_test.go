@@ -17,7 +17,7 @@ func TestStartedRunKeepsRecordedTimeout(t *testing.T) {
 			}
 		}
 		if status["other"] != "x" {
-			t.Errorf("%v", status)
+			t.Errorf("the status annotations are %v, want other=x kept", status)
 		}
 	}
 }
@@ -37,7 +37,7 @@ func TestTimeoutAnnotationIsOmittedForTektonsDefaultTimeout(t *testing.T) {
 func TestMalformedDefaultTimeoutAnnotationIsIgnored(t *testing.T) {
 	for _, text := range []string{"", "soon", "-1h"} {
 		if got := frozen.Timeout(map[string]string{frozen.Annotation: text}, true, time.Minute); got != frozen.Common {
-			t.Errorf("%q: %s", text, got)
+			t.Errorf("Timeout with the annotation %q = %s, want %s", text, got, frozen.Common)
 		}
 	}
 }

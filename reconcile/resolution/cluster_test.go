@@ -48,7 +48,7 @@ func TestClusterResolverRejectsAnUnwatchedNamespace(t *testing.T) {
 	there := types.NamespacedName{Namespace: "shared", Name: "build"}
 	for served, want := range map[string]bool{"": true, "shared": true, "own": false} {
 		if err := resolution.Within(served, there); (err == nil) != want {
-			t.Errorf("served %q: %v", served, err)
+			t.Errorf("Within(%q) returned %v; want success: %t", served, err, want)
 		}
 	}
 }

@@ -171,7 +171,7 @@ func TestDroppedCloudEventsAreCounted(t *testing.T) {
 	changes := slices.Repeat(history(t, "TaskRun", "", "Unknown/Pending/a", "Unknown/Pending/b")[1:], queueLength+5)
 	var full sink
 	if full.receive(t, 0, "TaskRun", changes...); !maps.Equal(full.results, map[Result]int{Sent: queueLength, Dropped: 5}) {
-		t.Errorf("full queue: %v", full.results)
+		t.Errorf("a full queue counted %v, want %d sent and 5 dropped", full.results, queueLength)
 	}
 	hung := sink{codes: []int{0}}
 	if hung.receive(t, 0, "TaskRun", changes[:3]...); !maps.Equal(hung.results, map[Result]int{Failed: 1, Dropped: 2}) {

@@ -52,7 +52,7 @@ func TestFlagsAcceptSpaceEqualsAndShorthandSyntax(t *testing.T) {
 	for _, args := range [][]string{{"--leader-elect"}, {"--leader-elect=true"}, {"--workers", "7"}, {"-v", "2"}, {"-v=2"}, {"--v=2"}, {"--managed-by="}} {
 		_, err := Parse(args, none)
 		if wrong := args[0] == "--managed-by="; (err != nil) != wrong {
-			t.Errorf("%q: %v", args, err)
+			t.Errorf("Parse(%q) returned %v; want an error: %t", args, err, wrong)
 		}
 	}
 }
@@ -147,7 +147,7 @@ func TestUnusualButValidFlagCombinationsAreAccepted(t *testing.T) {
 		"watches own namespace":    {"--namespace=team-a", "--watch-namespace=team-a"},
 	} {
 		if _, err := Parse(args, none); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Parse returned %v, want nil", name, err)
 		}
 	}
 }
@@ -207,7 +207,7 @@ func TestEveryOptionHasAFlagAnEnvVarAndAConfigFileField(t *testing.T) {
 			seen[name] = true
 		}
 		if r.Flag == "" || r.Env == "" || r.Help == "" || r.Field == "" && r.Flag != "config" && r.Flag != "pod-name" {
-			t.Errorf("%+v", r)
+			t.Errorf("the option %+v lacks a flag, an environment variable, a help text or a file field", r)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func TestDebugReportForAnObjectIsServedAsJSONOrText(t *testing.T) {
 			}
 			var report inspect.Report
 			if err := json.Unmarshal(w.Body.Bytes(), &report); err != nil || report.Key != "ci/build" || len(report.Events) == 0 {
-				r.t.Errorf("%v: %s", err, w.Body)
+				r.t.Errorf("the response is %s (error %v), want a JSON report of ci/build with events", w.Body, err)
 			}
 		}
 	})
@@ -125,14 +125,14 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 		t.Errorf("the second snapshot arrived after %v, want at least 1s", came)
 	}
 	if !last.Leads || last.Version != "v1.2.3" || len(last.Resources) != 2 || len(last.Controllers) != 1 {
-		t.Fatalf("%+v", last)
+		t.Fatalf("the last snapshot is %+v, want a leader of v1.2.3 with 2 resources and 1 controller", last)
 	}
 	runs, control := last.Resources[0], last.Controllers[0]
 	if runs.Name != "taskruns" || runs.PlainObjects != 1 || runs.State != "stopped" || runs.LastEvent != -1 {
-		t.Errorf("taskruns: %+v", runs)
+		t.Errorf("the snapshot shows %+v, want taskruns stopped, with one uncompressed object and no event", runs)
 	}
 	if control.Runs != 1 || control.Workers != 2 || control.Asked["taskruns"] != 1 || len(control.Hottest) != 1 || control.Hottest[0].Key != "ci/build" {
-		t.Errorf("taskrun: %+v", control)
+		t.Errorf("the snapshot shows %+v, want 2 workers and one reconcile of ci/build, enqueued by taskruns", control)
 	}
 	cancel()
 	<-served
@@ -142,7 +142,7 @@ func TestPprofProfilesAreServed(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		if w := get(r.t, r.inspector.Handler(), "/debug/pprof/goroutine?debug=1", ""); w.Code != http.StatusOK ||
 			!strings.Contains(w.Body.String(), "goroutine profile") {
-			r.t.Errorf("%d %s", w.Code, w.Body)
+			r.t.Errorf("pprof returned %d %s, want a goroutine profile", w.Code, w.Body)
 		}
 	})
 }

@@ -14,7 +14,7 @@ func served(t *testing.T, path string) string {
 	w := httptest.NewRecorder()
 	New("v1", func() bool { return true }).Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 	if w.Code != http.StatusOK || w.Body.Len() == 0 {
-		t.Fatalf("%s: %d", path, w.Code)
+		t.Fatalf("GET %s returned %d with %d bytes, want 200 and a body", path, w.Code, w.Body.Len())
 	}
 	if csp := w.Header().Get("Content-Security-Policy"); !strings.Contains(csp, "default-src 'none'") || strings.Contains(csp, "unsafe") {
 		t.Errorf("%s may load: %q", path, csp)

@@ -88,7 +88,7 @@ func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 		synctest.Wait()
 		report, _ := r.inspector.Explain(r.control, build)
 		if report.Queue.State != "processing and dirty" || len(report.Queue.Running) != 1 || len(report.Queue.Next) != 1 {
-			r.t.Errorf("queue: %+v", report.Queue)
+			r.t.Errorf("the report shows the queue %+v, want a dirty key with one running and one next cause", report.Queue)
 		}
 		if got, want := report.Queue.Running[0].String(), "taskruns create →101"; got != want {
 			r.t.Errorf("it runs for %q, want %q", got, want)
@@ -104,7 +104,7 @@ func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 		synctest.Wait()
 		report, _ = r.inspector.Explain(r.control, build)
 		if report.Alarm == nil || report.Alarm.Kind != "panics" || !strings.Contains(report.Alarm.Error, "index out of range") {
-			r.t.Errorf("alarm: %+v", report.Alarm)
+			r.t.Errorf("the report shows the alarm %+v, want panics with \"index out of range\"", report.Alarm)
 		}
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) { return reconcile.Result{}, nil }
 	})

@@ -205,7 +205,7 @@ func TestMetricsReportTheRecordedValues(t *testing.T) {
 		`rest_client_requests_total{code="200",host="server",method="GET"} 1`,
 	} {
 		if !slices.Contains(lines, want) {
-			t.Errorf("missing: %s", want)
+			t.Errorf("/metrics lacks the line %s", want)
 		}
 	}
 }
@@ -219,7 +219,7 @@ func TestMetricsPassPromlint(t *testing.T) {
 		// These two names violate Prometheus conventions, but must match Tekton's.
 		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" &&
 			p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
-			t.Errorf("%s: %s", p.Metric, p.Text)
+			t.Errorf("the linter reports for %s: %s", p.Metric, p.Text)
 		}
 	}
 }
@@ -261,7 +261,7 @@ func served(t *testing.T, r *Registry) string {
 	w := httptest.NewRecorder()
 	r.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	if w.Code != http.StatusOK {
-		t.Fatalf("%d: %s", w.Code, w.Body)
+		t.Fatalf("GET /metrics returned %d, want 200: %s", w.Code, w.Body)
 	}
 	return w.Body.String()
 }

@@ -296,7 +296,7 @@ func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T
 		events := c.server.Objects("events")
 		for _, o := range events {
 			if e := apiserver.As[corev1.Event](o); e.Reason != "IgnoredSetting" || e.InvolvedObject.Name != "keep" || !strings.Contains(e.Message, ttlKey) {
-				t.Errorf("Event: %+v", e)
+				t.Errorf("got the Event %+v, want IgnoredSetting for the run keep, naming %s", e, ttlKey)
 			}
 		}
 		if len(events) != 2 || len(c.events.Events) != 1 || !strings.Contains(<-c.events.Events, "ttlSecondsAfterFinish is unknown") {
@@ -314,7 +314,7 @@ func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 		c.pruner.Cluster.Client = eventsForbidden{c.pruner.Cluster.Client}
 		for range 2 {
 			if err := c.pruner.pruneOnce(c.ctx, rate.NewLimiter(10, 1)); err == nil || !strings.Contains(err.Error(), "create an Event") {
-				t.Errorf("pass: %v", err)
+				t.Errorf("pruneOnce returned %v, want an error about creating an Event", err)
 			}
 			time.Sleep(2 * noticePeriod)
 		}

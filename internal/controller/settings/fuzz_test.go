@@ -23,14 +23,14 @@ func FuzzSettings(f *testing.F) {
 		runs, pipelines, complaints := load(map[string]string{key: value}, map[string]string{key: value})
 		for _, c := range complaints {
 			if c.Key != key || c.Value != strings.TrimSpace(value) {
-				t.Errorf("%s: %q: %+v", key, value, c)
+				t.Errorf("setting %s to %q gave the complaint %+v, want one about that key and value", key, value, c)
 			}
 			if c.Fault == settings.Invalid && c.Wants == "" {
 				t.Errorf("%s: %q was rejected without a description of valid values", key, value)
 			}
 		}
 		if problem := outOfRange(runs, pipelines); problem != "" {
-			t.Errorf("%s: %q: %s", key, value, problem)
+			t.Errorf("setting %s to %q gave a value out of range: %s", key, value, problem)
 		}
 	})
 }

@@ -24,7 +24,7 @@ func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 		t.Fatalf("startup is blocked: %+v", s.Complaints())
 	}
 	if v := s.Now(); v.APIFields != settings.Stable || v.MaxMatrix != 256 || v.PodTemplate.SchedulerName != "mine" {
-		t.Errorf("values: %+v", v)
+		t.Errorf("got the values %+v, want stable API fields, a matrix limit of 256 and the scheduler mine", v)
 	}
 	for _, key := range []string{"max-result-size", "default-pod-template"} {
 		if !slices.ContainsFunc(s.Complaints(), func(c settings.Complaint) bool { return c.Key == key && !c.NeverGood }) {

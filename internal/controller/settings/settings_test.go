@@ -64,10 +64,10 @@ func TestDefaultsMatchTekton(t *testing.T) {
 	c, p, complaints := load(nil, nil)
 	if c.DefaultTimeout != time.Hour || c.MaxResultSize != 4096 || c.ResultsFrom != taskrun.ResultsFromMessages || c.ManagedByLabel != "tekton-pipelines" ||
 		c.CompressMessages || c.KeepPodOnCancel || c.DisableCredentials || c.ParamEnum || c.CEL || c.Provenance == nil || c.PodTemplate != nil {
-		t.Errorf("%+v", c)
+		t.Errorf("without ConfigMaps, TaskRuns get %+v, want Tekton's defaults", c)
 	}
 	if p.MaxMatrix != 256 || p.DefaultTimeout != time.Hour || p.ParamEnum || p.CEL || p.Provenance == nil {
-		t.Errorf("%+v", p)
+		t.Errorf("without ConfigMaps, PipelineRuns get %+v, want Tekton's defaults", p)
 	}
 	if len(complaints) > 0 {
 		t.Error(complaints)
@@ -88,10 +88,10 @@ func TestConfigMapValuesReachTheReconcilers(t *testing.T) {
 		!c.CompressMessages || !c.ParamEnum || !c.CEL || c.Provenance != nil || !c.OmitRefSource ||
 		c.DefaultTimeout != 5*time.Minute || c.DefaultServiceAccount != "builder" || c.ManagedByLabel != "us" ||
 		c.ImagePullBackOffTimeout != 2*time.Minute || c.CreateContainerErrorTimeout != 3*time.Minute || len(c.ForbiddenEnv) != 3 {
-		t.Errorf("%+v", c)
+		t.Errorf("TaskRuns get %+v, want the values of the ConfigMaps", c)
 	}
 	if !p.ParamEnum || !p.CEL || p.DefaultTimeout != 5*time.Minute || p.MaxMatrix != 12 || p.Provenance != nil || !p.OmitRefSource {
-		t.Errorf("%+v", p)
+		t.Errorf("PipelineRuns get %+v, want the values of the ConfigMaps", p)
 	}
 	if len(complaints) > 0 {
 		t.Error(complaints)
@@ -120,12 +120,12 @@ func TestYAMLSettingsAreParsed(t *testing.T) {
 	cpu, memory := c.ContainerResources["prepare"].Requests["cpu"], c.ContainerResources["default"].Limits["memory"]
 	if c.PodTemplate.NodeSelector["disk"] != "ssd" || !c.PodTemplate.HostNetwork || c.WorkspaceBinding.EmptyDir == nil ||
 		cpu.MilliValue() != 10 || memory.Value() != 1<<30 {
-		t.Errorf("%+v", c)
+		t.Errorf("TaskRuns get %+v, want the values of the ConfigMap, with 10m of CPU and 1Gi of memory", c)
 	}
 	for _, key := range []string{"default-pod-template", "default-container-resource-requirements", "default-task-run-workspace-binding"} {
 		_, _, complaints := load(nil, map[string]string{key: "a: {nodeSelektor: 1}"})
 		if len(complaints) != 1 || complaints[0].Key != key || complaints[0].Fault != settings.Invalid {
-			t.Errorf("%s: %v", key, complaints)
+			t.Errorf("got the complaints %[2]v, want one that %[1]s is invalid", key, complaints)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func TestInvalidValuesAreReported(t *testing.T) {
 		all := s.Complaints()
 		if len(all) != 1 || all[0].ConfigMap != c.configMap || all[0].Key != c.key || all[0].Value != c.value ||
 			all[0].Fault != settings.Invalid || !strings.Contains(all[0].Wants, c.wants) {
-			t.Errorf("%s: %q: %+v", c.key, c.value, all)
+			t.Errorf("setting %s to %q gave the complaints %+v, want one invalid value with %q", c.key, c.value, all, c.wants)
 		}
 	}
 }
@@ -169,17 +169,17 @@ func TestInvalidValueKeepsLastValidValue(t *testing.T) {
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "5m", "default-service-account": "robot"})
 	d.wantLines(t, `default-service-account is now "robot", and was "builder"`, `config-defaults: default-timeout-minutes: "5m" is not valid`)
 	if v := s.Now(); v.DefaultTimeout != 5*time.Minute || v.DefaultServiceAccount != "robot" {
-		t.Errorf("%+v", v)
+		t.Errorf("got the values %+v, want a timeout of 5m and the ServiceAccount robot", v)
 	}
 	if c := s.Complaints(); len(c) != 1 || c[0].InForce != "5" || c[0].UID != "2" {
-		t.Errorf("%+v", c)
+		t.Errorf("got the complaints %+v, want one for UID 2 with 5 in force", c)
 	}
 
 	// The last valid timeout stays in effect while other settings change, until the timeout is corrected.
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "true"})
 	d.wantLines(t, `keep-pod-on-cancel is now "true", and was "false"`)
 	if v := s.Now(); v.DefaultTimeout != 5*time.Minute {
-		t.Errorf("%+v", v)
+		t.Errorf("got the default timeout %v, want 5m", v.DefaultTimeout)
 	}
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "7", "default-service-account": "robot"})
 	d.wantLines(t, `default-timeout-minutes is now "7", and was "5"`, `config-defaults: default-timeout-minutes is right`)
@@ -193,7 +193,7 @@ func TestDeletedConfigMapRestoresDefaults(t *testing.T) {
 	s.Gone(settings.ConfigDefaults, "2")
 	d.wantLines(t, `default-timeout-minutes is now "60", and was "5"`)
 	if v := s.Now(); v.DefaultTimeout != time.Hour || !v.KeepPodOnCancel {
-		t.Errorf("%+v", v)
+		t.Errorf("got the values %+v, want a timeout of 1h and KeepPodOnCancel", v)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestDeleteEventForOldConfigMapDoesNotResetSettingsOfItsReplacement(t *testi
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "7"})
 	s.Gone(settings.ConfigDefaults, "1")
 	if v := s.Now(); v.DefaultTimeout != 7*time.Minute {
-		t.Errorf("%+v", v)
+		t.Errorf("got the default timeout %v, want 7m", v.DefaultTimeout)
 	}
 }
 
@@ -294,7 +294,7 @@ func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 		"surface-pod-events": "false", "keep-status-spec-descriptions": "false", "enable-tekton-oci-bundles": "false",
 	}, map[string]string{"_example": "default-timeout-minutes: 60"})
 	if len(complaints) > 0 {
-		t.Errorf("%+v", complaints)
+		t.Errorf("got the complaints %+v, want none", complaints)
 	}
 }
 
@@ -329,7 +329,7 @@ func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range settings.Keys() {
 		if k.Effect == "" || k.Help == "" || k.Type() == "" || seen[k.Name] || !slices.Contains(settings.Names(), k.ConfigMap) {
-			t.Errorf("%+v", k)
+			t.Errorf("the setting %+v is listed twice, or lacks an effect, a help text, a type or a known ConfigMap", k)
 		}
 		seen[k.Name] = true
 		s := settings.New(settings.Trace{})

@@ -197,7 +197,7 @@ func TestRejectedSpansAreCounted(t *testing.T) {
 	}
 	for _, body := range []string{"\x0a\x02\x08\x03", "", "\x0a", "\x0a\x02\x08", "\xff\xff", "no protobuf"} {
 		if _, err := upload(t, cfg, answer(body)); err != nil {
-			t.Errorf("%q: %v", body, err)
+			t.Errorf("an upload that is answered with %q returned %v, want nil", body, err)
 		}
 	}
 	if lost != 3 {
@@ -229,7 +229,7 @@ func TestHeadersFileOverridesHeaders(t *testing.T) {
 	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: fileWith(t, "Authorization=Bearer%20new\n")}
 	got, err := cfg.exportHeaders()
 	if err != nil || len(got) != 2 || got.Get("Authorization") != "Bearer new" || len(got.Values("Authorization")) != 1 || got.Get("X-Tenant") != "ci" {
-		t.Errorf("%v, %v", got, err)
+		t.Errorf("got the headers %v and the error %v, want only Authorization: Bearer new and X-Tenant: ci", got, err)
 	}
 }
 

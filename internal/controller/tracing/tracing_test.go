@@ -455,7 +455,7 @@ func TestInformerListHasItsOwnTrace(t *testing.T) {
 	})
 	lists := r.collector.Named("list taskruns")
 	if len(lists) != 2 || lists[0].GetStatus().GetMessage() != "503" || tracetest.Attribute(lists[1], "millrace.list.pages") != "2" {
-		t.Errorf("lists: %v", lists)
+		t.Errorf("got the list spans %v, want one that failed with 503 and one with 2 pages", lists)
 	}
 	if got := tracetest.Attribute(r.only("watch taskruns"), "millrace.watch.events"); got != "1" {
 		t.Errorf("the watch had %s events, want 1", got)
@@ -520,7 +520,7 @@ func TestDisabledTracingHasNoOverhead(t *testing.T) {
 func tracingThatIsOff(t *testing.T) {
 	tracer, err := New(Config{})
 	if err != nil || tracer != nil {
-		t.Fatalf("%v, %v", tracer, err)
+		t.Fatalf("New without an endpoint = %v, %v; want nil, nil", tracer, err)
 	}
 	ctl := tracer.Controller("taskrun")
 	if q := ctl.Queue(workqueue.Trace[key]{}); q.OnCause != nil || q.OnRelease != nil || q.OnGet != nil {

@@ -46,7 +46,7 @@ func TestOptionKeepsItsValueIfSetIsGivenInvalidText(t *testing.T) {
 		untouched.values()
 		err := a.values()[kind].Set(c.text)
 		if err == nil || !strings.Contains(err.Error(), c.wants) {
-			t.Errorf("%s %q: %v", kind, c.text, err)
+			t.Errorf("setting a %s to %q returned %v, want an error with %q", kind, c.text, err, c.wants)
 		}
 		if !reflect.DeepEqual(a, untouched) {
 			t.Errorf("%s %q leaves %+v", kind, c.text, a)
@@ -80,7 +80,7 @@ func TestFromJSONRequiresMatchingType(t *testing.T) {
 			err = v.Set(text)
 		}
 		if err != nil {
-			t.Errorf("%s: %v", kind, err)
+			t.Errorf("setting a %s returned %v, want nil", kind, err)
 		}
 		for other, wrong := range given {
 			if _, err := v.FromJSON(wrong); err == nil && reflect.TypeOf(wrong) != reflect.TypeOf(given[kind]) {
@@ -111,7 +111,7 @@ func TestSecretIsRedacted(t *testing.T) {
 		t.Errorf("none is %q, shown as %q and %v", to, v.Shown(), v.JSON())
 	}
 	if err := v.Set("s3cret"); err != nil || to != "s3cret" || v.String() != "s3cret" {
-		t.Errorf("%q, %q, %v", to, v.String(), err)
+		t.Errorf("Set stored %q, prints %q and returned %v; want s3cret twice and nil", to, v.String(), err)
 	}
 	if v.Shown() != "(secret)" || v.JSON() != "(secret)" {
 		t.Errorf("shown as %q and %v", v.Shown(), v.JSON())

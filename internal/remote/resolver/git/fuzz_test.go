@@ -123,10 +123,10 @@ func FuzzKnownHosts(f *testing.F) {
 
 func TestOversizedGitObjectsAreRejectedBeforeMemoryIsAllocated(t *testing.T) {
 	if _, err := applyDelta([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errObjectOverLimit) {
-		t.Errorf("huge delta: %v", err)
+		t.Errorf("applying a huge delta returned %v, want errObjectOverLimit", err)
 	}
 	huge := binary.AppendUvarint([]byte("PACK\x00\x00\x00\x02\x00\x00\x00\x01\xb0"), 1<<40)
 	if _, err := readFromPack(t.Context(), huge, plumbing.ZeroHash); err == nil || !strings.Contains(err.Error(), "decompressed repository exceeds") {
-		t.Errorf("huge blob: %v", err)
+		t.Errorf("reading a huge blob returned %v, want an error about the decompressed size", err)
 	}
 }
