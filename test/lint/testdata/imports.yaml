@@ -98,11 +98,12 @@ reconcile/taskrun/internal/plan: [crds, internal/base/pure, reconcile, reconcile
   reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, reconcile/internal/registryworkspaces/transfer, reconcile/resolution,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  reconcile/variables, test/util/cputime]
+  reconcile/variables, test/util/cputime, test/util/fixture]
 reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec]
+  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, test/util/fixture]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime]
+  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime,
+  test/util/fixture]
 reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/internal/registryworkspaces, reconcile/taskrun/internal/failure,
   reconcile/taskrun/internal/layout, reconcile/variables]
 reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/base/jsontree, test/util/cputime]
@@ -115,6 +116,7 @@ test/util/cputime: []
 test/util/fakeapi: [crds, reconcile/call]
 test/util/filetest: []
 test/faultproxy: []
+test/util/fixture: [crds, reconcile/variables]
 test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/util/race: []
 test/util/released: []

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"millrace/crds"
+	"millrace/test/util/fixture"
 )
 
 func TestArgumentChunksLoseNoTextAndAreValidUTF8(t *testing.T) {
@@ -69,7 +70,7 @@ func kubelet(arg string) string {
 
 // Linux limits the length of a single argument, so a large script is passed in several arguments.
 func TestLargeScriptIsSplitIntoChunks(t *testing.T) {
-	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
+	run := fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.TaskSpec.Steps[0].Script = strings.Repeat("echo $(params.x) ü\n", 1<<20/14)
 	run.Spec.TaskSpec.Steps[0].When = crds.WhenExpressions{{Input: strings.Repeat("$x", 100<<10), Operator: "in", Values: []string{"y"}}}
 	run.Spec.Params = crds.Params{{Name: "x", Value: crds.NewString("y")}}

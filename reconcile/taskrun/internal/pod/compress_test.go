@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"millrace/reconcile/variables"
+	"millrace/test/util/fixture"
 )
 
 // receivedScript reassembles a script from entrypoint flags. It also returns the flag names.
@@ -21,8 +22,8 @@ func receivedScript(t *testing.T, flags []string) (script string, names []string
 		case "-script_artifact":
 			value = "$(" + value + ")"
 		case "-script_gzip":
-			r := must(gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(value))))
-			value = string(must(io.ReadAll(r)))
+			r := fixture.Must(gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(value))))
+			value = string(fixture.Must(io.ReadAll(r)))
 		}
 		script, names = script+value, append(names, pair[0])
 	}

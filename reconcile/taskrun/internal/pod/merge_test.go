@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/workspace"
 	"millrace/test/util/cputime"
+	"millrace/test/util/fixture"
 )
 
 // mergeContainers has its own list merging for speed. It must give the same result as apimachinery's strategic merge.
@@ -32,7 +33,7 @@ func TestMergeIsAStrategicMergePatch(t *testing.T) {
 	}
 	for range 300 {
 		base, override := list(), list()
-		want, got := must(strategicMerge(base, override)), must(mergeContainers(base, override))
+		want, got := fixture.Must(strategicMerge(base, override)), fixture.Must(mergeContainers(base, override))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("%v over %v: -want +got\n%s", override, base, diff)
 		}
@@ -47,7 +48,7 @@ func TestStepTemplateMergeTakesLinearTime(t *testing.T) {
 		spec.Steps[0].Env = append(spec.Steps[0].Env, corev1.EnvVar{Name: fmt.Sprint("b", i)})
 	}
 	cputime.Within(t, 20*time.Second, "many variables", func() {
-		if merged := must(mergeStepTemplate(spec, workspace.Set{})); len(merged[0].container.Env) != 100_000 {
+		if merged := fixture.Must(mergeStepTemplate(spec, workspace.Set{})); len(merged[0].container.Env) != 100_000 {
 			t.Errorf("%d variables", len(merged[0].container.Env))
 		}
 	})
@@ -68,7 +69,7 @@ func TestStepEnvMergesWithTemplateEnv(t *testing.T) {
 	} {
 		got := podOf(t, "taskSpec: {params: [{name: empty, default: ''}], stepTemplate: {env: ["+
 			c.template+"]}, steps: [{image: x, script: x, env: ["+c.step+"]}]}")
-		want := parseRun(t, "podTemplate: {env: ["+c.want+"]}")
+		want := fixture.TaskRun(t, "podTemplate: {env: ["+c.want+"]}")
 		if diff := cmp.Diff(want.Spec.PodTemplate.Env, got.Spec.Containers[0].Env); diff != "" {
 			t.Errorf("%s: -want +got\n%s", name, diff)
 		}
@@ -76,7 +77,7 @@ func TestStepEnvMergesWithTemplateEnv(t *testing.T) {
 }
 
 func TestLastMountAtAPathWins(t *testing.T) {
-	merged := must(mergeContainers(corev1.Container{},
+	merged := fixture.Must(mergeContainers(corev1.Container{},
 		corev1.Container{VolumeMounts: []corev1.VolumeMount{{Name: "a", MountPath: "/x"}, {Name: "b", MountPath: "/x"}}}))
 	if diff := cmp.Diff([]corev1.VolumeMount{{Name: "b", MountPath: "/x"}}, merged.VolumeMounts); diff != "" {
 		t.Errorf("-want +got\n%s", diff)

@@ -10,13 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/test/util/fixture"
 )
 
 // mountsOf describes the last container's mounts, except the controller's own, or the failure to build the pod. The
 // workspaces "a" and "b" are bound to the ConfigMaps of these names.
 func mountsOf(t *testing.T, task string) string {
 	t.Helper()
-	run := parseRun(t, "workspaces: [{name: a, configMap: {name: a}}, {name: b, configMap: {name: b}, subPath: sub}]\n"+
+	run := fixture.TaskRun(t, "workspaces: [{name: a, configMap: {name: a}}, {name: b, configMap: {name: b}, subPath: sub}]\n"+
 		"taskSpec: {workspaces: [{name: a}, {name: b}, {name: unbound, optional: true}], volumes: [{name: v, configMap: {name: v}}], "+task+"}")
 	resolved, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{})
 	if failed != nil {
@@ -91,7 +92,7 @@ func TestSidecarCanOnlyReadTheStateOfSteps(t *testing.T) {
 }
 
 func TestEntrypointLearnsWhichMountsOutliveThePod(t *testing.T) {
-	run := parseRun(t, `
+	run := fixture.TaskRun(t, `
 workspaces: [{name: w, emptyDir: {}}]
 taskSpec:
   volumes: [{name: tmp, emptyDir: {}}, {name: disk, persistentVolumeClaim: {claimName: c}}, {name: config, configMap: {name: c}}]
@@ -102,7 +103,7 @@ taskSpec:
     volumeMounts: [{name: tmp, mountPath: /tmp}, {name: config, mountPath: /config}, {name: $(workspaces.w.volume), mountPath: /src}]`)
 	resolved, _ := taskspec.Resolve(run, nil, nil, taskspec.Config{})
 	for want, credentials := range map[string][]Credential{"": nil, "/disk /src": {{Secret: "git"}}} {
-		args := must(Build(Input{Run: run, Spec: resolved, Credentials: credentials})).Pod.Spec.Containers[0].Args
+		args := fixture.Must(Build(Input{Run: run, Spec: resolved, Credentials: credentials})).Pod.Spec.Containers[0].Args
 		var dirs []string
 		for i, arg := range args {
 			if arg == "-lasting_dir" {

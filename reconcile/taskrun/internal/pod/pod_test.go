@@ -2,53 +2,22 @@ package pod
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/taskspec"
-	"millrace/reconcile/variables"
+	"millrace/test/util/fixture"
 )
-
-func parseRun(t *testing.T, spec string) *crds.TaskRun {
-	t.Helper()
-	run := &crds.TaskRun{}
-	run.Name = "run"
-	if err := yaml.UnmarshalStrict([]byte(spec), &run.Spec); err != nil {
-		t.Fatalf("%s: %v", spec, err)
-	}
-	return run
-}
-
-func must[T any](value T, err error) T {
-	check(err)
-	return value
-}
-
-func check(err error) {
-	if err != nil {
-		panic(err)
-	}
-}
-
-// paramsFromResults marks a TaskRun's params as coming from task results, as a PipelineRun would, so that $(...) in them is not expanded.
-func paramsFromResults(run *crds.TaskRun) {
-	for i, param := range run.Spec.Params {
-		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
-	}
-	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
-}
 
 // podOf returns the pod of a run whose images need no lookup.
 func podOf(t *testing.T, spec string) *corev1.Pod {
 	t.Helper()
-	return podOfRun(t, parseRun(t, spec))
+	return podOfRun(t, fixture.TaskRun(t, spec))
 }
 
 func podOfRun(t *testing.T, run *crds.TaskRun) *corev1.Pod {
@@ -57,7 +26,7 @@ func podOfRun(t *testing.T, run *crds.TaskRun) *corev1.Pod {
 	if failed != nil {
 		t.Fatal(failed)
 	}
-	return must(Build(Input{Run: run, Spec: resolved, ImageVolume: true, Config: Config{EntrypointImage: "entry"}})).Pod
+	return fixture.Must(Build(Input{Run: run, Spec: resolved, ImageVolume: true, Config: Config{EntrypointImage: "entry"}})).Pod
 }
 
 // Merging a step's env variable with the template's could set both value and valueFrom, which the API server rejects.
@@ -151,7 +120,7 @@ taskSpec:
 func TestTerminationMessageSizeLimitIsDividedAmongContainers(t *testing.T) {
 	for steps, want := range map[int]string{1: "", 3: "", 4: "3072", 8: "1536"} {
 		spec := "taskSpec:\n  steps:\n" + strings.Repeat("  - {image: x, script: x}\n", steps)
-		if got := flagOf(podOf(t, spec).Spec.Containers[0], "-max_message"); got != want {
+		if got := fixture.Flag(podOf(t, spec).Spec.Containers[0], "-max_message"); got != want {
 			t.Errorf("%d steps: %q, want %q", steps, got, want)
 		}
 	}
@@ -160,7 +129,7 @@ func TestTerminationMessageSizeLimitIsDividedAmongContainers(t *testing.T) {
 // The injected init container must satisfy the restricted Pod Security profile, or restricted namespaces would reject the pod.
 func TestEntrypointInitContainerMeetsRestrictedPodSecurity(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
-		run := parseRun(t, "podTemplate: "+user)
+		run := fixture.TaskRun(t, "podTemplate: "+user)
 		got := podBuilder{Run: run, Spec: &crds.TaskSpec{}}.initContainer(resolvedPodInputs{template: *run.Spec.PodTemplate})[0].SecurityContext
 		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" ||
 			got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
@@ -169,17 +138,9 @@ func TestEntrypointInitContainerMeetsRestrictedPodSecurity(t *testing.T) {
 	}
 }
 
-// flagOf returns the value of an entrypoint flag in the step's args, or "" if the flag is absent.
-func flagOf(step corev1.Container, name string) string {
-	if i := slices.Index(step.Args, name); i >= 0 {
-		return step.Args[i+1]
-	}
-	return ""
-}
-
 // $(context.task.retry-count) is substituted in both Tasks and StepActions, but not inside the value of a task result.
 func TestRetryCountIsSubstitutedPerAttempt(t *testing.T) {
-	run := parseRun(t, `
+	run := fixture.TaskRun(t, `
 retries: 2
 params: [{name: sly, value: $(context.task.retry-count)}]
 taskSpec:
@@ -187,7 +148,7 @@ taskSpec:
   - {name: own, image: x, script: "$$(params.sly) $(params.sly) $(context.task.retry-count)", args: [$(context.task.retry-count), $(params.sly)]}
   - {name: action, ref: {name: a}, params: [{name: p, value: "$(context.task.retry-count)$(params.sly)"}]}
 `)
-	paramsFromResults(run)
+	fixture.ParamsFromResults(run)
 	action := &crds.StepAction{Spec: crds.StepActionSpec{Image: "x", Script: "$(params.p) $(context.task.retry-count)", Params: crds.ParamSpecs{{Name: "p"}}}}
 	spec, refused := taskspec.Resolve(run, nil, taskspec.Actions{"a": {Action: action}}, taskspec.Config{})
 	if refused != nil {
@@ -212,7 +173,7 @@ taskSpec:
 
 // The size limit on variable substitution also applies to the run's podTemplate.
 func TestPodTemplateSizeIsLimited(t *testing.T) {
-	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
+	run := fixture.TaskRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
 	if _, refused := b.resolvePodInputs(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
@@ -222,7 +183,7 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 
 // stepTemplate is copied into every step, so the size limit applies to all copies together.
 func TestSizeLimitCountsTheStepTemplateOncePerStep(t *testing.T) {
-	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a",
+	run := fixture.TaskRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a",
 		40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
 	if _, refused := b.resolvePodInputs(); refused == nil || !strings.Contains(refused.Message, "too large") {
@@ -282,4 +243,4 @@ func FuzzPodTemplates(f *testing.F) {
 	})
 }
 
-func text(v any) string { return string(must(json.Marshal(v))) }
+func text(v any) string { return string(fixture.Must(json.Marshal(v))) }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/test/util/fixture"
 )
 
 const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
@@ -19,7 +21,7 @@ func received(t *testing.T, step *corev1.Container) (command []string, env map[s
 	if err != nil {
 		t.Fatal(err)
 	}
-	readable := strings.NewReplacer("$("+flagOf(*step, "-marker")+"=", "$(M=", unknownMark, "?")
+	readable := strings.NewReplacer("$("+fixture.Flag(*step, "-marker")+"=", "$(M=", unknownMark, "?")
 	for _, argument := range e.args[slices.Index(e.args, "--")+1:] {
 		command = append(command, readable.Replace(argument))
 	}
@@ -69,21 +71,21 @@ taskSpec:
 	if diff := cmp.Diff(map[string]string{"BEFORE": "?$(OPTS)?", "OPTS": opts + " $(M=step-a/r)", "COPY": opts, "PLAIN": "text"}, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if flags := strings.Join(step.Args, " "); !strings.Contains(flags, flagOf(*step, "-marker")+" -env OPTS -env COPY -entrypoint") {
+	if flags := strings.Join(step.Args, " "); !strings.Contains(flags, fixture.Flag(*step, "-marker")+" -env OPTS -env COPY -entrypoint") {
 		t.Errorf("flags: %s", flags)
 	}
 }
 
 func TestStepResultReferenceInsideATaskResultIsNotExpanded(t *testing.T) {
 	build := func(result string) *corev1.Container {
-		run := parseRun(t, `
+		run := fixture.TaskRun(t, `
 params: [{name: p, value: "`+result+`"}]
 podTemplate: {env: [{name: POD, value: $(params.p)}]}
 taskSpec: {steps: [`+producer+`, {image: x, command: [x, $(params.p), $(steps.a.results.r)], env: [{name: OWN, value: $(params.p)}]}]}`)
-		paramsFromResults(run)
+		fixture.ParamsFromResults(run)
 		return &podOfRun(t, run).Spec.Containers[1]
 	}
-	for _, result := range []string{"$(steps.a.results.r)", "$(" + flagOf(*build(""), "-marker") + "=step-a/r)"} {
+	for _, result := range []string{"$(steps.a.results.r)", "$(" + fixture.Flag(*build(""), "-marker") + "=step-a/r)"} {
 		command, env := received(t, build(result))
 		if !slices.Equal(command, []string{result, "$(M=step-a/r)"}) || env["OWN"] != result || env["POD"] != result {
 			t.Errorf("%s: command %q, variables %q", result, command, env)
@@ -99,7 +101,7 @@ func TestPrestartSupportsAStepThatUsesEnvFromAndAStepResult(t *testing.T) {
 	}
 	final := build("known")
 	late, err := findLateValues(build("pending"), final)
-	marker := flagOf(*final, "-marker")
+	marker := fixture.Flag(*final, "-marker")
 	if err != nil || late.Env["A"] != "known $("+marker+"=step-a/r)" || !slices.Contains(late.Args, any(marker)) {
 		t.Errorf("late values %+v, error %v", late, err)
 	}
@@ -115,16 +117,16 @@ func TestEnvVarsExpandInWhenExpressionsButNotInsideTaskResultValues(t *testing.T
 		{"$$(params.p)", "(V)", "$(V)"},
 		{"$(params.p)(V)", "$", "$(V)"},
 	} {
-		run := parseRun(t, `
+		run := fixture.TaskRun(t, `
 params: [{name: p, value: "`+c.result+`"}]
 taskSpec:
   steps:
   - `+producer+`
   - {image: x, command: [x], env: [{name: V, value: v}, {name: R, value: $(steps.a.results.r)}], when: [{input: "`+c.input+`", operator: in, values: [x]}]}`)
-		paramsFromResults(run)
+		fixture.ParamsFromResults(run)
 		step := &podOfRun(t, run).Spec.Containers[1]
 		var got strings.Builder
-		args := must(expandContainer(step)).args
+		args := fixture.Must(expandContainer(step)).args
 		for i, flag := range args {
 			switch flag {
 			case "-when":
@@ -133,7 +135,7 @@ taskSpec:
 				got.WriteString("{" + args[i+1] + "}")
 			}
 		}
-		want := `[{"input":"` + strings.ReplaceAll(c.want, "M=", flagOf(*step, "-marker")+"=") + `","operator":"in","values":["x"]}]`
+		want := `[{"input":"` + strings.ReplaceAll(c.want, "M=", fixture.Flag(*step, "-marker")+"=") + `","operator":"in","values":["x"]}]`
 		if got.String() != want {
 			t.Errorf("%s with the result %q:\n got %s\nwant %s", c.input, c.result, &got, want)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/test/util/fixture"
 )
 
 func TestPodReservesItsLargestStep(t *testing.T) {
@@ -65,15 +66,16 @@ func TestPodReservesItsLargestStep(t *testing.T) {
 		for _, resources := range test.steps {
 			steps += "{image: i, command: [c], computeResources: " + resources + "},"
 		}
-		run := parseRun(t, "{"+test.inRun+"taskSpec: {"+test.in+"steps: ["+steps+"]}}")
+		run := fixture.TaskRun(t, "{"+test.inRun+"taskSpec: {"+test.in+"steps: ["+steps+"]}}")
 		run.Annotations = map[string]string{crds.AnnotationReserveLargestStep: test.annotation}
 		spec, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{})
 		if failed != nil {
 			t.Fatal(failed)
 		}
 		ranges := make([]corev1.LimitRange, 1)
-		check(yaml.UnmarshalStrict([]byte("{limits: ["+test.limitRange+"]}"), &ranges[0].Spec))
-		pod := must(Build(Input{Run: run, Spec: spec, LimitRanges: ranges, Config: Config{EntrypointImage: "entry", ReserveLargestStep: !test.off}})).Pod
+		fixture.Check(yaml.UnmarshalStrict([]byte("{limits: ["+test.limitRange+"]}"), &ranges[0].Spec))
+		config := Config{EntrypointImage: "entry", ReserveLargestStep: !test.off}
+		pod := fixture.Must(Build(Input{Run: run, Spec: spec, LimitRanges: ranges, Config: config})).Pod
 		resource := corev1.ResourceMemory
 		if strings.HasPrefix(name, "cpu") {
 			resource = corev1.ResourceCPU

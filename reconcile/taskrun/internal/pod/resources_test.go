@@ -5,6 +5,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"millrace/test/util/fixture"
 )
 
 func TestLimitRangeDefaultRequestIsDividedAmongSteps(t *testing.T) {
@@ -18,8 +20,8 @@ func TestLimitRangeDefaultRequestIsDividedAmongSteps(t *testing.T) {
 		{"maxLimitRequestRatio: {cpu: 10}, default: {cpu: 301m}", "", "0"},
 	} {
 		ranges, steps := make([]corev1.LimitRange, 1), make([]mergedStep, 3)
-		check(yaml.Unmarshal([]byte("limits: [{type: Container, defaultRequest: {cpu: 90m}, "+c.bounds+"}]"), &ranges[0].Spec))
-		check(yaml.Unmarshal([]byte(c.step), &steps[0].container.Resources))
+		fixture.Check(yaml.Unmarshal([]byte("limits: [{type: Container, defaultRequest: {cpu: 90m}, "+c.bounds+"}]"), &ranges[0].Spec))
+		fixture.Check(yaml.Unmarshal([]byte(c.step), &steps[0].container.Resources))
 		splitDefaultRequests(steps, ranges)
 		if got := steps[0].container.Resources.Requests.Cpu().String(); got != c.want {
 			t.Errorf("%+v: got %s", c, got)

@@ -4,14 +4,16 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"millrace/test/util/fixture"
 )
 
 func TestOnlySidecarsWithARestartPolicyBecomeNativeSidecars(t *testing.T) {
-	run := parseRun(t, `taskSpec: {steps: [{name: s, image: x, script: x}], sidecars: [
+	run := fixture.TaskRun(t, `taskSpec: {steps: [{name: s, image: x, script: x}], sidecars: [
   {name: plain, image: x, script: x},
   {name: script, image: x, script: x, restartPolicy: Always},
   {name: image, image: x, args: [a, b], restartPolicy: Always}]}`)
-	pod := must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true})).Pod
+	pod := fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true})).Pod
 	var got []string
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers[1:]) {
 		got = append(got, fmt.Sprint(c.Name, " ", c.RestartPolicy != nil, " ", c.Args[:2]))

@@ -12,12 +12,13 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/taskspec"
 	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/test/util/fixture"
 )
 
 // podWithRegistry returns the pod of a run that names a repository, and its pull container if it has one.
 func podWithRegistry(t *testing.T, claimSpec, podTemplate string) (*corev1.Pod, *corev1.Container) {
 	t.Helper()
-	run := parseRun(t, `{params: [{name: proxy, value: "http://u:$$p@proxy"}], podTemplate: {`+podTemplate+`},
+	run := fixture.TaskRun(t, `{params: [{name: proxy, value: "http://u:$$p@proxy"}], podTemplate: {`+podTemplate+`},
   workspaces: [{name: w, volumeClaimTemplate: {spec: {`+claimSpec+`}}}],
   taskSpec: {params: [{name: proxy}], workspaces: [{name: w}], steps: [{image: i, command: [c]}]}}`)
 	run.Annotations = map[string]string{crds.AnnotationWorkspaceRepository: "r.example/files"}
@@ -26,7 +27,7 @@ func podWithRegistry(t *testing.T, claimSpec, podTemplate string) (*corev1.Pod, 
 	if failed != nil {
 		t.Fatal(failed)
 	}
-	pod := must(Build(Input{Run: run, Spec: spec, Config: Config{EntrypointImage: "entry", Workspaces: workspaces}})).Pod
+	pod := fixture.Must(Build(Input{Run: run, Spec: spec, Config: Config{EntrypointImage: "entry", Workspaces: workspaces}})).Pod
 	if i := slices.IndexFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == layout.PullContainer }); i >= 0 {
 		return pod, &pod.Spec.InitContainers[i]
 	}

@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"millrace/test/util/fixture"
 )
 
 func TestTransferRunsAsRootOnlyWhereThePodShowsThatItMay(t *testing.T) {
@@ -29,8 +31,8 @@ func TestTransferRunsAsRootOnlyWhereThePodShowsThatItMay(t *testing.T) {
 	} {
 		var inputs resolvedPodInputs
 		var contexts []*corev1.SecurityContext
-		check(yaml.UnmarshalStrict([]byte("["+test.steps+"]"), &contexts))
-		check(yaml.UnmarshalStrict([]byte(test.pod), &inputs.template.SecurityContext))
+		fixture.Check(yaml.UnmarshalStrict([]byte("["+test.steps+"]"), &contexts))
+		fixture.Check(yaml.UnmarshalStrict([]byte(test.pod), &inputs.template.SecurityContext))
 		for _, context := range contexts {
 			inputs.steps = append(inputs.steps, mergedStep{container: corev1.Container{SecurityContext: context}})
 		}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/test/util/fixture"
 )
 
 // initializers returns a summary of the pod's init containers, except the first one, which only copies the entrypoint binary.
@@ -30,10 +32,10 @@ func initializers(pod *corev1.Pod) string {
 
 func podWithWorkspaces(t *testing.T, fields string) *corev1.Pod {
 	t.Helper()
-	run := parseRun(t, `workspaces: [{name: w, emptyDir: {}}, {name: ro, emptyDir: {}}, `+
+	run := fixture.TaskRun(t, `workspaces: [{name: w, emptyDir: {}}, {name: ro, emptyDir: {}}, `+
 		`{name: cm, configMap: {name: c}}, {name: data, persistentVolumeClaim: {claimName: c}}]
 taskSpec: {workspaces: [{name: w}, {name: ro, readOnly: true}, {name: cm}, {name: data, mountPath: /data}], `+fields+`}`)
-	return must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod
+	return fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod
 }
 
 func TestWorkingDirInAWritableVolumeIsCreated(t *testing.T) {
@@ -109,9 +111,9 @@ func TestWorkingDirCreationFallsBackToTheImageUser(t *testing.T) {
 		{"podTemplate: {securityContext: {runAsNonRoot: true}}\n", "persistentVolumeClaim: {claimName: c}", "runAsUser: 1000", asUser},
 		{"", "emptyDir: {}", "runAsUser: 1000", asUser},
 	} {
-		run := parseRun(t, c.run+`workspaces: [{name: data, `+c.binding+`}]
+		run := fixture.TaskRun(t, c.run+`workspaces: [{name: data, `+c.binding+`}]
 taskSpec: {workspaces: [{name: data, mountPath: /data}], steps: [{image: x, script: a, workingDir: /data/build, securityContext: {`+c.context+`}}]}`)
-		if got := initializers(must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod); got != c.want {
+		if got := initializers(fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/fixture"
 )
 
 func TestTerminationMessageIsParsedOrKeptAsPlainTextIfMalformed(t *testing.T) {
@@ -46,9 +48,9 @@ func TestTerminationMessageIsParsedOrKeptAsPlainTextIfMalformed(t *testing.T) {
 func TestDecompressedSizeIsLimited(t *testing.T) {
 	for size, fine := range map[int]bool{maxDecompressedBytes: true, maxDecompressedBytes + 1: false} {
 		var packed bytes.Buffer
-		w := must(flate.NewWriter(&packed, flate.BestCompression))
-		_ = must(w.Write(bytes.Repeat([]byte(" "), size)))
-		check(w.Close())
+		w := fixture.Must(flate.NewWriter(&packed, flate.BestCompression))
+		_ = fixture.Must(w.Write(bytes.Repeat([]byte(" "), size)))
+		fixture.Check(w.Close())
 		text, err := decompressMessage(compressedPrefix + base64.StdEncoding.EncodeToString(packed.Bytes()))
 		if (err == nil) != fine || fine && len(text) != size {
 			t.Errorf("%d bytes: %d, %v", size, len(text), err)
@@ -67,7 +69,7 @@ func FuzzReadReport(f *testing.F) {
 
 // A step cannot use its termination message to set undeclared results, another step's results or the run's outcome.
 func TestTerminationMessageCanSetOnlyDeclaredResults(t *testing.T) {
-	spec := parseRun(t,
+	spec := fixture.TaskRun(t,
 		"taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: "step-b"}}}}
 	for _, name := range []string{"step-a", "step-b"} {

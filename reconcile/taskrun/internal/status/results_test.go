@@ -8,13 +8,14 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/test/util/fixture"
 )
 
 // reportedResults returns the results of the task and of its first step, given each
 // step's termination message.
 func reportedResults(t *testing.T, spec string, messages ...string) (ofTask, ofStep string) {
 	t.Helper()
-	pod, task := &corev1.Pod{}, parseRun(t, spec).Spec.TaskSpec
+	pod, task := &corev1.Pod{}, fixture.TaskRun(t, spec).Spec.TaskSpec
 	for i, message := range messages {
 		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: layout.StepContainer(task.Steps[i], i)})
 		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/test/util/fixture"
 )
 
 // After a restart, the cached pod can be older than the step states already stored in the TaskRun.
@@ -48,7 +49,7 @@ func TestPodCountsAsCompletedIfAStepCannotWriteItsCompletionFile(t *testing.T) {
 
 // A stale cached pod shows a finished step as running. The step's stored results must be kept.
 func TestStepResultsAreKeptIfTheCachedPodIsStale(t *testing.T) {
-	spec := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
+	spec := fixture.TaskRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	view := func(state corev1.ContainerState, before []crds.StepState) []crds.StepState {
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a", State: state}}

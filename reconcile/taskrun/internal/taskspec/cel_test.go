@@ -8,17 +8,18 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/test/util/fixture"
 )
 
 // runWithCEL returns a run whose second step has the given CEL when expression. The params are named p0, p1 and so on.
 func runWithCEL(t *testing.T, expression string, params ...string) *crds.TaskRun {
 	t.Helper()
-	run := parseRun(t, "taskSpec: {steps: [{name: ask, image: x, script: x, results: [{name: r}]}, {name: go, image: x, script: x, when: [{}]}]}")
+	run := fixture.TaskRun(t, "taskSpec: {steps: [{name: ask, image: x, script: x, results: [{name: r}]}, {name: go, image: x, script: x, when: [{}]}]}")
 	run.Spec.TaskSpec.Steps[1].When[0].CEL = expression
 	for i, value := range params {
 		run.Spec.Params = append(run.Spec.Params, crds.Param{Name: fmt.Sprintf("p%d", i), Value: crds.NewString(value)})
 	}
-	paramsFromResults(run)
+	fixture.ParamsFromResults(run)
 	return run
 }
 

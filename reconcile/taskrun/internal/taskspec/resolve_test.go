@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/workspace"
-	"millrace/reconcile/variables"
+	"millrace/test/util/fixture"
 )
 
 // testConfig returns a Config with these validation options and no resolvers.
@@ -19,27 +19,6 @@ func testConfig(options validation.Options) Config {
 		Validation:      options,
 		Workspaces:      workspace.Config{ClaimName: func(_ types.UID, b crds.WorkspaceBinding) string { return "pvc-" + b.Name }},
 		ResolverEnabled: func(string) bool { return false },
-	}
-}
-
-func parseRun(t *testing.T, spec string) *crds.TaskRun {
-	t.Helper()
-	run := &crds.TaskRun{}
-	run.Name = "run"
-	if err := yaml.UnmarshalStrict([]byte(spec), &run.Spec); err != nil {
-		t.Fatalf("%s: %v", spec, err)
-	}
-	return run
-}
-
-func must[T any](value T, err error) T {
-	check(err)
-	return value
-}
-
-func check(err error) {
-	if err != nil {
-		panic(err)
 	}
 }
 
@@ -55,14 +34,6 @@ func failureMessage(failed *failure.Error) string {
 		return ""
 	}
 	return failed.Message
-}
-
-// paramsFromResults marks a TaskRun's params as coming from task results, as a PipelineRun would, so that $(...) in them is not expanded.
-func paramsFromResults(run *crds.TaskRun) {
-	for i, param := range run.Spec.Params {
-		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
-	}
-	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
 }
 
 func TestInvalidRunFailsWithTheSameReasonAsInTekton(t *testing.T) {
@@ -89,9 +60,9 @@ func TestInvalidRunFailsWithTheSameReasonAsInTekton(t *testing.T) {
 		{"", "workspaces: [{name: v, " + pvc + "}, {name: w, " + pvc + "}]" + task, ""},
 	} {
 		var action crds.StepAction
-		check(yaml.UnmarshalStrict([]byte("image: x\ncommand: [x]\n"+test.action), &action.Spec))
+		fixture.Check(yaml.UnmarshalStrict([]byte("image: x\ncommand: [x]\n"+test.action), &action.Spec))
 		got := ""
-		if _, refused := Resolve(parseRun(t, test.run), nil, Actions{"a": {Action: &action}}, config); refused != nil {
+		if _, refused := Resolve(fixture.TaskRun(t, test.run), nil, Actions{"a": {Action: &action}}, config); refused != nil {
 			got = string(refused.Reason)
 		}
 		if got != test.want {
@@ -102,7 +73,7 @@ func TestInvalidRunFailsWithTheSameReasonAsInTekton(t *testing.T) {
 
 func TestStatusOmitsDescriptionsUnlessConfiguredToKeepThem(t *testing.T) {
 	for keep, want := range map[bool]string{false: "", true: "builds"} {
-		run := parseRun(t, "taskSpec: {description: builds, steps: [{image: x, script: x}]}")
+		run := fixture.TaskRun(t, "taskSpec: {description: builds, steps: [{image: x, script: x}]}")
 		spec, failed := Resolve(run, nil, nil, Config{KeepDescriptions: keep})
 		if failed != nil {
 			t.Fatal(failed)

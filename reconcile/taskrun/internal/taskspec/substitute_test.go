@@ -13,11 +13,12 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 	"millrace/reconcile/variables"
 	"millrace/test/util/cputime"
+	"millrace/test/util/fixture"
 )
 
 func TestParamDefaultsCanReferToOtherParamsButSuppliedValuesCannot(t *testing.T) {
 	action := &crds.StepAction{}
-	check(yaml.Unmarshal([]byte("spec: {image: x, args: [$(params.y2)], params: [{name: y2, default: $(params.y1)}, {name: y1}]}"), action))
+	fixture.Check(yaml.Unmarshal([]byte("spec: {image: x, args: [$(params.y2)], params: [{name: y2, default: $(params.y1)}, {name: y1}]}"), action))
 	for _, c := range []struct{ name, declared, given, want string }{
 		{"path in a value", "", "{name: p, value: $(workspaces.w.path)/a}", "/workspace/w/a"},
 		{"param in a value", "", "{name: p, value: $(params.q)}, {name: q, value: secret}", "$(params.q)"},
@@ -28,7 +29,7 @@ func TestParamDefaultsCanReferToOtherParamsButSuppliedValuesCannot(t *testing.T)
 		{"cycle", "{name: p, default: $(params.q)}, {name: q, default: $(params.p)}", "", "p -> q -> p"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			run := parseRun(t, "params: ["+c.given+"]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {params: ["+c.declared+
+			run := fixture.TaskRun(t, "params: ["+c.given+"]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {params: ["+c.declared+
 				"], steps: [{image: x, args: [$(params.p)]}, {ref: {name: a}, params: [{name: y1, value: $(params.p)}]}]}")
 			spec, refused := Resolve(run, nil, Actions{"a": {Action: action}}, testConfig(validation.Options{}))
 			if c.name == "cycle" && strings.Contains(errorText(refused), c.want) {
@@ -48,15 +49,15 @@ func TestParamDefaultsCanReferToOtherParamsButSuppliedValuesCannot(t *testing.T)
 
 func TestTaskResultValuesInScriptsAndSubPathsAreNotExpanded(t *testing.T) {
 	const result = "$(params.secret)$(params.none)$(context.taskRun.uid)"
-	run := parseRun(t, "params: [{name: secret, value: canary}]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {steps: [{image: x}]}")
+	run := fixture.TaskRun(t, "params: [{name: secret, value: canary}]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {steps: [{image: x}]}")
 	run.Spec.TaskSpec.Steps[0].Script = variables.Literal(result) + " $(params.secret)"
 	run.Spec.Workspaces[0].SubPath = variables.Literal(result)
-	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
+	run.Spec = fixture.Must(variables.Seal(&run.ObjectMeta, run.Spec))
 	spec, refused := Resolve(run, nil, nil, testConfig(validation.Options{}))
 	if refused != nil {
 		t.Fatal(refused)
 	}
-	w := must(workspace.Bind(run, spec.Workspaces, WithContext(run, RunVariables(run, spec)), workspace.Config{}))
+	w := fixture.Must(workspace.Bind(run, spec.Workspaces, WithContext(run, RunVariables(run, spec)), workspace.Config{}))
 	subPath := w.Mounts(spec, nil)[0].SubPath
 	if spec.Steps[0].Script != result+" canary" || subPath != result {
 		t.Errorf("script %q, subPath %q", spec.Steps[0].Script, subPath)
@@ -64,7 +65,7 @@ func TestTaskResultValuesInScriptsAndSubPathsAreNotExpanded(t *testing.T) {
 }
 
 func TestResolverParamsAreSubstituted(t *testing.T) {
-	run := parseRun(t, `
+	run := fixture.TaskRun(t, `
 params: [{name: which, value: t}]
 taskRef: {resolver: cluster, params: [{name: name, value: $(params.which)}, {name: namespace, value: $(context.taskRun.namespace)}]}`)
 	run.Namespace = "ci"
@@ -81,7 +82,7 @@ taskRef: {resolver: cluster, params: [{name: name, value: $(params.which)}, {nam
 func TestResultValuesAreNotExpanded(t *testing.T) {
 	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)",
 		"$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
-		run := parseRun(t, `
+		run := fixture.TaskRun(t, `
 workspaces: [{name: w, emptyDir: {}}]
 taskSpec:
   results: [{name: r}]
@@ -90,7 +91,7 @@ taskSpec:
   - {name: b, image: x, script: "$(params.sly)|$(params.sly)secret)", env: [{name: A, value: $(params.sly)}], args: [$(params.sly)]}
 `)
 		run.Spec.Params = crds.Params{{Name: "sly", Value: crds.NewString(value)}, {Name: "secret", Value: crds.NewString("canary")}}
-		paramsFromResults(run)
+		fixture.ParamsFromResults(run)
 		spec, refused := Resolve(run, nil, nil, testConfig(validation.Options{}))
 		if refused != nil {
 			t.Fatal(refused)
@@ -118,7 +119,7 @@ func TestSubstitutionSizeIsLimited(t *testing.T) {
 		"taskSpec: {volumes: [{name: '" + strings.Repeat("$(params.v)", 1000) + "'}], steps: [{image: x, script: x}]}",
 		"workspaces: [{name: w, subPath: '" + strings.Repeat("$(params.v)", 1000) + "', emptyDir: {}}]\ntaskSpec: {steps: [{image: x, script: x}]}",
 	} {
-		run := parseRun(t, spec)
+		run := fixture.TaskRun(t, spec)
 		run.Spec.Params = crds.Params{{Name: "v", Value: value}, {Name: "a", Value: array}}
 		began := time.Now()
 		_, refused := Resolve(run, nil, nil, testConfig(validation.Options{}))
@@ -130,13 +131,13 @@ func TestSubstitutionSizeIsLimited(t *testing.T) {
 }
 
 func TestInvalidReferencesAreFoundInLinearTime(t *testing.T) {
-	unknown := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
+	unknown := fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	var text strings.Builder
 	for i := range 80_000 {
 		fmt.Fprintf(&text, "$(params.a%d)", i)
 	}
 	unknown.Spec.TaskSpec.Steps[0].Script = text.String()
-	results := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: r}]}, {image: x, args: ['"+
+	results := fixture.TaskRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: r}]}, {image: x, args: ['"+
 		strings.Repeat("$(steps.a.results.r)", 60_000)+"']}]}")
 	for what, run := range map[string]*crds.TaskRun{"unknown parameters": unknown, "results": results} {
 		cputime.Within(t, 10*time.Second, what, func() { _, _ = Resolve(run, nil, nil, testConfig(validation.Options{})) })

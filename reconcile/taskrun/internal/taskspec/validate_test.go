@@ -8,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/test/util/fixture"
 )
 
 func TestUnsupportedFieldIsRejectedWithAnErrorThatNamesIt(t *testing.T) {
@@ -19,7 +20,7 @@ func TestUnsupportedFieldIsRejectedWithAnErrorThatNamesIt(t *testing.T) {
 			"$(steps.a.outputs), $(steps.a.inputs.x), $(artifacts.path)"},
 		{"taskRef: {resolver: git}", `spec.taskRef.resolver: resolver "git"`},
 	} {
-		run := parseRun(t, c.spec)
+		run := fixture.TaskRun(t, c.spec)
 		_, refused := Source(run, testConfig(validation.Options{}))
 		if refused == nil {
 			_, refused = Resolve(run, nil, nil, testConfig(validation.Options{}))
@@ -34,7 +35,7 @@ func TestUnsupportedFieldIsRejectedWithAnErrorThatNamesIt(t *testing.T) {
 // The Task's name becomes a label value, which is limited to 63 characters.
 func TestLongTaskNameIsRejected(t *testing.T) {
 	for length, fine := range map[int]bool{63: true, 64: false} {
-		run := parseRun(t, "taskRef: {name: "+strings.Repeat("x", length)+"}")
+		run := fixture.TaskRun(t, "taskRef: {name: "+strings.Repeat("x", length)+"}")
 		task := &crds.Task{Spec: crds.TaskSpec{Steps: []crds.Step{{Image: "x", Script: "x"}}}}
 		if _, refused := Resolve(run, task, nil, testConfig(validation.Options{})); (refused == nil) != fine {
 			t.Errorf("%d characters: %v", length, refused)
@@ -45,7 +46,7 @@ func TestLongTaskNameIsRejected(t *testing.T) {
 // Tekton's own examples use "kind: task".
 func TestTaskRefKindIsCaseInsensitive(t *testing.T) {
 	for _, kind := range []string{"", "Task", "task", "TASK", "ClusterTask"} {
-		ref, refused := Source(parseRun(t, "taskRef: {name: x, kind: "+kind+"}"), testConfig(validation.Options{}))
+		ref, refused := Source(fixture.TaskRun(t, "taskRef: {name: x, kind: "+kind+"}"), testConfig(validation.Options{}))
 		if ref.Name != "x" || refused != nil {
 			t.Errorf("kind %q: %q, %v", kind, ref, refused)
 		}
@@ -155,7 +156,7 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 		{"taskSpec: {steps: [{image: x, script: x}]}\nworkspaces: [{name: w, emptyDir: {}, secret: {secretName: s}}]",
 			`TaskRunValidationFailed: spec.workspaces[0].secret: Forbidden: emptyDir and secret are mutually exclusive: keep only one`},
 	} {
-		run := parseRun(t, c.spec)
+		run := fixture.TaskRun(t, c.spec)
 		_, refused := Source(run, testConfig(validation.Options{}))
 		if refused == nil {
 			_, refused = Resolve(run, nil, nil, testConfig(validation.Options{}))
@@ -168,8 +169,8 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 
 // Only an embedded task may receive a workspace binding that it does not declare.
 func TestWorkspaceBindingIsRejectedUnlessTheReferencedTaskDeclaresIt(t *testing.T) {
-	run := parseRun(t, "taskRef: {name: t}\nworkspaces: [{name: w, emptyDir: {}}]")
-	task := &crds.Task{Spec: *parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}").Spec.TaskSpec}
+	run := fixture.TaskRun(t, "taskRef: {name: t}\nworkspaces: [{name: w, emptyDir: {}}]")
+	task := &crds.Task{Spec: *fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}").Spec.TaskSpec}
 	_, refused := Resolve(run, task, nil, testConfig(validation.Options{}))
 	if refused == nil || refused.Message != `workspace binding "w" does not match any declared workspace` {
 		t.Errorf("got %v", refused)
@@ -177,7 +178,7 @@ func TestWorkspaceBindingIsRejectedUnlessTheReferencedTaskDeclaresIt(t *testing.
 }
 
 func TestTaskRunNameOver63CharactersIsRejected(t *testing.T) {
-	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
+	run := fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Name = strings.Repeat("a", 64)
 	if _, refused := Resolve(run, nil, nil, testConfig(validation.Options{})); refused == nil ||
 		!strings.Contains(refused.Message, "metadata.name: Invalid value: the name has 64 characters") {
@@ -206,7 +207,7 @@ func TestParamValuesAreValidatedAgainstTheirEnum(t *testing.T) {
 		{"enum: [a]", "params: [{name: p, value: a}]", testConfig(validation.Options{}), `TaskRunValidationFailed: spec.taskSpec.params[0].enum: ` +
 			`Forbidden: enum is disabled: set enable-param-enum to "true" in the feature-flags ConfigMap, or remove enum`},
 	} {
-		_, refused := Resolve(parseRun(t, fmt.Sprintf(task, c.param)+c.given), nil, nil, c.config)
+		_, refused := Resolve(fixture.TaskRun(t, fmt.Sprintf(task, c.param)+c.given), nil, nil, c.config)
 		if got := errorText(refused); got != c.want {
 			t.Errorf("%s, %s:\n got %s\nwant %s", c.param, c.given, got, c.want)
 		}
@@ -255,7 +256,7 @@ func TestMountsOverReservedPathsAreRejected(t *testing.T) {
 		{"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/custom}], steps: [{image: x, script: x}]}", ""},
 		{"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /workspace}], steps: [{image: x, script: x}]}", ""},
 	} {
-		_, refused := Resolve(parseRun(t, c.spec), nil, nil, testConfig(validation.Options{}))
+		_, refused := Resolve(fixture.TaskRun(t, c.spec), nil, nil, testConfig(validation.Options{}))
 		if got := failureMessage(refused); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.spec, got, c.want)
 		}
@@ -264,7 +265,7 @@ func TestMountsOverReservedPathsAreRejected(t *testing.T) {
 
 func TestWorkspaceMayReplaceDirectoriesThatTheEntrypointDoesNotNeed(t *testing.T) {
 	for _, dir := range []string{"results", "results/sub", "artifacts", "home", "creds/.docker", "creds-secrets/s", "steps", "run", "run/cache", "scripts"} {
-		run := parseRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/"+
+		run := fixture.TaskRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/"+
 			dir+"}], steps: [{image: x, command: [$(workspaces.w.path)]}]}")
 		if spec, failed := Resolve(run, nil, nil, Config{}); failed != nil || spec.Steps[0].Command[0] != "/tekton/"+dir {
 			t.Errorf("/tekton/%s: %v, %+v", dir, failed, spec)
