@@ -10,6 +10,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/test/util/fixture"
 	"millrace/test/util/verdicts"
 )
 
@@ -42,10 +43,10 @@ func runOf(t *testing.T, text string) (*crds.TaskRun, *crds.Task, Config) {
 	t.Helper()
 	var in struct{ Options struct{ ParamEnum, CEL bool } }
 	var task crds.Task
-	check(yaml.Unmarshal([]byte(text), &in))
+	fixture.Check(yaml.Unmarshal([]byte(text), &in))
 	config := Config{ParamEnum: in.Options.ParamEnum, CEL: in.Options.CEL}
 	var run crds.TaskRun
-	check(yaml.Unmarshal([]byte(text), &run))
+	fixture.Check(yaml.Unmarshal([]byte(text), &run))
 	if run.Name == "" {
 		run.Name = "run"
 	}
@@ -55,7 +56,7 @@ func runOf(t *testing.T, text string) (*crds.TaskRun, *crds.Task, Config) {
 	if run.Spec.TaskRef != nil {
 		return &run, &crds.Task{Spec: crds.TaskSpec{Steps: []crds.Step{{Name: "a", Image: "i"}}}}, config
 	}
-	check(yaml.Unmarshal([]byte(text), &task))
+	fixture.Check(yaml.Unmarshal([]byte(text), &task))
 	run.Spec = crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "task"}}
 	for _, p := range task.Spec.Params {
 		run.Spec.Params = append(run.Spec.Params, crds.Param{Name: p.Name, Value: someValue(p)})

@@ -24,6 +24,8 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/test/util/fixture"
 )
 
 // endpoint is a fake API server that records each request and returns a fixed response.
@@ -36,19 +38,19 @@ type endpoint struct {
 func (w *endpoint) client(t *testing.T) *APIClient {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		body := string(must(io.ReadAll(r.Body)))
+		body := string(fixture.Must(io.ReadAll(r.Body)))
 		w.seen = append(w.seen, strings.TrimSpace(fmt.Sprintf("%s %s %s %s", r.Method, r.URL.RequestURI(), r.Header.Get("Content-Type"), body)))
 		out.Header().Set("Content-Type", "application/json")
 		out.WriteHeader(w.status)
-		check(json.NewEncoder(out).Encode(w.answer))
+		fixture.Check(json.NewEncoder(out).Encode(w.answer))
 	}))
 	t.Cleanup(server.Close)
 	config := &rest.Config{Host: server.URL, APIPath: "/apis", ContentConfig: rest.ContentConfig{
 		GroupVersion:         &schema.GroupVersion{Group: "tekton.dev", Version: "v1"},
 		NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
 	}}
-	return NewAPIClient(must(rest.RESTClientFor(config)),
-		must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
+	return NewAPIClient(fixture.Must(rest.RESTClientFor(config)),
+		fixture.Must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
 }
 
 func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
@@ -186,5 +188,15 @@ func TestClientReturnsThePodsLatestWarningEvent(t *testing.T) {
 	}
 	if want := "GET /api/v1/namespaces/ns/events?fieldSelector=involvedObject.uid%3Duid-1%2Ctype%3DWarning"; w.seen[0] != want {
 		t.Errorf("asked %s, want %s", w.seen[0], want)
+	}
+}
+
+func TestNativeSidecarsAreUsedIfTheClientCannotMarkPodsReady(t *testing.T) {
+	w := newWorldWithRun(t, `metadata: {name: run}
+spec: {taskSpec: {steps: [{image: x, script: x}], sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]}}`)
+	w.parts.Client = struct{ Client }{w.parts.Client} // hides MarkPodReady
+	w.Do("reconcile")
+	if pod := w.pod(); pod.Annotations[layout.AnnotationReady] == "" || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
+		t.Errorf("got %+v, want a ready pod whose native sidecar has a startup probe", pod)
 	}
 }

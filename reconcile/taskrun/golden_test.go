@@ -1,31 +1,30 @@
 package taskrun
 
 import (
-	"bytes"
-	"context"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
+	gocmp "github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/test/util/fixture"
+	"millrace/test/util/reconciletest"
 )
 
 var update = flag.Bool("update", false, "write the golden files instead of comparing with them")
@@ -59,7 +58,7 @@ func compare(t *testing.T, golden, got string) {
 	if err != nil {
 		t.Fatalf("%v (go test ./reconcile/taskrun -update writes it)", err)
 	}
-	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
+	if diff := gocmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
 		t.Errorf("%s (-want +got):\n%s", golden, diff)
 	}
 }
@@ -87,280 +86,184 @@ type moment struct {
 	ClaimsGone   bool           `json:"claimsGone,omitempty"`
 }
 
-type world struct {
-	t      *testing.T
-	server *server
-	config goldenConfig
-	rec    *Reconciler
-	events []string
-	out    bytes.Buffer
-	start  time.Time
-}
+// A story plays one YAML file and records the reconciles.
+type story struct {
+	*world
 
-// goldenConfig is the optional Config document at the start of a test file. It also acts as a fake image registry.
-type goldenConfig struct {
-	Kind                    string               `json:"kind"`
-	Mode                    Mode                 `json:"mode,omitempty"`
-	ImagePullBackOffTimeout metav1.Duration      `json:"imagePullBackOffTimeout,omitzero"`
-	ResultsFrom             ResultsFrom          `json:"resultsFrom,omitempty"`
-	MaxResultSize           int                  `json:"maxResultSize,omitempty"`
-	CompressMessages        bool                 `json:"compressMessages,omitempty"`
-	KeepPodOnCancel         bool                 `json:"keepPodOnCancel,omitempty"`
-	NativeSidecars          bool                 `json:"nativeSidecars,omitempty"`
-	ForbiddenEnv            []string             `json:"forbiddenEnv,omitempty"`
-	Images                  map[string]fakeImage `json:"images,omitempty"`
-
-	DefaultTimeout        metav1.Duration                        `json:"defaultTimeout,omitzero"`
-	DefaultServiceAccount string                                 `json:"defaultServiceAccount,omitempty"`
-	ManagedByLabel        string                                 `json:"managedByLabel,omitempty"`
-	PodTemplate           *crds.PodTemplate                      `json:"podTemplate,omitempty"`
-	ContainerResources    map[string]corev1.ResourceRequirements `json:"containerResources,omitempty"`
-	WorkspaceBinding      *crds.WorkspaceBinding                 `json:"workspaceBinding,omitempty"`
-	ParamEnum             bool                                   `json:"paramEnum,omitempty"`
-	CEL                   bool                                   `json:"cel,omitempty"`
-	Resolvers             []string                               `json:"resolvers,omitempty"`
-	Namespace             string                                 `json:"namespace,omitempty"`
-}
-
-type fakeImage struct {
-	Pinned     string   `json:"pinned,omitempty"`
-	Entrypoint []string `json:"entrypoint,omitempty"`
-	Cmd        []string `json:"cmd,omitempty"`
-	StopSignal string   `json:"stopSignal,omitempty"`
-	Missing    string   `json:"missing,omitempty"` // message of a permanent lookup error
-	Trouble    string   `json:"trouble,omitempty"` // message of a transient lookup error
-}
-
-func (c goldenConfig) Entrypoint(_ context.Context, image string, _ []corev1.Secret) (Image, error) {
-	answer, ok := c.Images[image]
-	switch {
-	case !ok:
-		panic("the test's Config does not define image " + image)
-	case answer.Missing != "":
-		return Image{}, fmt.Errorf("%w: %s", ErrNoImage, answer.Missing)
-	case answer.Trouble != "":
-		return Image{}, errors.New(answer.Trouble)
-	default:
-		return Image{Pinned: answer.Pinned, Entrypoint: answer.Entrypoint, Cmd: answer.Cmd, StopSignal: answer.StopSignal}, nil
-	}
+	start     time.Time
+	rejection map[string]error // the response to every create, by kind
+	events    strings.Builder
+	out       strings.Builder
 }
 
 func recordReconciles(t *testing.T, file string) string {
 	t.Helper()
-	w := &world{t: t, start: time.Now()}
-	raw, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
+	s := &story{world: newWorld(t), start: time.Now(), rejection: map[string]error{}}
+	s.settings.EntrypointImage, s.settings.Release = "registry.example/millrace:v1", "abc1234"
+	s.parts.Images, s.parts.Recorder = s.world, eventWriter{&s.events}
+	s.Respond = func(r *reconciletest.Request) ([]byte, error) {
+		if err := s.rejection[r.Kind]; err != nil && r.Verb == "create" {
+			return nil, err
+		}
+		return s.respond(r)
 	}
-	var ranges []corev1.LimitRange
-	accounts, secrets := map[string]*corev1.ServiceAccount{}, map[string]*corev1.Secret{}
-	tasks, actions := map[string]*crds.Task{}, map[string]*crds.StepAction{}
-	began := false
-	for document := range strings.SplitSeq(string(raw), "\n---\n") {
-		var kind metav1.TypeMeta
-		check(yaml.Unmarshal([]byte(document), &kind))
-		switch kind.Kind {
+	var moments []moment
+	for document := range strings.SplitSeq(string(fixture.Must(os.ReadFile(file))), "\n---\n") {
+		var head metav1.TypeMeta
+		fixture.Check(yaml.Unmarshal([]byte(document), &head))
+		switch head.Kind {
 		case "Config":
-			w.read(document, &w.config)
-		case crds.KindTask:
-			task := &crds.Task{}
-			w.read(document, task)
-			tasks[task.Name] = task
-		case crds.KindStepAction:
-			action := &crds.StepAction{}
-			w.read(document, action)
-			actions[action.Name] = action
-		case "ServiceAccount":
-			account := &corev1.ServiceAccount{}
-			w.read(document, account)
-			accounts[account.Name] = account
-		case "LimitRange":
-			var one corev1.LimitRange
-			w.read(document, &one)
-			ranges = append(ranges, one)
-		case "Secret":
-			secret := &corev1.Secret{}
-			w.read(document, secret)
-			secrets[secret.Name] = secret
+			s.Do("config\n" + strings.Replace(document, "kind: Config", "", 1))
 		case crds.KindTaskRun:
-			run := &crds.TaskRun{}
-			w.read(document, run)
-			w.server = newServer(run)
-			w.server.tasks, w.server.steps = tasks, actions
-			w.server.ranges = ranges
-			w.server.accounts, w.server.secrets = accounts, secrets
-			w.restart()
+			run := parseDocument[crds.TaskRun](t, document)
+			run.Name, run.UID = cmp.Or(run.Name, run.GenerateName+"abcde"), "11111111-2222-3333-4444-555555555555"
+			s.create(head.Kind, &run)
 		case "Moment":
-			if !began {
-				w.reconcile("0s", "the run is created")
-				began = true
-			}
-			var m moment
-			w.read(document, &m)
-			w.applyMoment(m)
+			moments = append(moments, parseDocument[moment](t, document))
 		default:
-			t.Fatalf("%s: kind %q", file, kind.Kind)
+			s.Do("apply\n" + document)
 		}
 	}
-	if !began {
-		w.reconcile("0s", "the run is created")
+	s.reconcile("0s", "the run is created")
+	for _, m := range moments {
+		time.Sleep(time.Until(s.start.Add(fixture.Must(time.ParseDuration(m.At)))))
+		s.changeCluster(m)
+		s.changePod(m)
+		s.reconcile(m.At, m.Say)
 	}
-	return w.out.String()
+	return s.out.String()
 }
 
-func (w *world) read(document string, into any) {
-	w.t.Helper()
-	if err := yaml.UnmarshalStrict([]byte(document), into); err != nil {
-		w.t.Fatalf("%v in\n%s", err, document)
+func parseDocument[T any](t *testing.T, document string) (object T) {
+	t.Helper()
+	if err := yaml.UnmarshalStrict([]byte(document), &object); err != nil {
+		t.Fatalf("%v in\n%s", err, document)
 	}
+	return object
 }
 
-func (w *world) restart() {
-	w.rec = New(Config{
-		EntrypointImage:         "registry.example/millrace:v1",
-		Release:                 "abc1234",
-		Mode:                    w.config.Mode,
-		ImagePullBackOffTimeout: w.config.ImagePullBackOffTimeout.Duration,
-		ResultsFrom:             w.config.ResultsFrom,
-		MaxResultSize:           w.config.MaxResultSize,
-		CompressMessages:        w.config.CompressMessages,
-		KeepPodOnCancel:         w.config.KeepPodOnCancel,
-		NativeSidecars:          w.config.NativeSidecars,
-		ForbiddenEnv:            w.config.ForbiddenEnv,
-		DefaultTimeout:          w.config.DefaultTimeout.Duration,
-		DefaultServiceAccount:   w.config.DefaultServiceAccount,
-		ManagedByLabel:          w.config.ManagedByLabel,
-		PodTemplate:             w.config.PodTemplate,
-		ContainerResources:      w.config.ContainerResources,
-		WorkspaceBinding:        w.config.WorkspaceBinding,
-		ParamEnum:               w.config.ParamEnum,
-		CEL:                     w.config.CEL,
-		Resolver:                func(name string) bool { return slices.Contains(w.config.Resolvers, name) },
-		Namespace:               w.config.Namespace,
-	}, Parts{
-		Caches:   w.server.caches(),
-		Client:   w.server,
-		Gate:     openGate{},
-		Images:   w.config,
-		Recorder: w,
-	})
-}
-
-// openGate is a no-op Gate for tests whose caches are never stale.
-type openGate struct{}
-
-func (openGate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
-func (openGate) Doubt(types.NamespacedName)                          {}
-func (openGate) InDoubt(types.NamespacedName) bool                   { return false }
-func (openGate) Clear(types.NamespacedName)                          {}
-
-func (w *world) Event(_ runtime.Object, eventType, reason, message string) {
-	w.events = append(w.events, strings.TrimSpace(fmt.Sprintf("%s %s %s", eventType, reason, message)))
-}
-
-func (w *world) applyMoment(m moment) {
-	at, err := time.ParseDuration(m.At)
-	if err != nil {
-		w.t.Fatalf("moment %q: %v", m.Say, err)
-	}
-	time.Sleep(time.Until(w.start.Add(at)))
-	name := layout.PodName(w.server.run)
-	pod := w.server.pods[name]
+func (s *story) changeCluster(m moment) {
 	switch {
 	case m.Run != nil:
-		w.server.userPatch(must(json.Marshal(m.Run)))
-	case m.Pod != nil:
-		pod.Status = *m.Pod
-	case m.Unlabeled:
-		pod.Labels = nil
-	case m.Gone:
-		delete(w.server.pods, name)
+		fixture.Check(s.Patch(crds.KindTaskRun, s.run().Name, string(fixture.Must(json.Marshal(m.Run)))))
 	case m.Answer != "":
-		w.server.request.Status.Data = base64.StdEncoding.EncodeToString([]byte(m.Answer))
-		w.server.request.Status.Source = &crds.RefSource{URI: "git+https://example.dev/repository"}
-		w.server.request.Status.Conditions.Set(crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}, time.Now())
+		var answer crds.ResolutionRequest
+		answer.Status.Data = base64.StdEncoding.EncodeToString([]byte(m.Answer))
+		answer.Status.Source = &crds.RefSource{URI: "git+https://example.dev/repository"}
+		answer.Status.Conditions.Set(crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}, time.Now())
+		fixture.Check(s.Patch(crds.KindResolutionRequest, s.Names(crds.KindResolutionRequest)[0], "status: "+string(fixture.Must(json.Marshal(answer.Status)))))
 	case m.TaskGone:
-		clear(w.server.tasks)
-		clear(w.server.steps)
+		s.removeAll(crds.KindTask)
+		s.removeAll(crds.KindStepAction)
 	case m.Restart:
-		w.restart()
+		s.Restart()
 	}
-	if m.Warning != "" {
-		w.server.warning = m.Warning
-		pod.Spec.NodeName = "node"
+	if m.ClaimsGone {
+		s.removeAll("PersistentVolumeClaim")
 	}
-	if m.Log != "" {
-		w.server.log = m.Log
+	s.log = cmp.Or(m.Log, s.log)
+	s.reject("Pod", m.Refuse)
+	s.reject("PersistentVolumeClaim", m.RefuseClaims)
+}
+
+func (s *story) changePod(m moment) {
+	name := layout.PodName(s.run())
+	switch {
+	case m.Pod != nil:
+		s.editPod(func(pod *corev1.Pod) { pod.Status = *m.Pod })
+	case m.Unlabeled:
+		s.editPod(func(pod *corev1.Pod) { pod.Labels = nil })
+	case m.Gone:
+		s.Remove("Pod", name)
+	}
+	if reason, message, ok := strings.Cut(m.Warning, ": "); ok {
+		s.removeAll("Event")
+		s.create("Event", &corev1.Event{ObjectMeta: metav1.ObjectMeta{Name: "warning"}, Reason: reason, Message: message})
+		s.editPod(func(pod *corev1.Pod) { pod.Spec.NodeName = "node" })
 	}
 	if m.Foreign != "" {
-		pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "foreign", Labels: map[string]string{layout.LabelTaskRun: "x"},
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: m.Foreign, UID: "another", Controller: new(true)}}}}
-		w.server.setPod(pod)
+		if s.pod() != nil {
+			s.Remove("Pod", name)
+		}
+		s.Do(fmt.Sprintf(`apply
+kind: Pod
+metadata: {name: %s, uid: foreign, labels: {tekton.dev/taskRun: x}, ownerReferences: [{kind: TaskRun, name: %s, uid: another, controller: true}]}`,
+			name, m.Foreign))
 	}
 	if m.Deleting != nil {
 		until := metav1.NewTime(time.Now().Add(time.Duration(*m.Deleting) * time.Second))
-		pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = &until, m.Deleting
+		s.editPod(func(pod *corev1.Pod) { pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = &until, m.Deleting })
 	}
-	if m.ClaimsGone {
-		clear(w.server.Claims)
-	}
-	w.server.createErr = answerOf(m.Refuse, w.server.createErr)
-	w.server.ClaimError = answerOf(m.RefuseClaims, w.server.ClaimError)
-	w.reconcile(m.At, m.Say)
 }
 
-func answerOf(status *metav1.Status, before error) error {
+func (s *story) removeAll(kind string) {
+	for _, name := range s.Names(kind) {
+		s.Remove(kind, name)
+	}
+}
+
+func (s *story) reject(kind string, response *metav1.Status) {
 	switch {
-	case status == nil:
-		return before
-	case status.Code == 0:
-		return nil
+	case response == nil:
+	case response.Code == 0:
+		delete(s.rejection, kind)
 	default:
-		return statusError(int(status.Code), status.Reason, status.Message)
+		response.Status = metav1.StatusFailure
+		s.rejection[kind] = &apierrors.StatusError{ErrStatus: *response}
 	}
 }
 
-func (w *world) reconcile(at, say string) {
-	w.server.Calls, w.events = nil, nil
-	fmt.Fprintf(&w.out, "%s after its creation: %s\n", at, say)
-	key := types.NamespacedName{Namespace: "default", Name: w.server.run.Name}
-	w.recordPlan(key)
-	w.events = nil
-	result, err := w.rec.Reconcile(context.Background(), key)
-	for i, call := range w.server.Calls {
-		fmt.Fprintf(&w.out, "-> %s\n", call)
-		if body := w.server.Bodies[i]; body != nil {
-			w.out.WriteString(indent(string(must(yaml.Marshal(body)))))
-		}
+func (s *story) reconcile(at, say string) {
+	fmt.Fprintf(&s.out, "%s after its creation: %s\n", at, say)
+	clear(s.Gate) // the caches are never stale
+	key := runKey(s.run())
+	s.recordPlan(key)
+	s.Requests = nil
+	s.events.Reset()
+	result, err := s.reconciler().Reconcile(s.t.Context(), key)
+	for _, request := range s.Requests {
+		s.recordRequest(request)
 	}
-	for _, e := range w.events {
-		fmt.Fprintf(&w.out, "event: %s\n", e)
-	}
+	s.out.WriteString(s.events.String())
 	if err != nil {
-		fmt.Fprintf(&w.out, "error: %v\n", err)
+		fmt.Fprintf(&s.out, "error: %v\n", err)
 	}
 	if result != (reconcile.Result{}) {
-		fmt.Fprintf(&w.out, "result: %+v\n", result)
+		fmt.Fprintf(&s.out, "result: %+v\n", result)
 	}
-	w.out.WriteString("\n")
+	s.out.WriteString("\n")
+}
+
+// recordRequest prints a request and its body. It leaves out the resourceVersion of a patch, which the server checks.
+func (s *story) recordRequest(r *reconciletest.Request) {
+	fmt.Fprintf(&s.out, "-> %s\n", r)
+	if len(r.Body) == 0 {
+		return
+	}
+	var body map[string]any
+	fixture.Check(json.Unmarshal(r.Body, &body))
+	metadata, _ := body["metadata"].(map[string]any)
+	if delete(metadata, "resourceVersion"); len(metadata) == 0 {
+		delete(body, "metadata")
+	}
+	s.out.WriteString(indent(string(fixture.Must(yaml.Marshal(body)))))
 }
 
 // recordPlan prints the reconcile's first plan, and checks that planning is deterministic and does not modify its input.
-func (w *world) recordPlan(key types.NamespacedName) {
-	o := must(w.rec.readClusterState(context.Background(), key))
-	w.rec.runStates.updateActiveState(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // makes the real reconcile read the Secrets again
-	w.server.Calls = nil
-	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
-	first := makePlan(*o, time.Now(), w.rec.config)
-	second := makePlan(*o, time.Now(), w.rec.config)
-	after := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
-	if diff := cmp.Diff(before, after); diff != "" {
-		w.t.Errorf("plan has changed its arguments:\n%s", diff)
+func (s *story) recordPlan(key types.NamespacedName) {
+	o := fixture.Must(s.reconciler().readClusterState(s.t.Context(), key))
+	s.reconciler().runStates.updateActiveState(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // makes the real reconcile read the Secrets again
+	before := string(fixture.Must(yaml.Marshal(o.Run))) + string(fixture.Must(yaml.Marshal(o.Pod))) + string(fixture.Must(yaml.Marshal(o.Task)))
+	first := makePlan(*o, time.Now(), o.config)
+	second := makePlan(*o, time.Now(), o.config)
+	after := string(fixture.Must(yaml.Marshal(o.Run))) + string(fixture.Must(yaml.Marshal(o.Pod))) + string(fixture.Must(yaml.Marshal(o.Task)))
+	if diff := gocmp.Diff(before, after); diff != "" {
+		s.t.Errorf("plan has changed its arguments:\n%s", diff)
 	}
-	if diff := cmp.Diff(first, second); diff != "" {
-		w.t.Errorf("the planner is not deterministic:\n%s", diff)
+	if diff := gocmp.Diff(first, second); diff != "" {
+		s.t.Errorf("the planner is not deterministic:\n%s", diff)
 	}
-	fmt.Fprintf(&w.out, "plan: %s\n", exportPlan(first))
+	fmt.Fprintf(&s.out, "plan: %s\n", exportPlan(first))
 }
 
 func indent(text string) string {

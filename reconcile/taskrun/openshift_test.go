@@ -2,6 +2,8 @@ package taskrun
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -10,13 +12,15 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/taskrun/internal/layout"
-	"millrace/reconcile/variables"
+	"millrace/test/util/fixture"
+	"millrace/test/util/reconciletest"
 )
 
 // An scc holds the rules in which OpenShift's pipelines-scc and restricted-v2 differ. violations has their common rules.
@@ -68,37 +72,42 @@ func (s scc) violations(pod corev1.PodSpec) (found []string) {
 	return found
 }
 
-// admitWith imitates SCC admission: the first usable SCC that allows the whole pod admits it.
-func admitWith(usable ...scc) func(*corev1.Pod) error {
-	return func(pod *corev1.Pod) error {
-		var all []string
-		for _, s := range usable {
-			violations := s.violations(pod.Spec)
-			if len(violations) == 0 {
-				pod.Annotations["openshift.io/scc"] = s.name
-				return nil
-			}
-			all = append(all, violations...)
+// admit imitates SCC admission: it returns the name of the first usable SCC that allows the whole pod.
+func admit(pod corev1.PodSpec, usable []scc) (string, error) {
+	var all []string
+	for _, s := range usable {
+		violations := s.violations(pod)
+		if len(violations) == 0 {
+			return s.name, nil
 		}
-		return statusError(403, "Forbidden", "unable to validate against any security context constraint: "+strings.Join(all, ", "))
+		all = append(all, violations...)
 	}
+	cause := errors.New("unable to validate against any security context constraint: " + strings.Join(all, ", "))
+	return "", apierrors.NewForbidden(corev1.Resource("pods"), "run-pod", cause)
 }
 
 // runWithSCCs reconciles a new run, and returns the SCC that admitted its pod, or else the run's reason.
-func runWithSCCs(t *testing.T, config Config, run string, usable ...scc) (*cluster, string) {
+func runWithSCCs(t *testing.T, config Config, run string, usable ...scc) (w *world, outcome string) {
 	t.Helper()
-	c := newCluster(t, run)
+	w = newWorldWithRun(t, run)
 	config.EntrypointImage, config.Alpha = "entry", true
-	c.rec = New(config, Parts{Caches: c.server.caches(), Client: c.server, Gate: c.gate})
-	c.server.admit = admitWith(usable...)
-	if c.settle(nil); c.pod() == nil {
-		return c, c.server.run.Succeeded().Reason
+	w.settings.Config = config
+	w.Respond = func(r *reconciletest.Request) (_ []byte, err error) {
+		if r.Verb == "create" && r.Kind == "Pod" {
+			var pod corev1.Pod
+			fixture.Check(json.Unmarshal(r.Body, &pod))
+			if outcome, err = admit(pod.Spec, usable); err != nil {
+				return nil, err
+			}
+		}
+		return w.respond(r)
 	}
-	return c, c.pod().Annotations["openshift.io/scc"]
+	w.Do("reconcile")
+	return w, cmp.Or(outcome, w.run().Succeeded().Reason)
 }
 
 func runWith(annotations, spec string) string {
-	return "{metadata: {name: run, annotations: {" + annotations + "}}, spec: {" + spec + "}}"
+	return "metadata: {name: run, annotations: {" + annotations + "}}\nspec: {" + spec + "}"
 }
 
 func registryRun(podTemplate string) string {
@@ -143,11 +152,11 @@ func TestPodsStayWithinThePipelinesSCC(t *testing.T) {
 				t.Errorf("without detection: got %s, want %s", got, test.unadapted)
 			}
 			test.config.OpenShift = true
-			c, got := runWithSCCs(t, test.config, test.run, pipelinesSCC, restrictedSCC)
+			w, got := runWithSCCs(t, test.config, test.run, pipelinesSCC, restrictedSCC)
 			if got != "pipelines-scc" {
-				t.Fatalf("got %s: %s", got, c.server.run.Succeeded().Message)
+				t.Fatalf("got %s: %s", got, w.run().Succeeded().Message)
 			}
-			if n := len(c.pod().Spec.InitContainers) + len(c.pod().Spec.Containers); n != test.containers {
+			if n := len(w.pod().Spec.InitContainers) + len(w.pod().Spec.Containers); n != test.containers {
 				t.Errorf("checked %d containers, want %d", n, test.containers)
 			}
 		})
@@ -167,17 +176,20 @@ func TestRestrictedSCCAdmitsPodsThatNeedNoRoot(t *testing.T) {
 		"set-security-context, transfer": {Config{OpenShift: true, SetSecurityContext: true}, registryRun(""), both},
 		"image volume on request":        {Config{OpenShift: true, Mode: ModeImageVolume}, runWith("", inlineTask), both},
 	} {
-		if c, got := runWithSCCs(t, test.config, test.run, test.usable...); got != "restricted-v2" {
-			t.Errorf("%s: got %s: %s", name, got, c.server.run.Succeeded().Message)
+		if w, got := runWithSCCs(t, test.config, test.run, test.usable...); got != "restricted-v2" {
+			t.Errorf("%s: got %s: %s", name, got, w.run().Succeeded().Message)
 		}
 	}
 }
 
 func TestSCCRejectionOfARootTransferNamesTheFix(t *testing.T) {
-	c, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun(""), restrictedSCC)
-	c.wantCondition(crds.TaskRunReasonPodAdmissionFailed, "or set securityContext.runAsNonRoot in the pod template")
-	c, _ = runWithSCCs(t, Config{OpenShift: true}, runWith("", inlineTask+", podTemplate: {securityContext: {runAsUser: 0}}"), restrictedSCC)
-	if got := c.server.run.Succeeded().Message; !strings.HasSuffix(got, "step-a.runAsUser: Invalid value: 0") {
+	w, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun(""), restrictedSCC)
+	const fix = "or set securityContext.runAsNonRoot in the pod template"
+	if got := w.run().Succeeded(); got.Reason != string(crds.TaskRunReasonPodAdmissionFailed) || !strings.Contains(got.Message, fix) {
+		t.Errorf("got %+v, want PodAdmissionFailed with the fix %q", got, fix)
+	}
+	w, _ = runWithSCCs(t, Config{OpenShift: true}, runWith("", inlineTask+", podTemplate: {securityContext: {runAsUser: 0}}"), restrictedSCC)
+	if got := w.run().Succeeded().Message; !strings.HasSuffix(got, "step-a.runAsUser: Invalid value: 0") {
 		t.Errorf("a run without transfers got the message %q", got)
 	}
 }
@@ -185,14 +197,14 @@ func TestSCCRejectionOfARootTransferNamesTheFix(t *testing.T) {
 func TestImageVolumeFallbackRecognisesAnSCCRejection(t *testing.T) {
 	older := restrictedSCC
 	older.imageVolumes = false
-	if c, got := runWithSCCs(t, Config{}, runWith("", inlineTask), older); got != "restricted-v2" || len(c.pod().Spec.InitContainers) != 1 {
+	if w, got := runWithSCCs(t, Config{}, runWith("", inlineTask), older); got != "restricted-v2" || len(w.pod().Spec.InitContainers) != 1 {
 		t.Errorf("got %s, want a pod with an init container", got)
 	}
 }
 
 func TestPullOnOpenShiftIsRootAndTrustsTheOperatorsCABundles(t *testing.T) {
-	c, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun(""), pipelinesSCC)
-	pod := c.pod().Spec
+	w, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun(""), pipelinesSCC)
+	pod := w.pod().Spec
 	pull, sources := pod.InitContainers[1], pod.Volumes[len(pod.Volumes)-1].Projected.Sources
 	mount := pull.VolumeMounts[len(pull.VolumeMounts)-1]
 	if pull.Name != layout.PullContainer || *pull.SecurityContext.RunAsUser != 0 || pull.SecurityContext.Capabilities != nil {
@@ -216,9 +228,10 @@ func TestPrestartOnOpenShiftStaysWithinThePipelinesSCCAndOffSharedPVCs(t *testin
 		onPVC:                                   false,
 		onPVC + ", podTemplate: {securityContext: {fsGroupChangePolicy: OnRootMismatch}}": true,
 	} {
-		s := newServer(&crds.TaskRun{})
-		r := New(Config{EntrypointImage: "entry", OpenShift: true}, Parts{Caches: s.caches(), Client: s, Gate: &gate{}})
-		pod := must(r.WaitingPod(t.Context(), childRun(t, oneStepSpec("", "workspaces: [{name: w}]", run), variables.Pending)))
+		w := newWorld(t)
+		w.settings.OpenShift = true
+		w.Do("prestart\nspec: {taskSpec: {workspaces: [{name: w}], steps: [{name: a, image: busybox, command: [echo]}]}, " + run + "}")
+		pod := w.pod()
 		if (pod != nil) != want {
 			t.Errorf("%s: prestarted: %t, want %t", run, pod != nil, want)
 		} else if want && len(pipelinesSCC.violations(pod.Spec)) > 0 {
@@ -248,7 +261,7 @@ func TestAffinityAssistantIsAdmittedOnOpenShift(t *testing.T) {
 
 func TestControllerPodMeetsTheRestrictedSCC(t *testing.T) {
 	var deployment appsv1.Deployment
-	if err := yaml.UnmarshalStrict(must(os.ReadFile("../../manifests/base/deployment.yaml")), &deployment); err != nil {
+	if err := yaml.UnmarshalStrict(fixture.Must(os.ReadFile("../../manifests/base/deployment.yaml")), &deployment); err != nil {
 		t.Fatal(err)
 	}
 	if pod := deployment.Spec.Template.Spec; len(pod.Containers) == 0 || len(restrictedSCC.violations(pod)) > 0 {

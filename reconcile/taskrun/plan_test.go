@@ -3,6 +3,7 @@ package taskrun
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/test/util/fixture"
 )
 
 func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
@@ -36,7 +38,7 @@ func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 		}},
 	} {
 		t.Run(what, func(t *testing.T) {
-			run := parseRun(t, c.spec)
+			run := fixture.TaskRun(t, c.spec)
 			run.UID = "u"
 			o := observation{Observation: plan.Observation{Run: run, ImageVolume: true}}
 			if c.craft != nil {
@@ -49,20 +51,24 @@ func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 
 // When Millrace runs alongside Tekton, a run without spec.managedBy is left to Tekton.
 func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
-	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
+	run := fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	p := makePlan(observation{Observation: plan.Observation{Run: run}}, time.Now(), Config{ManagedBy: []string{"millrace.dev/controller"}})
 	if len(p.Actions) > 0 || p.Why != `the run is managed by "tekton.dev/pipeline"` {
 		t.Error(p)
 	}
 }
 
-func TestRunManagedByAnotherControllerCausesNoAPICalls(t *testing.T) {
-	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\n"+
-		"status: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
-	c.settle(nil)
-	if len(c.server.Calls) > 0 {
-		t.Error(c.server.Calls)
-	}
+func TestQueueingInAConcurrencyGroupDoesNotShortenTheRetryBackoff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorldWithRun(t, "metadata: {name: run, annotations: {millrace.dev/retry-backoff: 10s}}\nspec: {retries: 2, timeout: 5s, "+inlineTask+"}")
+		w.Do("reconcile")
+		w.Do("pod step-a exits 1")
+		w.Do("reconcile")
+		o := observation{Observation: plan.Observation{Run: w.run(), GroupWait: &plan.GroupWait{Message: "queued"}}}
+		if p := makePlan(o, time.Now(), Config{}); len(p.Actions) > 0 || p.Requeue != 10*time.Second {
+			t.Errorf("got the plan %q, want only a requeue after 10s", p)
+		}
+	})
 }
 
 // FuzzNames checks that any valid run name gives a valid pod name, and that pod and container names fit in 63 characters.

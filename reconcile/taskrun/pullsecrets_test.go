@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/network/registry"
+	"millrace/test/util/fixture"
 )
 
 func dockerSecret(config string) corev1.Secret {
@@ -22,7 +23,7 @@ func TestRegistryUsesPullSecrets(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.push(t, "team/tool:v1", []string{"/tool"}, nil)
 	s.password = "canary-password"
-	r := must(NewRegistry(RegistryConfig{}))
+	r := fixture.Must(NewRegistry(RegistryConfig{}))
 	image := s.host() + "/team/tool:v1"
 	right := dockerSecret(`{"auths":{"http://` + s.host() + `/v2/":{"username":"me","password":"canary-password"}}}`)
 	got, err := r.Entrypoint(context.Background(), image, []corev1.Secret{right})
@@ -47,7 +48,7 @@ func TestMirrorGetsNoPullSecrets(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.push(t, "team/tool:v1", []string{"/tool"}, nil)
 	s.password = "secret"
-	r := must(NewRegistry(RegistryConfig{Mirror: s.URL}))
+	r := fixture.Must(NewRegistry(RegistryConfig{Mirror: s.URL}))
 	_, err := r.Entrypoint(context.Background(), s.host()+"/team/tool:v1",
 		[]corev1.Secret{dockerSecret(`{"auths":{"` + s.host() + `":{"username":"me","password":"secret"}}}`)})
 	if !errors.Is(err, ErrNoImage) {
@@ -74,12 +75,12 @@ func TestMostSpecificRegistryEntryOfAPullSecretIsUsed(t *testing.T) {
 		"evil.gcr.io/team/tool":    "",
 		"gcr.io.evil.example/team": "",
 	} {
-		login := append(registry.Logins(secrets, must(name.ParseReference(image)).Context()), authn.AuthConfig{})[0]
+		login := append(registry.Logins(secrets, fixture.Must(name.ParseReference(image)).Context()), authn.AuthConfig{})[0]
 		if login.Username != want {
 			t.Errorf("%s: as %q, want %q", image, login.Username, want)
 		}
 	}
-	if none := registry.Logins(nil, must(name.ParseReference("x")).Context()); len(none) > 0 {
+	if none := registry.Logins(nil, fixture.Must(name.ParseReference("x")).Context()); len(none) > 0 {
 		t.Errorf("without secrets: %v", none)
 	}
 }
@@ -92,10 +93,10 @@ func TestImageLookupByDigestIsCachedSeparatelyForEachCredential(t *testing.T) {
 	for _, password := range []string{"expired", "right", "revoked"} {
 		secrets = append(secrets, dockerSecret(`{"auths":{"`+s.host()+`":{"username":"me","password":"`+password+`"}}}`))
 	}
-	r := must(NewRegistry(RegistryConfig{}))
-	must(r.Entrypoint(t.Context(), image, secrets))
+	r := fixture.Must(NewRegistry(RegistryConfig{}))
+	fixture.Must(r.Entrypoint(t.Context(), image, secrets))
 	s.requests.Store(0)
-	if got := must(r.Entrypoint(t.Context(), image, secrets)); got.Pinned != image || len(got.Entrypoint) != 1 || s.requests.Load() != 0 {
+	if got := fixture.Must(r.Entrypoint(t.Context(), image, secrets)); got.Pinned != image || len(got.Entrypoint) != 1 || s.requests.Load() != 0 {
 		t.Errorf("got %+v after %d requests, want a cache hit", got, s.requests.Load())
 	}
 	if _, err := r.Entrypoint(t.Context(), image, secrets[:1]); !errors.Is(err, ErrNoImage) {
@@ -106,12 +107,12 @@ func TestImageLookupByDigestIsCachedSeparatelyForEachCredential(t *testing.T) {
 func TestFailedLookupNamesTheMissingPullSecret(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.password = "secret"
-	c := newCluster(t,
+	w := newWorldWithRun(t,
 		"metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: typo}]}, taskSpec: {steps: [{name: a, image: '"+s.host()+"/private'}]}}")
-	c.rec.deps.Images = must(NewRegistry(RegistryConfig{}))
-	c.reconcile()
-	if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" ||
-		!strings.HasSuffix(got.Message, "pull Secret not found: "+c.server.run.Namespace+"/typo") {
+	w.parts.Images = fixture.Must(NewRegistry(RegistryConfig{}))
+	w.Do("reconcile once")
+	if got := w.run().Succeeded(); got.Reason != "PodCreationFailed" ||
+		!strings.HasSuffix(got.Message, "pull Secret not found: default/typo") {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/test/util/fixture"
 )
 
 // slowRegistry serves a fakeRegistry in memory, with token authentication and blob redirects.
@@ -47,7 +49,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.pushIndex(t, "app:1", []string{"/app"})
 	synctest.Test(t, func(t *testing.T) {
-		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{s, time.Second}})), time.Now()
+		r, start := fixture.Must(NewRegistry(RegistryConfig{Transport: slowRegistry{s, time.Second}})), time.Now()
 		lookUp := func(run types.UID) (Image, error) {
 			return r.Entrypoint(context.WithValue(t.Context(), runUIDContextKey{}, run), "registry.test/app:1", nil)
 		}
@@ -74,7 +76,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 
 func TestHangingLookupTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{delay: time.Hour}})), time.Now()
+		r, start := fixture.Must(NewRegistry(RegistryConfig{Transport: slowRegistry{delay: time.Hour}})), time.Now()
 		err := errLookupPending
 		for errors.Is(err, errLookupPending) {
 			_, err = r.Entrypoint(t.Context(), "registry.test/app:1", nil)

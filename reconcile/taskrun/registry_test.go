@@ -21,6 +21,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	"millrace/test/util/fixture"
 )
 
 // A fakeRegistry is a plain HTTP image registry that counts requests.
@@ -52,25 +54,25 @@ func newFakeRegistry(t *testing.T) *fakeRegistry {
 	return s
 }
 
-func (s *fakeRegistry) host() string { return must(url.Parse(s.URL)).Host }
+func (s *fakeRegistry) host() string { return fixture.Must(url.Parse(s.URL)).Host }
 
 func (s *fakeRegistry) push(t *testing.T, repository string, entrypoint, cmd []string) v1.Hash {
 	t.Helper()
-	image := must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint, Cmd: cmd}))
-	ref := must(name.ParseReference(s.host() + "/" + repository))
+	image := fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint, Cmd: cmd}))
+	ref := fixture.Must(name.ParseReference(s.host() + "/" + repository))
 	if err := remote.Write(ref, image); err != nil {
 		t.Fatal(err)
 	}
-	return must(image.Digest())
+	return fixture.Must(image.Digest())
 }
 
 func (s *fakeRegistry) pushIndex(t *testing.T, repository string, entrypoint []string) {
 	t.Helper()
-	image := must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint}))
+	image := fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint}))
 	index := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{
 		Add: image, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: runtime.GOARCH}},
 	})
-	if err := remote.WriteIndex(must(name.ParseReference(s.host()+"/"+repository)), index); err != nil {
+	if err := remote.WriteIndex(fixture.Must(name.ParseReference(s.host()+"/"+repository)), index); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -78,7 +80,7 @@ func (s *fakeRegistry) pushIndex(t *testing.T, repository string, entrypoint []s
 func TestImageLookupResolvesTheDigestAndCachesTheImageConfig(t *testing.T) {
 	s := newFakeRegistry(t)
 	digest := s.push(t, "team/tool:v1", []string{"/tool"}, []string{"serve"})
-	r := must(NewRegistry(RegistryConfig{}))
+	r := fixture.Must(NewRegistry(RegistryConfig{}))
 	image := s.host() + "/team/tool:v1"
 	got, err := r.Entrypoint(context.Background(), image, nil)
 	if err != nil {
@@ -107,15 +109,15 @@ func TestStepArgsListTheEntrypointForEachArchitectureOfAMultiArchImage(t *testin
 		s, index := newFakeRegistry(t), v1.ImageIndex(empty.Index)
 		for architecture, entrypoint := range map[string]string{runtime.GOARCH: "/native", other: command} {
 			index = mutate.AppendManifests(index, mutate.IndexAddendum{
-				Add:        must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
+				Add:        fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
 				Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
 			})
 		}
-		check(remote.WriteIndex(must(name.ParseReference(s.host()+"/tool")), index))
-		c := newCluster(t, fmt.Sprintf("{metadata: {name: run}, spec: {taskSpec: {steps: [{name: a, image: %q, args: [x]}]}}}", s.host()+"/tool"))
-		c.rec.deps.Images = must(NewRegistry(RegistryConfig{}))
-		c.settle(nil)
-		if got := strings.Join(c.pod().Spec.Containers[0].Args, " "); !strings.HasSuffix(got, "-wait_file_content "+want) {
+		fixture.Check(remote.WriteIndex(fixture.Must(name.ParseReference(s.host()+"/tool")), index))
+		w := newWorldWithRun(t, fmt.Sprintf("metadata: {name: run}\nspec: {taskSpec: {steps: [{name: a, image: %q, args: [x]}]}}", s.host()+"/tool"))
+		w.parts.Images = fixture.Must(NewRegistry(RegistryConfig{}))
+		w.Do("reconcile")
+		if got := strings.Join(w.pod().Spec.Containers[0].Args, " "); !strings.HasSuffix(got, "-wait_file_content "+want) {
 			t.Errorf("arguments: %s, want the end %s", got, want)
 		}
 	}
@@ -125,7 +127,7 @@ func TestImagesOfEveryRegistryAreLookedUpInTheMirror(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.push(t, "library/busybox:latest", nil, []string{"sh"})
 	s.pushIndex(t, "team/multi:v2", []string{"/multi"})
-	r := must(NewRegistry(RegistryConfig{Mirror: s.URL}))
+	r := fixture.Must(NewRegistry(RegistryConfig{Mirror: s.URL}))
 	got, err := r.Entrypoint(context.Background(), "busybox", nil)
 	if err != nil || !slices.Equal(got.Cmd, []string{"sh"}) || got.Pinned != "" {
 		t.Errorf("busybox: %+v %v", got, err)
@@ -140,18 +142,18 @@ func TestRegistryNotFoundAndAuthErrorsArePermanentWhileServerErrorsAreNot(t *tes
 	for status, final := range map[int]bool{404: true, 401: true, 403: true, 429: false, 500: false, 503: false} {
 		s := newFakeRegistry(t)
 		s.status = status
-		_, err := must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
+		_, err := fixture.Must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
 		if err == nil || errors.Is(err, ErrNoImage) != final {
 			t.Errorf("%d: final %v, want %v: %v", status, errors.Is(err, ErrNoImage), final, err)
 		}
 	}
 	s := newFakeRegistry(t)
 	s.Close()
-	_, err := must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
+	_, err := fixture.Must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
 	if err == nil || errors.Is(err, ErrNoImage) {
 		t.Errorf("unreachable registry: got %v, want a transient error", err)
 	}
-	_, err = must(NewRegistry(RegistryConfig{})).Entrypoint(context.Background(), "Not An Image", nil)
+	_, err = fixture.Must(NewRegistry(RegistryConfig{})).Entrypoint(context.Background(), "Not An Image", nil)
 	if !errors.Is(err, ErrNoImage) {
 		t.Errorf("invalid image name: got %v, want ErrNoImage", err)
 	}
@@ -166,7 +168,7 @@ func TestMirrorMustBeAURL(t *testing.T) {
 }
 
 func TestImageCacheStaysWithinItsSizeLimit(t *testing.T) {
-	r := must(NewRegistry(RegistryConfig{}))
+	r := fixture.Must(NewRegistry(RegistryConfig{}))
 	for i := range 2 * maxCachedImages {
 		r.cacheImage(v1.Hash{Hex: fmt.Sprint(i)}, Image{})
 	}
@@ -177,13 +179,14 @@ func TestImageCacheStaysWithinItsSizeLimit(t *testing.T) {
 
 func TestImageLookupFallsBackToAnotherLinuxArchitecture(t *testing.T) {
 	s := newFakeRegistry(t)
-	r := must(NewRegistry(RegistryConfig{}))
+	r := fixture.Must(NewRegistry(RegistryConfig{}))
 	index := v1.ImageIndex(empty.Index)
 	for _, platform := range []string{"unknown/unknown", "linux/s390x", "linux/" + runtime.GOARCH} {
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
-			Add: must(mutate.Config(empty.Image, v1.Config{Cmd: []string{platform}})), Descriptor: v1.Descriptor{Platform: must(v1.ParsePlatform(platform))},
+			Add:        fixture.Must(mutate.Config(empty.Image, v1.Config{Cmd: []string{platform}})),
+			Descriptor: v1.Descriptor{Platform: fixture.Must(v1.ParsePlatform(platform))},
 		})
-		check(remote.WriteIndex(must(name.ParseReference(s.host()+"/tool")), index))
+		fixture.Check(remote.WriteIndex(fixture.Must(name.ParseReference(s.host()+"/tool")), index))
 		got, err := r.Entrypoint(t.Context(), s.host()+"/tool", nil)
 		if linux := strings.HasPrefix(platform, "linux"); linux && !slices.Equal(got.Cmd, []string{platform}) || !linux && !errors.Is(err, ErrNoImage) {
 			t.Errorf("after adding %s: %+v, %v", platform, got, err)

@@ -19,7 +19,9 @@ func startedPod(name string, labels map[string]string, owners ...metav1.OwnerRef
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: labels, OwnerReferences: owners},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-		Status:     corev1.PodStatus{ContainerStatuses: running().ContainerStatuses},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
+			{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+		}},
 	}
 }
 
@@ -148,19 +150,6 @@ type podless struct{ Client }
 
 func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	return nil, apierrors.NewNotFound(corev1.Resource("pods"), key.Name)
-}
-
-func isActive(r runRecord) bool { return r.active != nil }
-
-func isSettled(r runRecord) bool { return r.finished != finishedRun{} }
-
-func (m *runStore) count(match func(runRecord) bool) (n int) {
-	for _, r := range m.records {
-		if match(r) {
-			n++
-		}
-	}
-	return n
 }
 
 // A user changes the pod's owner reference. The pod's labels still identify the run whose step it started.

@@ -86,10 +86,10 @@ reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
-reconcile/taskrun: [crds, crds/defaulting, crds/validation, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
+reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
   reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout,
   reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fakeapi, test/util/verdicts]
+  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/reconciletest, test/util/transcript, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
 reconcile/taskrun/internal/plan: [crds, internal/base/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
@@ -119,6 +119,7 @@ test/faultproxy: []
 test/util/fixture: [crds, reconcile/variables]
 test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/util/race: []
+test/util/reconciletest: [crds, fifo, indexer, reconcile, test/util/transcript, wire]
 test/util/released: []
 test/util/remotes: []
 test/simulation: [crds, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]

@@ -42,6 +42,6 @@
 //	cache resume          Lets the caches catch up.
 //	cache distrust        Tells the reconciler that its caches may be stale, as a write with an unknown outcome does.
 //
-// ERROR is one of already-exists, bad-request, conflict, forbidden, internal, invalid, overloaded, quota, lost-request,
-// lost-response (the server executes the request) and garbled (the response cannot be decoded).
+// ERROR is one of already-exists, bad-request, conflict, forbidden, internal, invalid, overloaded, quota, unauthorized,
+// lost-request, lost-response (the server executes the request) and garbled (the response cannot be decoded).
 package reconciletest

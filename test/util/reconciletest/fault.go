@@ -49,6 +49,8 @@ func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive /
 		return apierrors.NewTooManyRequests("too many requests", 1), true
 	case "quota":
 		return apierrors.NewForbidden(r.Resource, r.Name, errors.New("exceeded quota: "+r.Resource.Resource)), true
+	case "unauthorized":
+		return apierrors.NewUnauthorized("Unauthorized"), true
 	case "lost-request", "lost-response":
 		return errLost, true
 	default:

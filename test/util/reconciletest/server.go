@@ -1,6 +1,7 @@
 package reconciletest
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,7 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Namespace contains every object.
+// Namespace is the only one that the server serves. An object that names another namespace can be found only in a cache.
 const Namespace = metav1.NamespaceDefault
 
 // A Server is an in-memory API server. It checks preconditions, and neither validates nor defaults objects.
@@ -114,7 +115,7 @@ func (s *Server) create(r *Request) ([]byte, error) {
 	s.created++
 	object := decode(r.Body)
 	object.SetKind(r.Kind)
-	object.SetNamespace(Namespace)
+	object.SetNamespace(cmp.Or(object.GetNamespace(), Namespace))
 	object.SetGeneration(1)
 	if object.GetUID() == "" {
 		object.SetUID(types.UID(fmt.Sprintf("uid-%d", s.created)))
@@ -173,6 +174,7 @@ func (s *Server) delete(r *Request, stored []byte) ([]byte, error) {
 		return nil, conflict(r)
 	case len(object.GetFinalizers()) > 0:
 		object.SetDeletionTimestamp(&metav1.Time{Time: time.Now()})
+		object.SetDeletionGracePeriodSeconds(options.GracePeriodSeconds)
 		return s.put(r.Kind, object)
 	}
 	s.Remove(r.Kind, r.Name)
