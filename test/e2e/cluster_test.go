@@ -4,14 +4,17 @@ package e2e
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
+	"crypto/rand"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"millrace/test/util/testcluster"
 )
 
 // A space is a namespace that belongs to one test.
@@ -20,31 +23,33 @@ type space struct {
 	ns string
 }
 
-// newSpace creates a namespace named after the test. Without a cluster it fails instead of skipping, so that a
-// test that did not run cannot look like one that passed.
+// newSpace creates a namespace named after the test. The name has a random suffix, so that a repeated test neither waits
+// for the deletion of its last namespace nor finds that namespace's requests in the audit log.
 func newSpace(t *testing.T) space {
 	t.Helper()
-	return newNamedSpace(t, "e2e-"+strings.ToLower(strings.NewReplacer("_", "-", "/", "-").Replace(t.Name())))
+	name := "e2e-" + strings.ToLower(strings.NewReplacer("_", "-", "/", "-").Replace(t.Name()))
+	return newNamedSpace(t, fmt.Sprintf("%.48s-%s", name, randomName(5)))
 }
 
+func randomName(length int) string { return strings.ToLower(rand.Text()[:length]) }
+
+// newNamedSpace creates a namespace, and deletes it after the test. If the test fails, it logs the runs, pods and events.
 func newNamedSpace(t *testing.T, name string) space {
 	t.Helper()
-	if os.Getenv("KUBECONFIG") == "" {
-		t.Fatal("KUBECONFIG is not set: these tests need a cluster with Millrace (make test brings one up)")
-	}
-	s := space{t, name}
-	if len(s.ns) > 63 {
-		s.ns = strings.TrimRight(s.ns[:63], "-")
-	}
-	s.kubectl("create", "namespace", s.ns)
+	s := space{t, testcluster.FromEnv(t).Namespace(t, metav1.ObjectMeta{Name: name})}
 	t.Cleanup(func() {
 		if t.Failed() {
-			fmt.Println(s.must("get", "taskruns,pods", "-o", "wide"))
-			fmt.Println(s.must("get", "events", "--sort-by=.lastTimestamp"))
+			t.Log("\n" + s.must("get", "taskruns,pods", "-o", "wide"))
+			t.Log("\n" + s.must("get", "events", "--sort-by=.lastTimestamp"))
 		}
-		s.kubectl("delete", "namespace", s.ns, "--wait=false")
 	})
 	return s
+}
+
+// deleteNamespaceAndWait frees a fixed namespace name, so that its test can be repeated.
+func deleteNamespaceAndWait(t *testing.T, name string) {
+	t.Helper()
+	space{t: t}.kubectl("delete", "namespace", name, "--ignore-not-found", "--timeout="+patience.String())
 }
 
 // kubectl runs kubectl without a namespace flag, and fails the test on error.
@@ -72,13 +77,7 @@ func (s space) create(yaml string) {
 func kubectl(stdin string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*patience) // longer than any --timeout that the tests pass to kubectl
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "kubectl", args...)
-	cmd.Stdin = strings.NewReader(stdin)
-	out, err := cmd.Output()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
-		err = fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, exit.Stderr)
-	}
-	return strings.TrimSpace(string(out)), err
+	return new(testcluster.Cluster).Kubectl(ctx, stdin, args...)
 }
 
 // waitForRollout waits for the rollout of the controller's Deployment in the given namespace.
@@ -116,46 +115,65 @@ func (r run) String() string {
 	return fmt.Sprintf("%+v", r.Status)
 }
 
-func (s space) get(name string) run { s.t.Helper(); return s.getRun("taskrun", name) }
-
-func (s space) getRun(kind, name string) (r run) {
-	s.t.Helper()
-	if err := json.Unmarshal([]byte(s.must("get", kind, name, "-o", "json")), &r); err != nil {
-		s.t.Fatal(err)
-	}
-	return r
-}
-
 // patience is the timeout of every wait. It is long enough for a slow, busy machine.
 const patience = 5 * time.Minute
 
-// eventually polls a condition, and fails the test if the condition is still false after five minutes.
+// eventually polls a condition, and fails the test if the condition is still false after five minutes. Most conditions
+// start kubectl, so the pause between two checks grows to a second.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	poll := time.NewTicker(100 * time.Millisecond)
-	defer poll.Stop()
+	pauses := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 1.4, Steps: 7}.DelayFunc()
 	for end := time.After(patience); !is(); {
 		select {
-		case <-poll.C:
+		case <-time.After(pauses()):
 		case <-end:
 			t.Fatalf("timed out after %s waiting for %s", patience, what)
 		}
 	}
 }
 
-// until waits for a TaskRun to satisfy the given predicate, and returns the TaskRun.
-func (s space) until(name, what string, wanted func(run) bool) (last run) {
+// get returns a TaskRun, which must exist.
+func (s space) get(name string) run {
 	s.t.Helper()
-	defer func() {
-		if s.t.Failed() {
-			s.t.Logf("TaskRun %s, last seen: %s", name, last)
+	r, err := s.getRun("taskruns", name)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return r
+}
+
+// getRun reads a run without kubectl, because tests poll runs and each start of kubectl takes 0.1 s of CPU time.
+func (s space) getRun(resource, name string) (run, error) {
+	s.t.Helper()
+	return testcluster.Get[run](context.Background(), testcluster.FromEnv(s.t).Tekton, s.ns, resource, name)
+}
+
+// untilRun waits for a run to exist and to satisfy the predicate, and returns the run.
+func (s space) untilRun(resource, name, what string, wanted func(run) bool) (last run) {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	err := testcluster.Poll(ctx, resource+"/"+name+" to be "+what, func() (done bool, err error) {
+		if last, err = s.getRun(resource, name); apierrors.IsNotFound(err) {
+			return false, nil
 		}
-	}()
-	eventually(s.t, "TaskRun "+name+" to be "+what, func() bool {
-		last = s.get(name)
-		return wanted(last)
+		return err == nil && wanted(last), err
 	})
+	if err != nil {
+		s.t.Fatalf("%v; its last status was %s", err, last)
+	}
 	return last
+}
+
+func (s space) untilPipelineRun(name, reason string) run {
+	s.t.Helper()
+	return s.untilRun("pipelineruns", name, reason, func(r run) bool { return r.reason() == reason })
+}
+
+// until is untilRun for a TaskRun.
+func (s space) until(name, what string, wanted func(run) bool) run {
+	s.t.Helper()
+	return s.untilRun("taskruns", name, what, wanted)
 }
 
 func (s space) untilReason(name, reason string) run {

@@ -43,9 +43,7 @@ func TestResolverAndCredentialPagesWork(t *testing.T) {
 	cli, env := program(t), startPrivateServers(t)
 	t.Run("resolvers", func(t *testing.T) {
 		t.Parallel()
-		t.Cleanup(func() {
-			space{t: t}.kubectl("delete", "namespace", "shared-tasks", "--ignore-not-found", "--wait=false")
-		})
+		t.Cleanup(func() { deleteNamespaceAndWait(t, "shared-tasks") })
 		newPageShell(t, cli, env...).follow("use/resolvers.md")
 	})
 	t.Run("credentials", func(t *testing.T) {

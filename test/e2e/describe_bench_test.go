@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -30,9 +29,7 @@ func BenchmarkDescribe(b *testing.B) {
 		}
 		return out
 	}
-	cli := filepath.Join(b.TempDir(), "millrace")
-	out, err := exec.CommandContext(b.Context(), "go", "build", "-o", cli, "../..").CombinedOutput()
-	must(string(out), err)
+	cli := program(b)
 	must(kubectl("", "create", "namespace", ns))
 	b.Cleanup(func() { must(kubectl("", "delete", "namespace", ns, "--wait=false")) })
 	const step = "{image: busybox, script: 'true'}"

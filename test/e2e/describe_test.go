@@ -74,7 +74,8 @@ var describeNormalisers = []struct{ pattern, replacement string }{
 
 func TestDescribe(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
+	const shownName = "e2e-testdescribe"
+	s := newNamedSpace(t, randomName(len(shownName))) // the name's length decides where lines wrap
 	s.create(describedRuns)
 	cli := program(t)
 	s.must("create", "role", "runs", "--verb=get,list", "--resource=pipelineruns,taskruns,customruns,pods")
@@ -108,7 +109,7 @@ func TestDescribe(t *testing.T) {
 	if hints, selecting := strings.Count(got, "Full log:"), strings.Count(got, flag); selecting != hints {
 		t.Errorf("%d of %d hints have --kubeconfig:\n%s", selecting, hints, got)
 	}
-	got = strings.ReplaceAll(got, flag, "\n")
+	got = strings.NewReplacer(flag, "\n", s.ns, shownName).Replace(got)
 	for _, n := range describeNormalisers {
 		got = regexp.MustCompile(n.pattern).ReplaceAllString(got, n.replacement)
 	}

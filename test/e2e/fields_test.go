@@ -44,12 +44,14 @@ func (s space) expectMiscasedFieldsToApply() {
 }
 
 func TestFieldNamesInRunSpecsAreCaseInsensitive(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.expectMiscasedFieldsToApply()
 	s.wantField("pipelinerun/lax", ".spec.pipelineSpec.tasks[1].runAfter[0]", "test")
 }
 
 func TestMisnamedOrMisplacedWhenExpressionsAreRejected(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	for _, validate := range []string{"--validate=false", "--validate=strict"} {
 		out, err := s.try(s.input("misspelt-guard-lax"), "create", validate, "-f", "-")
@@ -60,6 +62,7 @@ func TestMisnamedOrMisplacedWhenExpressionsAreRejected(t *testing.T) {
 }
 
 func TestHarmlessUnknownFieldsAreDroppedWithAWarning(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	objects := s.input("v1beta1-unknown-field")
 	if out, err := s.try(objects, "create", "--dry-run=server", "-f", "-"); err == nil ||
@@ -78,6 +81,7 @@ func TestHarmlessUnknownFieldsAreDroppedWithAWarning(t *testing.T) {
 }
 
 func TestVolumeClaimTemplateKeepsItsMetadata(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.Replace(s.input("exported-run"), "kubernetes.io/pvc-protection", "example.com/keep", 1))
 	s.untilPipelineRun("r", "Succeeded")
@@ -89,6 +93,7 @@ func TestVolumeClaimTemplateKeepsItsMetadata(t *testing.T) {
 }
 
 func TestEmptyFieldsFromGoClientsDoNotChangeTheSpec(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	for range 2 {
 		if out, err := s.try(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
@@ -154,6 +159,7 @@ func TestRunWithMisspelledFieldFailsEvenIfWebhookIsDown(t *testing.T) {
 }
 
 func TestKubectlExplainDescribesEmbeddedSpecs(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir")
 	if !strings.Contains(out, "WorkingDir is the initial directory.") {

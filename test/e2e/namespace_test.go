@@ -104,9 +104,7 @@ func auditRequests(t *testing.T, user, namespace string) (violations func() []au
 // beyond its Role.
 func TestNamespacedInstallNeedsOnlyARole(t *testing.T) {
 	s := newSpace(t)
-	other := space{t, s.ns + "-not"}
-	s.kubectl("create", "namespace", other.ns)
-	t.Cleanup(func() { s.kubectl("delete", "namespace", other.ns, "--wait=false") })
+	other := newNamedSpace(t, s.ns+"-not")
 	violations := auditRequests(t, "system:serviceaccount:"+s.ns+":millrace-controller", s.ns)
 	s.installNamespaced()
 
@@ -138,7 +136,7 @@ spec:
 `)
 	s.untilReason("reaches-out", "TaskRunResolutionFailed")
 
-	if left := other.get("ours"); len(left.Status.Conditions) > 0 || len(other.pipelineRun("pipe").Status.Conditions) > 0 ||
+	if left := other.get("ours"); len(left.Status.Conditions) > 0 || other.must("get", "pipelinerun/pipe", "-o", "jsonpath={.status.conditions}") != "" ||
 		other.must("get", "pods", "-o", "name") != "" {
 		t.Errorf("the controller reconciled runs in another namespace: %s", left)
 	}

@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,13 +30,12 @@ type pageShell struct {
 func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 	t.Helper()
 	// The name is as long as "default", so that lines wrap and columns align as on the page.
-	s := newNamedSpace(t, "p"+strings.ToLower(rand.Text()[:6]))
+	s := newNamedSpace(t, "p"+randomName(6))
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(kubeconfig, []byte(s.kubectl("config", "view", "--minify", "--flatten")), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s.kubectl("--kubeconfig", kubeconfig, "config", "set-context", "--current", "--namespace", s.ns)
-	s.must("wait", "--for=create", "serviceaccount/default", "--timeout="+patience.String())
 	return pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: append(env, "KUBECONFIG="+kubeconfig), namespace: s.ns}
 }
 

@@ -8,17 +8,6 @@ import (
 	"time"
 )
 
-func (s space) pipelineRun(name string) run { s.t.Helper(); return s.getRun("pipelinerun", name) }
-
-func (s space) untilPipelineRun(name, reason string) (last run) {
-	s.t.Helper()
-	eventually(s.t, "PipelineRun "+name+" to be "+reason, func() bool {
-		last = s.pipelineRun(name)
-		return last.reason() == reason
-	})
-	return last
-}
-
 // The budget is five API calls for the PipelineRun and five for its TaskRun. Events and the status updates for a
 // slow pod start do not count.
 func TestOneStepPipelineRunMakesAtMostTenAPICalls(t *testing.T) {
@@ -96,6 +85,7 @@ func (s space) untilCreated(name string) {
 
 // Cancelling a PipelineRun cancels its TaskRuns. With spec.status CancelledRunFinally, its finally tasks still run.
 func TestCancelledPipelineRunCancelsItsTasks(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	for _, how := range []struct{ name, status, reason, last string }{
 		{"all", "Cancelled", "Cancelled", ""},
@@ -117,6 +107,7 @@ func TestCancelledPipelineRunCancelsItsTasks(t *testing.T) {
 
 // kubectl output and tkn depend on these printer columns, labels and Events.
 func TestPipelineRunHasTektonColumnsLabelsAndEvents(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

@@ -21,6 +21,7 @@ func readYAML(t *testing.T, name string) string {
 }
 
 func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar.setup"), "spec-mesh", s.ns))
 	t.Cleanup(func() { s.kubectl("delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", s.ns) })
@@ -40,6 +41,7 @@ func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
 }
 
 func TestPodWithNoSidecarsAnnotationIsRejectedIfItHasASidecar(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	const step = "{name: step-a, image: busybox}"
 	for spec, rejected := range map[string]bool{
@@ -73,6 +75,7 @@ func TestFeatureFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 }
 
 func TestEvictedPodIsRetried(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(scenario(t, "pod-drained"))
 	names := []string{"graceful", "continues", "plain"}

@@ -21,7 +21,6 @@ type registrySpace struct {
 
 func newRegistrySpace(s space, registry testRegistry) registrySpace {
 	s.must("create", "secret", "docker-registry", "login", "--docker-server="+registry.host, "--docker-username=ci", "--docker-password=canary")
-	s.must("wait", "--for=create", "serviceaccount/default")
 	s.must("patch", "serviceaccount", "default", "-p", `{"secrets": [{"name": "login"}]}`)
 	return registrySpace{s, registry}
 }

@@ -69,6 +69,7 @@ func (s space) completes(object, fields string, want ...string) {
 }
 
 func TestPipelineResolvesFromGitAndBundles(t *testing.T) {
+	t.Parallel()
 	s, host := newSpace(t), remotes.New(t)
 	public, private := serveOnNode(t, host), serveOnNode(t, remotes.RequireLogin("git", "canary", host))
 	gitRef := func(path string) string {

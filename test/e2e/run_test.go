@@ -119,6 +119,7 @@ func TestControllerKill9AfterTaskRunCreationYieldsOnePod(t *testing.T) {
 }
 
 func TestAPodDeletedAfterAStepStartedFailsTheRun(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(threeSteps, "sleep 4", "sleep 300"))
 	r := s.until("three", "running its first step", firstStepRuns)
@@ -130,6 +131,7 @@ func TestAPodDeletedAfterAStepStartedFailsTheRun(t *testing.T) {
 }
 
 func TestPodDeletedBeforeAnyStepIsRecreated(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1
@@ -150,6 +152,7 @@ spec:
 }
 
 func TestCancelledTaskRunTerminatesItsSteps(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(threeSteps, "sleep 4", "sleep 300"))
 	s.until("three", "running its first step", firstStepRuns)
@@ -206,6 +209,7 @@ func TestMetricsShowQueueDepthAndCacheSize(t *testing.T) {
 
 // Scripts are passed to a step as arguments, and Linux limits one argument to 128 KiB.
 func TestScriptCanExceedTheArgumentSizeLimit(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	var script strings.Builder
 	for i := range 6000 {

@@ -5,6 +5,7 @@ package e2e
 import "testing"
 
 func TestStoppedSidecarKeepsItsLogAndExitCode(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

@@ -57,9 +57,7 @@ func TestMetricsCloudEventsPruneAndLintWork(t *testing.T) {
 	policy := []string{"create", "configmap", "tekton-pruner-default-spec", "--from-literal=global-config=enforcedConfigLevel: namespace"}
 	s.must("create", "configmap", "tekton-pruner-namespace-spec",
 		"--from-literal=ns-config={ttlSecondsAfterFinished: 0, taskRuns: [{selector: [{matchLabels: {keep: 'true'}}], ttlSecondsAfterFinished: 86400}]}")
-	preview := space{t, s.ns + "-preview"}
-	s.kubectl("create", "namespace", preview.ns)
-	t.Cleanup(func() { s.kubectl("delete", "namespace", preview.ns, "--wait=false") })
+	preview := newNamedSpace(t, s.ns+"-preview")
 	preview.must(policy...)
 	out, err := millrace(t, cli, "prune", s.ns, "--dry-run", "--namespace", preview.ns)
 	if err != nil || strings.Count(out, "ttlSecondsAfterFinished is 0 in ns-config") != 2 ||

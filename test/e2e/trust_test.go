@@ -9,10 +9,11 @@ import (
 )
 
 func TestSignedResourcesRunAndTamperedOnesFail(t *testing.T) {
+	t.Parallel()
 	const fixtures, library = "../../internal/remote/trust/testdata/", "millrace-signed" // the namespace is fixed, because it is part of the signed data
 	s := newSpace(t)
-	s.kubectl("create", "namespace", library)
-	t.Cleanup(func() { s.kubectl("delete", "namespace", library, "--wait=false") })
+	deleteNamespaceAndWait(t, library)
+	newNamedSpace(t, library)
 	s.kubectl("apply", "-f", fixtures+"cluster-task.yaml", "-f", fixtures+"cluster-pipeline.yaml")
 	s.must("create", "secret", "generic", "key", "--from-file="+fixtures+"ecdsa.pub")
 	const policy = `

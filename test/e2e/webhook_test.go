@@ -31,6 +31,7 @@ const (
 )
 
 func TestAdmissionFillsInDefaults(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	out, err := kubectl(validRun, "-n", s.ns, "create", "-f", "-", "-o", "json")
 	if err != nil {
@@ -51,6 +52,7 @@ func TestAdmissionFillsInDefaults(t *testing.T) {
 }
 
 func TestAdmissionRejectionNamesTheFieldPath(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	out, err := s.try(invalidRun, "create", "-f", "-")
 	if err == nil || !strings.Contains(out, `"wrong" is invalid`) || !strings.Contains(out, "spec.taskSpec.steps[1].args[0]") {
@@ -62,6 +64,7 @@ func TestAdmissionRejectionNamesTheFieldPath(t *testing.T) {
 }
 
 func TestDryRunIsValidatedButNotStored(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	if out, err := s.try(validTask, "create", "--dry-run=server", "-f", "-"); err != nil || !strings.Contains(out, "created (server dry run)") {
 		t.Errorf("valid Task: %v: %s", err, out)
@@ -75,6 +78,7 @@ func TestDryRunIsValidatedButNotStored(t *testing.T) {
 }
 
 func TestKubectlApplyShowsAdmissionWarnings(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	inline := strings.Replace(validTask, "echo hello", "echo $(params.who)", 1)
 	if out, err := s.try(inline, "apply", "-f", "-"); err != nil || !strings.Contains(out, "Warning: ") || !strings.Contains(out, "spec.steps[0].script") {
@@ -83,6 +87,7 @@ func TestKubectlApplyShowsAdmissionWarnings(t *testing.T) {
 }
 
 func TestV1beta1ObjectsAreConvertedAndRun(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`{apiVersion: tekton.dev/v1beta1, kind: Task, metadata: {name: older}, ` +
 		`spec: {steps: [{image: busybox, script: "true", resources: {requests: {cpu: 10m}}}]}}`)
@@ -102,6 +107,7 @@ func TestV1beta1ObjectsAreConvertedAndRun(t *testing.T) {
 }
 
 func TestStartedRunRejectsSpecEditsButAllowsLabelEdits(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.Replace(validRun, `script: "true"`, `script: "sleep 60"`, 1))
 	s.until("fine", "started", firstStepRuns)
@@ -151,6 +157,7 @@ func TestControllerValidatesRunsDuringWebhookOutage(t *testing.T) {
 
 // Status updates and restored backups bypass admission, so the controller cannot trust status.taskSpec.
 func TestInvalidTaskSpecInStatusFailsTheRun(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: forged}, ` +
 		`spec: {status: TaskRunPending, taskSpec: {steps: [{image: busybox, script: "true"}]}}}`)

@@ -3,36 +3,9 @@
 package e2e
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 )
-
-// program builds the millrace binary and returns its path.
-func program(t *testing.T) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "millrace")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", path, "../..").CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v: %s", err, out)
-	}
-	return path
-}
-
-// millrace runs the CLI and returns its stdout. The error includes its stderr.
-func millrace(t *testing.T, path string, args ...string) (string, error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	out, err := exec.CommandContext(ctx, path, args...).Output()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
-		err = fmt.Errorf("millrace %s: %w: %s", strings.Join(args, " "), err, exit.Stderr)
-	}
-	return string(out), err
-}
 
 const oneTaskPipelineRun = `
 apiVersion: tekton.dev/v1
@@ -85,6 +58,7 @@ func TestDebugEndpointsRequireAuthorization(t *testing.T) {
 }
 
 func TestLogsCommandFollowsARunUntilItCompletes(t *testing.T) {
+	t.Parallel()
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

@@ -220,7 +220,8 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, workqueue]
 hack/site: []
-test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes]
+test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes,
+  test/util/testcluster]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
