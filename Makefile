@@ -111,9 +111,6 @@ verify: ### test all: add make lint and the slow suites: race detector, simulati
 	$(MAKE) sim-planted
 	$(MAKE) fuzz
 	$(MAKE) e2e-faults
-	$(MAKE) e2e-nodes
-	$(MAKE) e2e-beside
-	$(MAKE) e2e-lost-nodes
 	$(MAKE) e2e-helm e2e-publish
 	$(MAKE) -C devcluster selftest
 

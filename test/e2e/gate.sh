@@ -7,11 +7,11 @@
 #   ACCEPTANCE_CASES                  more admission cases, as for make acceptance WHAT=validation
 #   PARITY_DIR                        directories with an expected.json, as for make parity
 #   EXTRA=1                           all of make lint, make unit and make parity, and the other end-to-end tests; .ci/run sets it
-#   BESIDE                            make targets to run during the end-to-end tests, which leave the CPU mostly idle
 #   FULL=1                            EXTRA=1 and the slowest suites; make test WHAT=all sets it
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
+. test/e2e/parts.sh
 unset KUBECONFIG # never use the developer's cluster
 export NAME=test PORT=${PORT:-16443} AUDIT=1
 mkdir -p .build
@@ -22,62 +22,59 @@ flock -n 9 || die "make test is already running in this checkout; wait for it to
 [ "$(id -u)" = 0 ] || die "starting a cluster needs root; without root, run make check, make lint or make unit"
 command -v go >/dev/null || die "go is not on the PATH"
 
-report=() name=packages
-# step NAME COMMAND... runs the command and records its duration for the final report.
-step() {
-  local from=$SECONDS
-  name=$1
-  shift
-  title "$name"
-  "$@" 9>&- # a process that outlives this script must not hold its lock
-  report+=("$(printf '%-28s %4ds' "$name" $((SECONDS - from)))")
-}
+# The compiler, the linker, kubectl and the cluster are Go programs, and collecting less garbage saves them CPU time.
+export GOGC=${GOGC:-300} GOMEMLIMIT=${GOMEMLIMIT:-2GiB}
 
 started=no
-declare -A background=() # process group IDs by job name
 clean_up() {
-  local status=$? group
+  local status=$?
   trap - EXIT
   trap '' INT TERM HUP # a second Ctrl-C must not interrupt the cleanup
-  for group in "${background[@]}"; do kill -- "-$group" 2>/dev/null && wait "$group" || true; done
+  stop_lanes
   if [ "$started" = yes ] && [ "${KEEP:-}" != 1 ]; then devcluster/down.sh; fi
-  title "Durations"
-  printf '%s\n' "${report[@]:-no step completed}"
-  case $status in
-    0) title "All steps passed." ;;
-    129 | 130 | 143) title "Interrupted in step: $name" ;;
-    *) title "${red}Failed (exit $status) in step: $name. See above.${plain}" ;;
-  esac
+  report_parts $status
   exit $status
 }
+clear_parts
 trap clean_up EXIT
 
 # cluster BINARIES starts the cluster. BINARIES in the environment overrides the argument.
 cluster() {
   KEEP='' devcluster/down.sh # remove any cluster that an earlier run left
-  started=yes
   BINARIES=${BINARIES:-$1} devcluster/up.sh
-  eval "$(devcluster/env.sh)"
 }
 
 install() {
-  make image PLATFORM="linux/$(go env GOARCH)"
   # The cluster's image server replaces every registry.
   install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000 RESOLVER_ALLOWED_HOSTS=10.99.0.1 RESOLVERS=external
+}
+
+# cluster_with_millrace BINARIES starts the cluster, selects it and installs the image.
+cluster_with_millrace() {
+  started=yes
+  required_part "cluster" cluster "$1"
+  eval "$(devcluster/env.sh)"
+  # This test runs before Millrace is installed, because its webhooks would change the API server's responses.
+  [ -z "${FULL:-}" ] ||
+    part "API conformance" go test -count=1 -timeout 1h -tags e2e -run '^TestRealAPIServerMatchesRecordedResponses$' -v ./test/simulation/conformance
+  required_part "install" install
 }
 
 # alpha succeeds if admission accepts a nested pipeline, which is an alpha feature.
 alpha() { kubectl create --dry-run=server -f test/e2e/testdata/pipeline-in-pipeline.yaml >/dev/null 2>&1; }
 
-examples() {
+alpha_examples() {
   local tries=300
+  trap 'kubectl -n tekton-pipelines patch configmap feature-flags -p "{\"data\":null}"' EXIT
   kubectl -n tekton-pipelines patch configmap feature-flags -p '{"data":{"enable-api-fields":"alpha"}}'
   until alpha; do # wait for the controller to see the change
     [ $((tries -= 1)) -gt 0 ] || die "enable-api-fields=alpha has no effect"
     sleep 1
   done
   make acceptance DIR=test/e2e/testdata
-  kubectl -n tekton-pipelines patch configmap feature-flags -p '{"data":null}'
+}
+
+examples() {
   make acceptance DIR=examples
   [ -z "${ACCEPTANCE_DIR:-}" ] || make acceptance DIR="$ACCEPTANCE_DIR" LIST="${ACCEPTANCE_LIST:-}"
 }
@@ -85,23 +82,6 @@ examples() {
 admission_cases() {
   make acceptance WHAT=validation
   [ -z "${ACCEPTANCE_CASES:-}" ] || make acceptance WHAT=validation CASES="$ACCEPTANCE_CASES"
-}
-
-# start_job NAME NICENESS ARGUMENT... runs make in its own process group, so that clean_up can stop it.
-start_job() {
-  say "running make ${*:3} in the background; its output is in .build/$1.log"
-  set -m
-  env -u NAME -u PORT -u KUBECONFIG nice -n "$2" make "${@:3}" >".build/$1.log" 2>&1 </dev/null 9>&- &
-  background[$1]=$!
-  set +m
-}
-
-await_job() {
-  local status=0
-  wait "${background[$1]}" || status=$?
-  unset "background[$1]"
-  cat ".build/$1.log"
-  return $status
 }
 
 # The SSH server is only unpacked, because installing it would start a system service.
@@ -116,7 +96,8 @@ unpack_sshd() {
   )
 }
 
-e2e() { go test -count=1 -timeout 1h "$@" -tags e2e -v ./test/e2e; }
+# The tests mostly wait for pods, so more of them run at once than the machine has cores.
+e2e() { go test -count=1 -timeout 1h -parallel 6 "$@" -tags e2e -v ./test/e2e; }
 
 # core_e2e runs the tests of pipelines and their main features. It leaves two to .ci/run: the kill -9 test is slow,
 # and the outage test removes the webhook's endpoints, which does not stop Kubernetes 1.34 from calling the webhook.
@@ -126,11 +107,47 @@ core_e2e() {
   e2e -run "^($tests)\$" -skip 'Kill9|WebhookOutage'
 }
 
+# The gate has three lanes, so that the checks without a cluster use the CPU while the other two wait for pods.
+without_cluster() {
+  unset NAME PORT
+  if [ -z "$extra" ]; then
+    part "unit tests" make unit WHAT=quick
+    return
+  fi
+  part "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures
+  part "unit tests" make unit
+  part "RBAC and shard simulations" make rbac sim-shards
+  part "lint" make lint
+}
+
+# The recorded outcomes come last, because they keep the machine busy and leave their namespaces behind.
+on_main_cluster() {
+  part "alpha examples and bad input" alpha_examples
+  part "examples" examples
+  part "admission cases" admission_cases
+  if [ -n "${FULL:-}" ]; then
+    part "end-to-end tests" e2e
+  elif [ -n "$extra" ]; then
+    part "end-to-end tests" e2e -skip OverlaysAreApplied
+  else
+    part "core end-to-end tests" core_e2e
+  fi
+  [ -z "${PARITY_DIR:-}$extra" ] || part "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra" KEEP_NAMESPACES=1
+}
+
+# These suites need other nodes or another installation, so each starts a cluster.
+on_other_clusters() {
+  unset NAME PORT KUBECONFIG KEEP
+  part "three kubelets" make e2e-lost-nodes SHORT="$([ -n "${FULL:-}" ] || echo 1)"
+  part "kwok nodes" make e2e-nodes
+  part "beside Tekton" make e2e-beside
+}
+
 if [ "${1:-}" = e2e ]; then
   [[ $(go test -tags e2e -list "${ONLY%%/*}()" ./test/e2e) == *Test* ]] || die "no test in test/e2e matches ONLY=$ONLY"
-  step "cluster" cluster auto
-  step "image and install" install
-  if [ -n "$ONLY" ]; then step "$ONLY" e2e -run "$ONLY"; else step "core end-to-end tests" core_e2e; fi
+  required_part "image" make_image
+  cluster_with_millrace auto
+  if [ -n "$ONLY" ]; then required_part "end-to-end tests" e2e -run "$ONLY"; else required_part "core end-to-end tests" core_e2e; fi
   exit
 fi
 
@@ -138,31 +155,18 @@ extra=${EXTRA:-}${FULL:-}
 # The git resolver's tests need the first packages. The race detector, the live page's test and the image guide need the others.
 devcluster/install.sh openssh-client libwrap0 git ca-certificates ${extra:+gcc libc6-dev chromium fonts-dejavu-core buildah}
 unpack_sshd
+# The lanes start later, because with an empty build cache they would all compile the same packages.
+required_part "image" make_image
+export IMAGE_IS_BUILT=1
+lane without_cluster
 if [ -n "$extra" ]; then
-  step "unit tests" make unit
-  step "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures
-  # The static checks do not depend on timing, so they run at the lowest priority while the cluster tests wait.
-  start_job lint 19 lint
-  step "cluster" cluster compiled
+  (unpack_registry) # two lanes use it; the subshell keeps DOCKER_REGISTRY from selecting the tests that need three kubelets
+  cluster_with_millrace compiled
+  lane on_other_clusters
 else
-  step "unit tests" make unit WHAT=quick
-  step "cluster" cluster auto
+  cluster_with_millrace auto
 fi
-# This test runs before Millrace is installed, because its webhooks would change the API server's responses.
-[ -z "${FULL:-}" ] ||
-  step "API conformance" go test -count=1 -timeout 1h -tags e2e -run '^TestRealAPIServerMatchesRecordedResponses$' -v ./test/simulation/conformance
-step "image and install" install
-step "examples and bad input" examples
-[ -z "${PARITY_DIR:-}$extra" ] || step "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra"
-step "admission cases" admission_cases
-[ -z "${BESIDE:-}" ] || start_job beside 10 $BESIDE
-if [ -n "${FULL:-}" ]; then
-  step "end-to-end tests" e2e
-elif [ -n "$extra" ]; then
-  step "end-to-end tests" e2e -skip OverlaysAreApplied
-else
-  step "core end-to-end tests" core_e2e
-  report+=("" "Left to .ci/run: golangci-lint, the race detector, other modules, API compatibility, parity, and the slow unit and end-to-end tests.")
-fi
-[ -z "${BESIDE:-}" ] || step "$BESIDE" await_job beside
-[ -z "$extra" ] || step "lint" await_job lint
+lane on_main_cluster
+await_lanes
+[ -n "$extra" ] ||
+  say "left to .ci/run: golangci-lint, the race detector, other modules, API compatibility, parity, and the slow unit and end-to-end tests"

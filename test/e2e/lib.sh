@@ -13,6 +13,9 @@ say() { printf '%s%2d:%02d%s  %s\n' "$dim" $(((SECONDS - t0) / 60)) $(((SECONDS 
 title() { printf '\n%s%s%s\n' "$bold" "$*" "$plain"; }
 die() { printf '%s%s%s\n' "$red" "$*" "$plain" >&2; exit 1; }
 
+# make_image builds .build/image for this machine. The gate builds it once for all its clusters, and sets IMAGE_IS_BUILT.
+make_image() { [ -n "${IMAGE_IS_BUILT:-}" ] || make image PLATFORM="linux/$(go env GOARCH)"; }
+
 # kustomize_image IMAGE prints an entry for a kustomization's images list.
 # The tag follows the last colon, unless that colon introduces the registry's port.
 kustomize_image() {

@@ -14,6 +14,6 @@ kubectl version
 # The cache of a kind that never changes must still reach the current resourceVersion, or watches fail.
 version=$(kubectl create configmap newest -o jsonpath='{.metadata.resourceVersion}')
 kubectl get --raw "/api/v1/limitranges?resourceVersionMatch=NotOlderThan&resourceVersion=$version" >/dev/null
-make image PLATFORM="linux/$(go env GOARCH)"
+make_image
 install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000
 make parity

@@ -8,7 +8,7 @@ unset KUBECONFIG
 export NAME=${NAME:-workers} PORT=${PORT:-7943} NODES=3 AUDIT=0
 [ "$(id -u)" = 0 ] || die "starting a cluster needs root"
 
-make image PLATFORM="linux/$(go env GOARCH)"
+make_image
 if [ "${KEEP:-}" != 1 ]; then
   devcluster/down.sh
   trap devcluster/down.sh EXIT
