@@ -290,17 +290,18 @@ acceptance: ## apply YAML files to the cluster in KUBECONFIG and check the outco
 	$(VARIANT)
 
 acceptance-runs: ### acceptance runs: apply each file of DIR (or those that LIST names) and report whether its runs succeed
-	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel 4 -v ./test/parity -run '^TestFilesEndAsTheyExpect$$' -file-dir "$(DIR)" -file-list "$(LIST)" | grep -v '^=== [RPC]'
+	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel 4 -v ./test/parity -run '^TestFilesEndAsTheyExpect$$' -file-dir "$(DIR)" -file-list "$(LIST)" | grep -v '^=== [RP]'
 
 acceptance-validation: ### acceptance validation: check that the cluster accepts and rejects the objects in CASES as expected
-	@$(GO) test -count=1 -tags e2e -v ./test/parity -run '^TestAdmissionGivesEachCaseItsVerdict$$' $(if $(CASES),-cases "$(CASES)") | grep -v '^=== [RPC]'
+	@$(GO) test -count=1 -tags e2e -v ./test/parity -run '^TestAdmissionGivesEachCaseItsVerdict$$' $(if $(CASES),-cases "$(CASES)") | grep -v '^=== [RP]'
 
 parity: ## compare results, logs and skipped tasks with Tekton's and with earlier releases'
 	$(VARIANT)
 
 parity-recorded: ### parity recorded: compare with the committed outcomes, or those in PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1, PROFILE=alpha)
 	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' \
-		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) | grep -v '^=== [RPC]'
+		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) \
+		$(if $(KEEP_NAMESPACES),-keep-namespaces) | grep -v '^=== [RP]'
 
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh

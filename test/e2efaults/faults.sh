@@ -43,7 +43,7 @@ cluster() {
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
   kubectl apply -k crds | sed 's/^/       /'
-  make image PLATFORM="linux/$(go env GOARCH)"
+  make_image
   image=$(devcluster/load-image.sh .build/image)
 }
 

@@ -44,7 +44,7 @@ play() {
 
 kill_leaders() {
   cluster
-  make image PLATFORM="linux/$(go env GOARCH)"
+  make_image
   OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
   title "Killing leaders while runs are in flight"
   play TestRunsExecuteExactlyOnceAcrossLeaderFailovers
@@ -53,7 +53,7 @@ kill_leaders() {
 # load_image exports IMAGE_TAG, a new tag of localhost/millrace that names this checkout's image in the cluster.
 load_image() {
   eval "$(devcluster/env.sh)"
-  make image PLATFORM="linux/$(go env GOARCH)"
+  make_image
   IMAGE_TAG=$(cksum <.build/image/index.json | cut -d' ' -f1)
   devcluster/load-image.sh .build/image "localhost/millrace:$IMAGE_TAG"
   export IMAGE_TAG DISK=$PWD/devcluster/.state/$NAME/tmp

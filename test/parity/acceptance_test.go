@@ -54,7 +54,7 @@ func checkExpectation(t *testing.T, client cluster, text []byte) {
 	want, err := parseExpectation(string(text))
 	check(t, err)
 	e := newExecutionOf(t, client, text)
-	defer e.deleteNamespace(t)
+	defer e.cleanUp(t)
 	err = e.create(t)
 	if want.refused {
 		if err == nil {

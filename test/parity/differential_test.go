@@ -103,7 +103,7 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 	for i, text := range [][]byte{input.YAML, []byte(inRegistry)} {
 		side := sides[i]
 		executions[i] = newExecutionOf(t, side, text)
-		defer executions[i].deleteNamespace(t)
+		defer executions[i].cleanUp(t)
 		if err := executions[i].create(t); err != nil {
 			notes = append(notes, fmt.Sprintf("%s: %v", side.Kubeconfig, err))
 		}

@@ -32,6 +32,8 @@ import (
 var (
 	timeout = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
 
+	keepNamespaces = flag.Bool("keep-namespaces", false, "delete only runs, pods and PVCs, for a cluster that is about to be removed")
+
 	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
 	defaultNamespace = regexp.MustCompile(`namespace:\s*(default\b|"default"|'default')`)
 	createdLine      = regexp.MustCompile(`(?m)^Created (\w+) \S+/(\S+)$`)
@@ -123,9 +125,20 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	return e
 }
 
-func (e *execution) deleteNamespace(t *testing.T) {
+// cleanUp deletes the namespace. That takes about 80 API requests, which is more than most inputs need to run.
+// With -keep-namespaces, it deletes only the objects that would keep the cluster busy.
+func (e *execution) cleanUp(t *testing.T) {
 	t.Helper()
-	check(t, e.client.DeleteNamespace(t.Context(), e.namespace))
+	if !*keepNamespaces {
+		check(t, e.client.DeleteNamespace(t.Context(), e.namespace))
+		return
+	}
+	for _, resource := range []string{crds.ResourcePipelineRuns, crds.ResourceTaskRuns} {
+		check(t, e.client.Tekton.Delete().Namespace(e.namespace).Resource(resource).Do(t.Context()).Error())
+	}
+	for _, resource := range []string{"pods", "persistentvolumeclaims"} {
+		check(t, e.client.CoreV1().RESTClient().Delete().Namespace(e.namespace).Resource(resource).Do(t.Context()).Error())
+	}
 }
 
 // create creates the file's objects, as kubectl create does. It returns an error if one of them is

@@ -66,7 +66,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 		promised = append(promised, promises[file]...)
 	}
 	e := newExecution(t, client, copies[0])
-	defer e.deleteNamespace(t)
+	defer e.cleanUp(t)
 	if err := e.create(t); err != nil {
 		t.Log(err) // a rejection may be expected, so only log it; the comparison below decides
 	}

@@ -41,7 +41,7 @@ func TestRecordRelease(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			e := newExecution(t, client, file)
-			defer e.deleteNamespace(t)
+			defer e.cleanUp(t)
 			if err := e.create(t); err != nil {
 				t.Log(err)
 			}

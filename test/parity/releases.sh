@@ -12,7 +12,7 @@ root=$PWD
 # install_tree DIR builds and installs the checkout in DIR, and waits until it is the only controller.
 install_tree() (
   cd "$1"
-  make image PLATFORM="linux/$(go env GOARCH)"
+  make_image
   install_millrace "$("$root/devcluster/load-image.sh" "$PWD/.build/image")" REGISTRY_MIRROR=http://10.99.0.1:5000
   until [ "$(kubectl -n tekton-pipelines get pods -o name | wc -l)" = 1 ]; do sleep 1; done
 )

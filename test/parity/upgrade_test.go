@@ -79,7 +79,7 @@ func TestUpgradeBetweenTasks(t *testing.T) {
 	for file, p := range paused {
 		t.Run("resume/"+file, func(t *testing.T) {
 			t.Parallel()
-			defer p.deleteNamespace(t)
+			defer p.cleanUp(t)
 			p.resume(t)
 		})
 	}
