@@ -136,8 +136,9 @@ lint-docs: ### lint docs: check the import rules, and the links, commands and qu
 interfaces: ### lint interfaces: compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
 	$(GO) test -run '^TestReleased' ./internal/cli ./internal/controller/config ./internal/controller/metrics ./internal/controller/prune ./test/lint
 
-# Release 0.2.0 had fields of these two internal types, which no other module could name. The types are now public.
+# Releases had fields of these three internal types, which no other module could name. The types are now public.
 MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
+MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simulation/apiserver\.Server) to \*millrace/test/\1$$,d
 
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
