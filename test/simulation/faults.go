@@ -209,9 +209,6 @@ func updates(r apiserver.Request) bool {
 	return work(r) && (r.Verb == "patch" || r.Verb == "update")
 }
 
-// IsWorkloadWrite reports whether a request writes a run, a pod or a PVC. The simulation can crash the controller at each such write.
-func IsWorkloadWrite(r apiserver.Request) bool { return work(r) }
-
 func work(r apiserver.Request) bool {
 	return r.IsWrite() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns", "customruns"}, r.Resource)
 }
