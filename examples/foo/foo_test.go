@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,9 +13,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 var key = types.NamespacedName{Namespace: "default", Name: "hello"}
@@ -25,7 +24,7 @@ var key = types.NamespacedName{Namespace: "default", Name: "hello"}
 type cluster struct {
 	*testing.T
 
-	server *apiserver.Server
+	server *testserver.Server
 	user   apiserver.Actor
 	writes []string
 }
@@ -35,33 +34,22 @@ func inCluster(t *testing.T, test func(*cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{T: t}
-		c.server = apiserver.New(apiserver.Config{
+		c.server = testserver.Start(t, apiserver.Config{
 			Custom: []*apiserver.Resource{
 				apiserver.Custom(fooVersion().WithResource("foos"), "Foo", func() any { return new(Foo) }),
 				apiserver.Custom(appsv1.SchemeGroupVersion.WithResource("deployments"), "Deployment", func() any { return new(appsv1.Deployment) }),
 				apiserver.Custom(corev1.SchemeGroupVersion.WithResource("services"), "Service", func() any { return new(corev1.Service) }),
 			},
 			OnExchange: func(e apiserver.Exchange) {
-				if e.Actor == "foo" && e.Committed() {
+				if e.Actor != "user" && e.Committed() {
 					c.writes = append(c.writes, strings.TrimSuffix(fmt.Sprintf("%s %s/%s", e.Verb, e.Resource, e.Subresource), "/"))
 				}
 			},
 		})
 		c.user = c.server.Actor("user")
-		ctx, stop := context.WithCancel(t.Context())
-		over := make(chan error, 2)
-		go func() { over <- c.server.Run(ctx) }()
-		transport := &http.Transport{DialContext: c.server.Connect("foo").Dial}
-		go func() { over <- run(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
+		c.server.Go(func(ctx context.Context) error { return run(ctx, c.server.Config()) })
 		c.pass(time.Second)
 		test(c)
-		stop()
-		for range 2 {
-			if err := <-over; err != nil {
-				t.Error(err)
-			}
-		}
-		transport.CloseIdleConnections()
 	})
 }
 
@@ -82,6 +70,14 @@ func (c *cluster) create(resource string, o any) {
 func (c *cluster) patch(resource, subresource, change string) {
 	c.Helper()
 	if _, err := c.user.Patch(resource, subresource, key, change); err != nil {
+		c.Fatal(err)
+	}
+	c.pass(time.Second)
+}
+
+func (c *cluster) remove(resource string) {
+	c.Helper()
+	if _, err := c.user.Delete(resource, key, metav1.DeleteOptions{}); err != nil {
 		c.Fatal(err)
 	}
 	c.pass(time.Second)
@@ -183,10 +179,7 @@ func TestDeletingFooKeepsServiceThatItOwnsButDoesNotControl(t *testing.T) {
 		theirs.OwnerReferences = []metav1.OwnerReference{{APIVersion: fooVersion().String(), Kind: "Foo", Name: key.Name, UID: o.GetUID()}}
 		c.create("services", theirs)
 		c.wrote()
-		if _, err := c.user.Delete("foos", key, metav1.DeleteOptions{}); err != nil {
-			c.Fatal(err)
-		}
-		c.pass(time.Second)
+		c.remove("foos")
 		c.expect("writes", c.wrote(), "delete services, delete deployments, patch foos")
 	})
 }
@@ -205,10 +198,7 @@ func TestDeploymentIsKeptInSyncWithFooSpec(t *testing.T) {
 		c.patch("deployments", "", `{"spec": {"replicas": 7}}`)
 		c.expect("writes", c.wrote(), "patch deployments")
 		// The controller recreates a deleted Deployment.
-		if _, err := c.user.Delete("deployments", key, metav1.DeleteOptions{}); err != nil {
-			c.Fatal(err)
-		}
-		c.pass(time.Second)
+		c.remove("deployments")
 		c.expect("writes", c.wrote(), "create deployments")
 	})
 }
@@ -217,10 +207,7 @@ func TestDeletedFooCleansUpChildren(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		c.wrote()
-		if _, err := c.user.Delete("foos", key, metav1.DeleteOptions{}); err != nil {
-			c.Fatal(err)
-		}
-		c.pass(time.Second)
+		c.remove("foos")
 		c.expect("writes", c.wrote(), "delete services, delete deployments, patch foos")
 		for _, of := range []string{"foos", "deployments", "services"} {
 			if left := c.server.Objects(of); len(left) > 0 {
@@ -240,10 +227,7 @@ func TestFooReportsAnErrorAndKeepsAnExistingServiceThatItDoesNotOwn(t *testing.T
 		if !strings.Contains(is.Message, "services default/hello exists and is not owned by this Foo") {
 			c.Error(is.Message)
 		}
-		if _, err := c.user.Delete("foos", key, metav1.DeleteOptions{}); err != nil {
-			c.Fatal(err)
-		}
-		c.pass(time.Second)
+		c.remove("foos")
 		if _, there := c.server.Object("services", key); !there {
 			c.Error("the controller deleted a Service that it does not own")
 		}

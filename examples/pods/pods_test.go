@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -12,20 +11,16 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 func TestExamplePrintsPodEventsFromWatchToReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := apiserver.New(apiserver.Config{})
-		ctx, stop := context.WithCancel(t.Context())
-		over := make(chan error, 2)
-		go func() { over <- server.Run(ctx) }()
-		transport := &http.Transport{DialContext: server.Connect("pods").Dial}
+		server := testserver.Start(t, apiserver.Config{})
 		var out syncBuffer
-		go func() { over <- run(ctx, &rest.Config{Host: "http://apiserver", Transport: transport, QPS: -1}, &out) }()
+		server.Go(func(ctx context.Context) error { return run(ctx, server.Config(), &out) })
 		synctest.Wait()
 
 		user, key := server.Actor("user"), types.NamespacedName{Namespace: "default", Name: "web"}
@@ -60,13 +55,6 @@ func TestExamplePrintsPodEventsFromWatchToReconcile(t *testing.T) {
 		if t.Failed() {
 			t.Log(out.String())
 		}
-		stop()
-		for range 2 {
-			if err := <-over; err != nil {
-				t.Error(err)
-			}
-		}
-		transport.CloseIdleConnections()
 	})
 }
 

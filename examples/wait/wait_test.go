@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,10 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 )
 
 func customRun(name, kind, duration string) *crds.CustomRun {
@@ -30,12 +29,8 @@ func customRun(name, kind, duration string) *crds.CustomRun {
 // The four CustomRuns cover success, cancellation, an invalid duration and a kind that another controller handles.
 func TestWaitControllerCompletesOnlyItsOwnCustomRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := apiserver.New(apiserver.Config{})
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 2)
-		go func() { done <- server.Run(ctx) }()
-		transport := &http.Transport{DialContext: server.Connect("wait").Dial}
-		go func() { done <- run(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
+		server := testserver.Start(t, apiserver.Config{})
+		server.Go(func(ctx context.Context) error { return run(ctx, server.Config()) })
 
 		user := server.Actor("user")
 		for _, r := range []*crds.CustomRun{
@@ -53,14 +48,6 @@ func TestWaitControllerCompletesOnlyItsOwnCustomRuns(t *testing.T) {
 		}
 		time.Sleep(40 * time.Second)
 		expect(t, user, map[string]string{"waits": "True Waited", "stops": "False CustomRunCancelled", "foreign": "Unknown "})
-
-		stop()
-		for range 2 {
-			if err := <-done; err != nil {
-				t.Error(err)
-			}
-		}
-		transport.CloseIdleConnections()
 	})
 }
 

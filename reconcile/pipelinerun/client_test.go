@@ -1,59 +1,27 @@
 package pipelinerun
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/scheme"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	restclient "k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/test/util/reconciletest"
 )
 
-// endpoint is a fake API server that records each request and returns a fixed response.
-type endpoint struct {
-	status int
-	answer any
-	seen   []string
-}
-
-func (w *endpoint) client(t *testing.T) *APIClient {
-	t.Helper()
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		body := string(must(io.ReadAll(r.Body)))
-		w.seen = append(w.seen, strings.TrimSpace(fmt.Sprintf("%s %s %s %s", r.Method, r.URL.RequestURI(), r.Header.Get("Content-Type"), body)))
-		out.Header().Set("Content-Type", "application/json")
-		out.WriteHeader(w.status)
-		mustSucceed(json.NewEncoder(out).Encode(w.answer))
-	}))
-	t.Cleanup(server.Close)
-	raw := func(version string) restclient.Interface {
-		return must(restclient.RESTClientFor(&restclient.Config{Host: server.URL, APIPath: "/apis", ContentConfig: restclient.ContentConfig{
-			GroupVersion:         &schema.GroupVersion{Group: crds.Group, Version: version},
-			NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
-		}}))
-	}
-	core := must(typedcorev1.NewForConfig(&restclient.Config{Host: server.URL, ContentConfig: restclient.ContentConfig{ContentType: "application/json"}}))
-	return NewAPIClient(raw("v1"), raw("v1beta1"), core)
+func clientOf(w *reconciletest.Stub) *APIClient {
+	return NewAPIClient(reconciletest.TektonClient(w, "v1"), reconciletest.TektonClient(w, "v1beta1"), reconciletest.CoreClient(w))
 }
 
 func TestClientSendsExpectedWriteRequests(t *testing.T) {
-	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
-	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
+	w := &reconciletest.Stub{Answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
+	c, key, ctx := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	meta := metav1.ObjectMeta{Namespace: "ns", Name: "x"}
 	for _, write := range []func() (string, error){
 		func() (string, error) { return c.PatchPipelineRun(ctx, key, []byte(`{"metadata":{}}`)) },
@@ -71,10 +39,10 @@ func TestClientSendsExpectedWriteRequests(t *testing.T) {
 		func() (string, error) { return c.CancelCustomRun(ctx, key, "u1", "41", "why") },
 	} {
 		if version, err := write(); version != "42" || err != nil {
-			t.Errorf("after %s: %q, %v", w.seen[len(w.seen)-1], version, err)
+			t.Errorf("after %s: %q, %v", w.Seen[len(w.Seen)-1], version, err)
 		}
 	}
-	w.answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
+	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
 	if err := c.CreateClaim(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: meta}); err != nil {
 		t.Errorf("claim: %v", err)
 	}
@@ -94,16 +62,16 @@ func TestClientSendsExpectedWriteRequests(t *testing.T) {
 		`POST /api/v1/namespaces/ns/persistentvolumeclaims application/json {"kind":"PersistentVolumeClaim","apiVersion":"v1",` +
 			`"metadata":{"name":"x","namespace":"ns"},"spec":{"resources":{}},"status":{}}`,
 	}
-	if diff := cmp.Diff(want, w.seen); diff != "" {
+	if diff := cmp.Diff(want, w.Seen); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
 
 func TestClientSendsExpectedReadRequests(t *testing.T) {
-	w := &endpoint{status: 200}
-	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
+	w := &reconciletest.Stub{}
+	c, key, ctx := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	is := func(kind string) {
-		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"}}
+		w.Answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"}}
 	}
 	is(crds.KindPipelineRun)
 	run, err := c.GetPipelineRun(ctx, key)
@@ -121,7 +89,7 @@ func TestClientSendsExpectedReadRequests(t *testing.T) {
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		t.Error(err)
 	}
-	list := func(kind string, items ...any) { w.answer = map[string]any{"kind": kind + "List", "items": items} }
+	list := func(kind string, items ...any) { w.Answer = map[string]any{"kind": kind + "List", "items": items} }
 	listed := func(kind string) {
 		list(kind, map[string]any{"kind": kind, "metadata": map[string]any{"name": "child"}})
 	}
@@ -144,15 +112,15 @@ func TestClientSendsExpectedReadRequests(t *testing.T) {
 		"GET /apis/tekton.dev/v1beta1/namespaces/ns/customruns?labelSelector=tekton.dev%2FpipelineRun%3Dx",
 		"GET /apis/tekton.dev/v1/namespaces/ns/pipelineruns?labelSelector=tekton.dev%2FpipelineRun%3Dx",
 	}
-	if diff := cmp.Diff(want, w.seen); diff != "" {
+	if diff := cmp.Diff(want, w.Seen); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	w.status, w.answer = 404,
+	w.Status, w.Answer = 404,
 		metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404}
 	if _, err := c.GetTaskRun(ctx, key); !apierrors.IsNotFound(err) {
 		t.Errorf("a TaskRun that is not there: %v", err)
 	}
-	w.status, w.answer = 200, map[string]any{"kind": crds.KindPipeline, "spec": "text"}
+	w.Status, w.Answer = 200, map[string]any{"kind": crds.KindPipeline, "spec": "text"}
 	var unreadable *call.UnreadableError
 	if _, err := c.GetPipeline(ctx, key); !errors.As(err, &unreadable) {
 		t.Errorf("undecodable Pipeline: got %v, want an UnreadableError", err)
@@ -178,8 +146,8 @@ func TestClientRejectsAResponseOfAnotherKind(t *testing.T) {
 		"a list with a ConfigMap": list("TaskRunList", "ConfigMap"), "a table": list("Table", crds.KindTaskRun),
 		"a list with a text": map[string]any{"kind": "TaskRunList", "items": []any{"text"}},
 	} {
-		w := &endpoint{status: 200, answer: answer}
-		c, key := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}
+		w := &reconciletest.Stub{Answer: answer}
+		c, key := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}
 		var unreadable *call.UnreadableError
 		if run, err := c.GetTaskRun(t.Context(), key); run != nil || err == nil || errors.As(err, &unreadable) {
 			t.Errorf("%s for a TaskRun: %v, %v", name, run, err)

@@ -94,7 +94,7 @@ func reportDecodes[T any](h *harness, kind string, cache *indexer.Indexer) func(
 }
 
 func (h *harness) newReconciler() reconciletest.Reconciler {
-	client := NewAPIClient(h.TektonClient("v1"), h.TektonClient("v1beta1"), h.CoreClient())
+	client := NewAPIClient(reconciletest.TektonClient(h, "v1"), reconciletest.TektonClient(h, "v1beta1"), reconciletest.CoreClient(h))
 	parts := Parts{
 		Caches: h.caches, Client: client, Objects: client, Gate: h.Gate, Recorder: h, Prestart: &h.prestarter,
 		Resolution: resolution.Hooks{Fetch: h.fetch, Verify: h.verify},

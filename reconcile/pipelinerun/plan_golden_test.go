@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -22,21 +21,13 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/test/util/golden"
 )
 
 // Each YAML file holds a PipelineRun, its definitions and a series of events (kind Moment). The golden file records the
 // plans, created objects and status changes after each event. The planner keeps no state between events.
 func TestPlannedActionsMatchGoldenFiles(t *testing.T) {
-	files, err := filepath.Glob("testdata/plans/*.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no test cases in testdata/plans:", err)
-	}
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		t.Run(name, func(t *testing.T) {
-			compareGolden(t, strings.TrimSuffix(file, ".yaml")+".golden", recordPlans(t, file))
-		})
-	}
+	golden.Run(t, "testdata/plans", recordPlans)
 }
 
 // A planMoment describes the events that happen at one point in a golden-file test.

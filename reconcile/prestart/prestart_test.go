@@ -13,13 +13,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/test/util/reconciletest"
 )
 
 // Guarantee 1: a task's pod is prestarted once the preceding task's pod is bound to a node, and is later adopted by its TaskRun.
@@ -321,24 +319,14 @@ func TestEventsOfUnrelatedRunsCauseNoAllocations(t *testing.T) {
 	})
 }
 
-type roundTripper func(*http.Request) (*http.Response, error)
-
-func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
 // Guarantee 3: the UID and resourceVersion preconditions prevent deleting a pod that a TaskRun has just adopted.
 func TestDeleteHasPreconditionsAndNoGracePeriod(t *testing.T) {
-	var got string
-	core := must(typedcorev1.NewForConfig(&rest.Config{
-		Host: "http://api", ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON},
-		Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
-			got = fmt.Sprintf("%s %s %s", r.Method, r.URL.Path, must(io.ReadAll(r.Body)))
-			return &http.Response{StatusCode: http.StatusConflict, Body: http.NoBody}, nil
-		}),
-	}))
-	err := APIClient{core.RESTClient()}.DeletePod(t.Context(), waitingPod("b", func(p *corev1.Pod) { p.ResourceVersion = "7" }))
-	want := `DELETE /api/v1/namespaces/ci/pods/b-pod {"kind":"DeleteOptions","apiVersion":"v1",` +
-		`"gracePeriodSeconds":0,"preconditions":{"uid":"b-pod","resourceVersion":"7"}}` + "\n"
-	if got != want || !apierrors.IsConflict(err) {
+	server := &reconciletest.Stub{Status: http.StatusConflict}
+	client := APIClient{reconciletest.CoreClient(server).RESTClient()}
+	err := client.DeletePod(t.Context(), waitingPod("b", func(p *corev1.Pod) { p.ResourceVersion = "7" }))
+	want := `DELETE /api/v1/namespaces/ci/pods/b-pod application/json {"kind":"DeleteOptions","apiVersion":"v1",` +
+		`"gracePeriodSeconds":0,"preconditions":{"uid":"b-pod","resourceVersion":"7"}}`
+	if got := strings.Join(server.Seen, "\n"); got != want || !apierrors.IsConflict(err) {
 		t.Errorf("got %q and %v, want %q and a Conflict", got, err, want)
 	}
 }

@@ -2,13 +2,7 @@ package taskrun
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,53 +10,28 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/scheme"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/reconcile/call"
 	"millrace/reconcile/taskrun/internal/layout"
-	"millrace/test/util/fixture"
+	"millrace/test/util/reconciletest"
 )
 
-// endpoint is a fake API server that records each request and returns a fixed response.
-type endpoint struct {
-	status int
-	answer any
-	seen   []string
-}
-
-func (w *endpoint) client(t *testing.T) *APIClient {
-	t.Helper()
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		body := string(fixture.Must(io.ReadAll(r.Body)))
-		w.seen = append(w.seen, strings.TrimSpace(fmt.Sprintf("%s %s %s %s", r.Method, r.URL.RequestURI(), r.Header.Get("Content-Type"), body)))
-		out.Header().Set("Content-Type", "application/json")
-		out.WriteHeader(w.status)
-		fixture.Check(json.NewEncoder(out).Encode(w.answer))
-	}))
-	t.Cleanup(server.Close)
-	config := &rest.Config{Host: server.URL, APIPath: "/apis", ContentConfig: rest.ContentConfig{
-		GroupVersion:         &schema.GroupVersion{Group: "tekton.dev", Version: "v1"},
-		NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
-	}}
-	return NewAPIClient(fixture.Must(rest.RESTClientFor(config)),
-		fixture.Must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
+func clientOf(w *reconciletest.Stub) *APIClient {
+	return NewAPIClient(reconciletest.TektonClient(w, "v1"), reconciletest.CoreClient(w))
 }
 
 func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
-	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
-	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
+	w := &reconciletest.Stub{Answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
+	c, key, ctx := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 	if version, err := c.PatchTaskRunStatus(ctx, key, []byte(`{"status":{}}`)); version != "42" || err != nil {
 		t.Errorf("status: %s %v", version, err)
 	}
 	if version, err := c.PatchTaskRun(ctx, key, []byte(`{"metadata":{}}`)); version != "42" || err != nil {
 		t.Errorf("metadata: %s %v", version, err)
 	}
-	w.answer = &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}
+	w.Answer = &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}
 	if version, err := c.DeletePod(ctx, key, "uid-1", ""); version != "42" || err != nil {
 		t.Errorf("delete: %s %v", version, err)
 	}
@@ -78,11 +47,11 @@ func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 	if err := c.CreateClaim(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "c"}}); err != nil {
 		t.Errorf("claim: %v", err)
 	}
-	w.answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
+	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); !exists || err != nil {
 		t.Errorf("the claim is there: %t %v", exists, err)
 	}
-	w.answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
+	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: time.Now()}}}
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); exists || err != nil {
 		t.Errorf("a claim that is being deleted is there: %t %v", exists, err)
@@ -101,8 +70,8 @@ func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 		`GET /api/v1/namespaces/ns/persistentvolumeclaims/c`,
 	}
 	for i := range want {
-		if i >= len(w.seen) || w.seen[i] != want[i] {
-			t.Errorf("request %d:\n got %s\nwant %s", i, w.seen[min(i, len(w.seen)-1)], want[i])
+		if i >= len(w.Seen) || w.Seen[i] != want[i] {
+			t.Errorf("request %d:\n got %s\nwant %s", i, w.Seen[min(i, len(w.Seen)-1)], want[i])
 		}
 	}
 }
@@ -112,9 +81,9 @@ func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 	for _, reason := range []metav1.StatusReason{metav1.StatusReasonNotFound, metav1.StatusReasonConflict} {
 		code := map[metav1.StatusReason]int{metav1.StatusReasonNotFound: 404, metav1.StatusReasonConflict: 409}[reason]
-		w := &endpoint{status: code,
-			answer: metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: reason, Code: int32(code)}}
-		c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
+		w := &reconciletest.Stub{Status: code,
+			Answer: metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: reason, Code: int32(code)}}
+		c, key, ctx := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 		if _, err := c.DeletePod(ctx, key, "uid-1", ""); err != nil {
 			t.Errorf("delete: %v", err)
 		}
@@ -128,12 +97,12 @@ func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 }
 
 func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
-	w := &endpoint{status: 200}
+	w := &reconciletest.Stub{}
 	is := func(kind string) {
-		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"},
+		w.Answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"},
 			"spec": map[string]any{"serviceAccountName": "sa"}}
 	}
-	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
+	c, key, ctx := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 	is(crds.KindTaskRun)
 	if run, err := c.GetTaskRun(ctx, key); err != nil || run.Spec.ServiceAccountName != "sa" || run.ResourceVersion != "7" {
 		t.Errorf("%+v %v", run, err)
@@ -146,7 +115,7 @@ func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
 	if action, err := c.GetStepAction(ctx, key); err != nil || action.Name != "x" {
 		t.Errorf("%+v %v", action, err)
 	}
-	w.answer = "a log"
+	w.Answer = "a log"
 	if log, err := c.ReadLog(ctx, key, "printer", 99); err != nil || string(log) != "\"a log\"\n" {
 		t.Errorf("%q %v", log, err)
 	}
@@ -156,17 +125,17 @@ func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
 		"GET /apis/tekton.dev/v1beta1/namespaces/ns/stepactions/x",
 		"GET /api/v1/namespaces/ns/pods/x/log?container=printer&limitBytes=99",
 	}
-	if diff := cmp.Diff(want, w.seen); diff != "" {
+	if diff := cmp.Diff(want, w.Seen); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	w.status = 404
-	w.answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure",
+	w.Status = 404
+	w.Answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure",
 		Reason: metav1.StatusReasonNotFound, Code: 404, Message: `tasks.tekton.dev "x" not found`}
 	if _, err := c.GetTask(ctx, key); err == nil || err.Error() != `tasks.tekton.dev "x" not found` {
 		t.Errorf("a Task that is not there: %v", err)
 	}
-	w.status = 200
-	w.answer = map[string]any{"kind": crds.KindTask, "spec": "text"}
+	w.Status = 200
+	w.Answer = map[string]any{"kind": crds.KindTask, "spec": "text"}
 	var unreadable *call.UnreadableError
 	if _, err := c.GetTask(ctx, key); err == nil || !errors.As(err, &unreadable) {
 		t.Errorf("undecodable Task: got %v, want an UnreadableError", err)
@@ -176,18 +145,18 @@ func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
 // An Event's time can be in lastTimestamp, eventTime or series.lastObservedTime.
 func TestClientReturnsThePodsLatestWarningEvent(t *testing.T) {
 	at := func(minute int) metav1.Time { return metav1.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
-	w := &endpoint{status: 200, answer: corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
+	w := &reconciletest.Stub{Answer: corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
 		{Reason: "FailedScheduling", Message: "none", LastTimestamp: at(1)},
 		{Reason: "FailedMount", Message: "no volume", EventTime: metav1.NewMicroTime(at(2).Time),
 			Series: &corev1.EventSeries{LastObservedTime: metav1.NewMicroTime(at(9).Time)}},
 		{Reason: "FailedCreatePodSandBox", Message: "no network", EventTime: metav1.NewMicroTime(at(5).Time)},
 	}}}
-	warning, err := w.client(t).Warning(context.Background(), "ns", "uid-1")
+	warning, err := clientOf(w).Warning(context.Background(), "ns", "uid-1")
 	if warning != "FailedMount: no volume" || err != nil {
 		t.Errorf("%q %v", warning, err)
 	}
-	if want := "GET /api/v1/namespaces/ns/events?fieldSelector=involvedObject.uid%3Duid-1%2Ctype%3DWarning"; w.seen[0] != want {
-		t.Errorf("asked %s, want %s", w.seen[0], want)
+	if want := "GET /api/v1/namespaces/ns/events?fieldSelector=involvedObject.uid%3Duid-1%2Ctype%3DWarning"; w.Seen[0] != want {
+		t.Errorf("asked %s, want %s", w.Seen[0], want)
 	}
 }
 

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -24,43 +22,18 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/test/util/fixture"
+	"millrace/test/util/golden"
 	"millrace/test/util/reconciletest"
 )
-
-var update = flag.Bool("update", false, "write the golden files instead of comparing with them")
 
 // Each YAML file holds a TaskRun, its definitions and a series of changes (kind Moment). The golden file records
 // the plan, the API calls with their bodies, and the Kubernetes Events after each change.
 func TestReconcilesMatchGoldenFiles(t *testing.T) {
-	files, err := filepath.Glob("testdata/stories/*.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no test cases in testdata/stories:", err)
-	}
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				compare(t, strings.TrimSuffix(file, ".yaml")+".golden", recordReconciles(t, file))
-			})
-		})
-	}
-}
-
-func compare(t *testing.T, golden, got string) {
-	t.Helper()
-	if *update {
-		if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatalf("%v (go test ./reconcile/taskrun -update writes it)", err)
-	}
-	if diff := gocmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
-		t.Errorf("%s (-want +got):\n%s", golden, diff)
-	}
+	golden.Run(t, "testdata/stories", func(t *testing.T, file string) (recorded string) {
+		t.Helper()
+		synctest.Test(t, func(t *testing.T) { recorded = recordReconciles(t, file) })
+		return recorded
+	})
 }
 
 // A moment describes the changes to the cluster at one point in a golden-file test.

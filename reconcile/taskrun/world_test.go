@@ -76,7 +76,7 @@ func newWorld(t *testing.T) *world {
 	w.Cluster = reconciletest.New(t, crds.KindTaskRun, w.newReconciler)
 	w.Respond, w.Detail = w.respond, describePodWrite
 	w.parts = Parts{
-		Caches: w.newCaches(), Client: NewAPIClient(w.TektonClient("v1"), w.CoreClient()), Gate: w.Gate, Recorder: w.Cluster,
+		Caches: w.newCaches(), Client: NewAPIClient(reconciletest.TektonClient(w, "v1"), reconciletest.CoreClient(w)), Gate: w.Gate, Recorder: w.Cluster,
 		Settings:               w.applySettings,
 		SidecarPolicyInstalled: func() bool { return w.settings.SidecarPolicy },
 		Trace: Trace{

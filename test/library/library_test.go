@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
 
@@ -25,6 +23,7 @@ import (
 	"millrace/indexer"
 	"millrace/reflector"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 	"millrace/transform"
 	"millrace/wire"
 )
@@ -55,17 +54,12 @@ type outcome struct {
 func (i informer) run(t *testing.T) (out outcome) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		server := apiserver.New(apiserver.Config{})
+		server := testserver.Start(t, apiserver.Config{})
 		if !i.noPods {
 			createPod(t, server, "web", map[string]string{annotation: "alice", "other": "x"})
 			createPod(t, server, "db", nil)
 		}
-		transport := &http.Transport{DialContext: server.Connect("test").Dial}
-		defer transport.CloseIdleConnections()
-		client, err := typedcorev1.NewForConfig(&rest.Config{Host: "http://apiserver", Transport: transport, QPS: -1})
-		if err != nil {
-			t.Fatal(err)
-		}
+		client := typedcorev1.NewForConfigOrDie(server.Config())
 		out.store = indexer.New("pods")
 		if i.index != nil {
 			out.index = indexer.AddIndex(out.store, "test", i.index)
@@ -76,7 +70,6 @@ func (i informer) run(t *testing.T) (out outcome) {
 		var log strings.Builder
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log)))))
 		var group errgroup.Group
-		group.Go(func() error { return server.Run(ctx) })
 		group.Go(func() error { return source.Run(ctx) })
 		group.Go(func() error { return out.store.Run(ctx, deltas) })
 		synctest.Wait()
@@ -92,7 +85,7 @@ func (i informer) run(t *testing.T) (out outcome) {
 	return out
 }
 
-func createPod(t *testing.T, server *apiserver.Server, name string, annotations map[string]string) {
+func createPod(t *testing.T, server *testserver.Server, name string, annotations map[string]string) {
 	t.Helper()
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Annotations: annotations}}
 	pod.Spec.Containers = []corev1.Container{{Name: "main", Image: "busybox"}}

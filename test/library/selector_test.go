@@ -3,19 +3,16 @@ package library_test
 import (
 	"context"
 	"encoding/json"
-	"net/http"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/klog/v2"
 
 	"millrace/fifo"
 	"millrace/handler"
@@ -24,6 +21,7 @@ import (
 	"millrace/reconcile/call"
 	"millrace/reflector"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 	"millrace/workqueue"
 )
 
@@ -34,7 +32,7 @@ var webKey = types.NamespacedName{Namespace: "default", Name: "web"}
 
 // selectorController is a ConfigMap controller, wired as in docs/learn/library.md.
 type selectorController struct {
-	server *apiserver.Server
+	server *testserver.Server
 	client rest.Interface
 	cache  *indexer.Indexer
 	gate   *reconcile.Gate
@@ -45,16 +43,12 @@ type selectorController struct {
 // receives is nil if it is not cached.
 func startSelectorController(t *testing.T, selector string, fn func(context.Context, *selectorController, *corev1.ConfigMap) error) *selectorController {
 	t.Helper()
-	server := apiserver.New(apiserver.Config{})
+	server := testserver.Start(t, apiserver.Config{})
 	meta := metav1.ObjectMeta{Namespace: webKey.Namespace, Name: webKey.Name, Labels: map[string]string{managed: "true"}}
 	if _, err := server.Actor("user").Create("configmaps", &corev1.ConfigMap{ObjectMeta: meta}); err != nil {
 		t.Fatal(err)
 	}
-	transport := &http.Transport{DialContext: server.Connect("test").Dial}
-	core, err := typedcorev1.NewForConfig(&rest.Config{Host: "http://apiserver", Transport: transport, QPS: -1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	core := typedcorev1.NewForConfigOrDie(server.Config())
 	c := &selectorController{
 		server: server, client: core.RESTClient(), cache: indexer.New("configmaps"), gate: reconcile.NewGate(),
 		queue: workqueue.New(workqueue.Config[types.NamespacedName]{Name: "test"}),
@@ -76,18 +70,11 @@ func startSelectorController(t *testing.T, selector string, fn func(context.Cont
 		return reconcile.Result{}, nil
 	}, reconcile.PoolConfig{Gate: c.gate, Sources: []reconcile.Source{{Name: "configmaps", Synced: c.cache.Synced()}}})
 
-	ctx := klog.NewContext(t.Context(), klog.Logger{})
-	var group errgroup.Group
-	group.Go(func() error { return server.Run(ctx) })
-	group.Go(func() error { return source.Run(ctx) })
-	group.Go(func() error { return c.cache.Run(ctx, deltas, handler.Enqueue("configmaps", c.queue)) })
-	group.Go(func() error { return pool.Run(ctx) })
-	t.Cleanup(func() {
-		if err := group.Wait(); err != nil {
-			t.Error(err)
-		}
-		transport.CloseIdleConnections()
+	server.Go(source.Run)
+	server.Go(func(ctx context.Context) error {
+		return c.cache.Run(ctx, deltas, handler.Enqueue("configmaps", c.queue))
 	})
+	server.Go(pool.Run)
 	synctest.Wait()
 	return c
 }

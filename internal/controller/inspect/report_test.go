@@ -4,9 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -15,27 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile"
+	"millrace/test/util/golden"
 	"millrace/workqueue"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-func golden(tb testing.TB, name, got string) {
-	tb.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			tb.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	if got != string(want) {
-		tb.Errorf("differs from %s (go test -update writes it):\n%s", path, got)
-	}
-}
 
 func (r *fixture) report(key types.NamespacedName) string {
 	r.t.Helper()
@@ -71,7 +50,7 @@ func TestDebugReportListsWatchEventsAndReconcilesInOrder(t *testing.T) {
 		r.sendEvent("taskruns", "build", 105, 1, "none") // a status update, which keeps the generation
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
-		golden(r.t, "report.txt", r.report(build))
+		golden.Compare(r.t, "testdata/report.txt", r.report(build))
 	})
 }
 

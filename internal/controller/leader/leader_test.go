@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,10 +31,10 @@ func TestMain(m *testing.M) {
 type lease struct {
 	mu             sync.Mutex
 	record         *resourcelock.LeaderElectionRecord
-	down           bool // every update returns an error
-	hang           bool // every update hangs
-	hangOnce       bool // only the next update hangs
-	rejectRenewals bool // renewals fail, but releasing the Lease succeeds
+	down           atomic.Bool // every update returns an error
+	hang           atomic.Bool // every update hangs
+	hangOnce       atomic.Bool // only the next update hangs
+	rejectRenewals atomic.Bool // renewals fail, but releasing the Lease succeeds
 	events         []string
 }
 
@@ -67,8 +68,7 @@ func (h holder) Create(ctx context.Context, r resourcelock.LeaderElectionRecord)
 
 func (h holder) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
 	h.mu.Lock()
-	down, hang := h.down || h.rejectRenewals && r.HolderIdentity != "", h.hang || h.hangOnce
-	h.hangOnce = false
+	down, hang := h.down.Load() || h.rejectRenewals.Load() && r.HolderIdentity != "", h.hangOnce.Swap(false) || h.hang.Load()
 	if !down && !hang {
 		h.record = &r
 	}
@@ -126,8 +126,8 @@ func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 // Work must stop at the renew deadline regardless, or two leaders would overlap.
 func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){
-		"server fails": func(l *lease) { l.down = true },
-		"server hangs": func(l *lease) { l.hang = true },
+		"server fails": func(l *lease) { l.down.Store(true) },
+		"server hangs": func(l *lease) { l.hang.Store(true) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -136,10 +136,8 @@ func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 				var cutAt, lost, ended time.Time
 				work := func(ctx context.Context) error {
 					time.Sleep(time.Minute)
-					l.mu.Lock()
 					cut(l)
 					cutAt = time.Now()
-					l.mu.Unlock()
 					<-ctx.Done()
 					ended = time.Now()
 					return ctx.Err()
@@ -165,9 +163,7 @@ func TestLeaderThatFailsToRenewDoesNotReleaseTheLeaseWhileWorkersRun(t *testing.
 		work := func(ctx context.Context) error {
 			l.note("work begins")
 			time.Sleep(time.Minute)
-			l.mu.Lock()
-			l.rejectRenewals = true
-			l.mu.Unlock()
+			l.rejectRenewals.Store(true)
 			<-ctx.Done()
 			time.Sleep(20 * time.Second)
 			l.note("work ends")
@@ -212,9 +208,7 @@ func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		work := func(ctx context.Context) error {
 			time.Sleep(time.Minute)
-			l.mu.Lock()
-			l.hangOnce = true
-			l.mu.Unlock()
+			l.hangOnce.Store(true)
 			time.AfterFunc(time.Minute, stop)
 			<-ctx.Done()
 			return nil
@@ -232,9 +226,7 @@ func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 		var ended time.Time
 		work := func(ctx context.Context) error {
 			time.Sleep(time.Minute)
-			l.mu.Lock()
-			l.hang = true
-			l.mu.Unlock()
+			l.hang.Store(true)
 			stop()
 			ended = time.Now()
 			return nil

@@ -31,6 +31,7 @@ import (
 type fakeCluster struct {
 	t   *testing.T
 	cfg config.Config
+	all []*replica // every replica so far
 
 	mu      sync.Mutex
 	leases  map[string]*coordinationv1.Lease
@@ -41,6 +42,7 @@ type fakeCluster struct {
 }
 
 // withCluster runs test under synctest's fake clock, with a cluster configured for the given number of shards.
+// Afterwards it shuts down the remaining replicas.
 func withCluster(t *testing.T, shards int, test func(w *fakeCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -51,7 +53,22 @@ func withCluster(t *testing.T, shards int, test func(w *fakeCluster)) {
 			w.weights[shard.Hash(fmt.Sprintf("team-%d", i))] = 1 << 20
 		}
 		test(w)
+		w.leaveAll()
 	})
+}
+
+// leaveAll shuts the replicas down one after another.
+func (w *fakeCluster) leaveAll() {
+	for _, m := range w.all {
+		m.leave()
+	}
+}
+
+// active returns the namespace range of each replica that is working.
+func (w *fakeCluster) active() map[string]shard.Range {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return maps.Clone(w.at)
 }
 
 type replica struct {
@@ -70,6 +87,13 @@ type replica struct {
 
 // join starts a sharded replica whose workers stop without delay.
 func (w *fakeCluster) join(name string) *replica { return w.joinSlow(name, 0) }
+
+func (w *fakeCluster) joinAll(names ...string) (joined []*replica) {
+	for _, name := range names {
+		joined = append(joined, w.join(name))
+	}
+	return joined
+}
 
 func (w *fakeCluster) joinSlow(name string, drain time.Duration) *replica {
 	m, ctx := w.newReplica(name, drain)
@@ -95,7 +119,9 @@ func (w *fakeCluster) joinToLead(name string, drain time.Duration) *replica {
 // newReplica returns an unstarted replica and the context that its stop function cancels.
 func (w *fakeCluster) newReplica(name string, drain time.Duration) (m *replica, ctx context.Context) {
 	ctx, stop := context.WithCancel(w.t.Context())
-	return &replica{fakeCluster: w, name: name, gone: make(chan struct{}), stop: stop, drain: drain}, ctx
+	m = &replica{fakeCluster: w, name: name, gone: make(chan struct{}), stop: stop, drain: drain}
+	w.all = append(w.all, m)
+	return m, ctx
 }
 
 func (m *replica) start(ctx context.Context, lock resourcelock.Interface, work func(context.Context) error) {
@@ -285,18 +311,16 @@ func (l *leaseClient) List(_ context.Context, o metav1.ListOptions) (list *coord
 
 func TestJoiningReplicaGetsANamespaceRange(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
-		a := w.join("a")
+		w.join("a")
 		time.Sleep(10 * time.Second)
 		w.wantActive("a")
-		b := w.join("b")
+		w.join("b")
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b")
-		c, d := w.join("c"), w.join("d")
+		w.joinAll("c", "d")
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b", "c", "d")
-		for _, m := range []*replica{a, b, c, d} {
-			m.leave()
-		}
+		w.leaveAll()
 		w.wantAllReleased()
 	})
 }
@@ -304,10 +328,8 @@ func TestJoiningReplicaGetsANamespaceRange(t *testing.T) {
 // wantIdle checks that no replica is working.
 func (w *fakeCluster) wantIdle() {
 	w.t.Helper()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if len(w.at) > 0 {
-		w.t.Errorf("unexpected active replicas: %v", w.at)
+	if at := w.active(); len(at) > 0 {
+		w.t.Errorf("unexpected active replicas: %v", at)
 	}
 }
 
@@ -329,9 +351,10 @@ func (w *fakeCluster) wantAllReleased() {
 // Guarantee 5: a standby replica inherits the namespace range of a stopped one, without disturbing the other shards.
 func TestStandbyTakesOverTheNamespacesOfAStoppedReplica(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
-		a, b := w.join("a"), w.join("b")
+		a := w.join("a")
+		w.join("b")
 		time.Sleep(time.Minute)
-		c := w.join("c")
+		w.join("c")
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b")
 		before := w.begun["b"]
@@ -341,71 +364,60 @@ func TestStandbyTakesOverTheNamespacesOfAStoppedReplica(t *testing.T) {
 		if w.begun["b"] != before {
 			t.Error("b restarted its work although c only replaced a")
 		}
-		b.leave()
-		c.leave()
 	})
 }
 
 func TestRemainingReplicasTakeOverTheNamespacesOfAStoppedReplica(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
-		a, b, c := w.join("a"), w.join("b"), w.join("c")
+		b := w.joinAll("a", "b", "c")[1]
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b", "c")
 		b.leave()
 		time.Sleep(w.cfg.LeaseDuration + 5*time.Second)
 		w.wantActive("a", "c")
-		a.leave()
-		c.leave()
 	})
 }
 
 func TestNamespacesOfACrashedReplicaAreReassignedAfterItsLeaseExpires(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
-		a, b := w.join("a"), w.join("b")
+		a := w.join("a")
+		w.join("b")
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b")
 		crashed := time.Now()
 		a.crash()
-		for {
+		for at := w.active(); len(at) != 1 || !at["b"].Everything(); at = w.active() {
 			time.Sleep(time.Second)
-			w.mu.Lock()
-			all := w.at["b"].Everything() && len(w.at) == 1
-			w.mu.Unlock()
-			if all {
-				break
-			}
 		}
 		if took := time.Since(crashed); took > 20*time.Second {
 			t.Errorf("it took %v: want 20s at most", took)
 		}
-		<-a.gone
-		b.leave()
 	})
 }
 
 // A restarted container has the same pod name, so it reclaims its Lease and namespace range.
 func TestRestartedReplicaKeepsItsNamespaces(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
-		a, b := w.join("a"), w.join("b")
+		a := w.join("a")
+		w.join("b")
 		time.Sleep(time.Minute)
 		a.crash()
 		<-a.gone
 		before := w.begun["b"]
-		again := w.join("a")
+		w.join("a")
 		time.Sleep(3 * time.Second)
 		w.wantActive("a", "b")
 		if w.begun["b"] != before {
 			t.Error("b restarted its work")
 		}
-		again.leave()
-		b.leave()
 	})
 }
 
 // Guarantee 2: a shard that cannot renew its Lease stops before another replica takes over. markActive detects any overlap.
 func TestPartitionedReplicaStopsBeforeItsNamespacesAreReassigned(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
-		a, b := w.join("a"), w.join("b")
+		a := w.join("a")
+		w.join("b")
 		time.Sleep(time.Minute)
 		a.reachable(false)
 		partitioned := time.Now()
@@ -415,21 +427,18 @@ func TestPartitionedReplicaStopsBeforeItsNamespacesAreReassigned(t *testing.T) {
 		}
 		time.Sleep(w.cfg.LeaseDuration)
 		w.wantActive("b")
-		b.leave()
 	})
 }
 
 func TestNewReplicaTakesOverNamespacesOnlyAfterTheOldOwnersWorkersStop(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
-		a := w.joinSlow("a", 25*time.Second)
+		w.joinSlow("a", 25*time.Second)
 		time.Sleep(10 * time.Second)
-		b := w.join("b")
+		w.join("b")
 		time.Sleep(w.cfg.LeaseDuration + 10*time.Second)
-		w.mu.Lock()
-		if _, begun := w.at["b"]; begun {
+		if _, begun := w.active()["b"]; begun {
 			t.Error("b has begun, and a has not ended")
 		}
-		w.mu.Unlock()
 		time.Sleep(30 * time.Second)
 		w.wantActive("a", "b")
 		// Load figures are missing for namespaces that are moving between shards. The missing figures must not trigger a second rebalance.
@@ -438,23 +447,18 @@ func TestNewReplicaTakesOverNamespacesOnlyAfterTheOldOwnersWorkersStop(t *testin
 		if w.begun["a"] != 2 || w.begun["b"] != 1 {
 			t.Errorf("work started %v times, want twice on a and once on b", w.begun)
 		}
-		a.leave()
-		b.leave()
 	})
 }
 
 // During a rollout that raises the shard count, old replicas must see the Leases of the additional shards.
 func TestOldReplicasDetectNewShardsWhenARolloutRaisesTheShardCount(t *testing.T) {
 	withCluster(t, 1, func(w *fakeCluster) {
-		a := w.join("a")
+		w.join("a")
 		time.Sleep(10 * time.Second)
 		w.cfg.Shards = 8
-		b, c := w.join("b"), w.join("c")
+		w.joinAll("b", "c")
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b", "c")
-		for _, m := range []*replica{a, b, c} {
-			m.leave()
-		}
 	})
 }
 
@@ -465,15 +469,13 @@ func TestShardsRebalanceWhenTheLoadPerNamespaceChanges(t *testing.T) {
 			heavy[shard.Hash(fmt.Sprintf("bench-%03d", i))] = 1 << 20 // Similar names have nearby hashes.
 		}
 		w.weights = shard.Weights{}
-		a, b := w.join("a"), w.join("b")
+		w.joinAll("a", "b")
 		time.Sleep(time.Minute)
 		w.mu.Lock()
 		w.weights = heavy
 		w.mu.Unlock()
 		time.Sleep(time.Minute)
 		w.wantActiveWithin(0.02, "a", "b")
-		a.leave()
-		b.leave()
 	})
 }
 
@@ -484,10 +486,7 @@ func TestShardsStartAfterLastUnshardedLeaderStops(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		standsBy := w.joinToLead("old-2", 0)
 		w.wantActive("old-1")
-		var all []*replica
-		for _, name := range []string{"a", "b", "c", "d"} {
-			all = append(all, w.join(name))
-		}
+		all := w.joinAll("a", "b", "c", "d")
 		time.Sleep(time.Minute)
 		w.wantActive("old-1")
 		for _, m := range all {
@@ -498,10 +497,9 @@ func TestShardsStartAfterLastUnshardedLeaderStops(t *testing.T) {
 		leads.leave()
 		standsBy.leave()
 		time.Sleep(w.cfg.RetryPeriod + w.cfg.RetryPeriod/2) // Allow one poll, plus time to claim a range.
-		if w.mu.Lock(); len(w.at) != 4 {
-			t.Errorf("active ranges are %v, want one for each of the four replicas", w.at)
+		if at := w.active(); len(at) != 4 {
+			t.Errorf("active ranges are %v, want one for each of the four replicas", at)
 		}
-		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
 		w.wantActive("a", "b", "c", "d")
 		for _, m := range all {
@@ -518,7 +516,7 @@ func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		leads := w.joinToLead("old", 0)
 		time.Sleep(10 * time.Second)
-		a, b := w.join("a"), w.join("b")
+		w.joinAll("a", "b")
 		time.Sleep(time.Minute)
 		leads.crash()
 		<-leads.gone
@@ -526,29 +524,26 @@ func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
 		w.wantIdle()
 		time.Sleep(4 * w.cfg.RetryPeriod)
 		w.wantActive("a", "b")
-		a.leave()
-		b.leave()
 	})
 }
 
 // During a rollout that disables sharding, the new leader waits for the sharded replicas. When one of those exits, the rest stop reconciling.
 func TestUnshardedLeaderStartsAfterAllShardsStop(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
-		a, b := w.join("a"), w.joinSlow("b", 20*time.Second)
+		a := w.join("a")
+		w.joinSlow("b", 20*time.Second)
 		time.Sleep(time.Minute)
-		leads := w.joinToLead("new", 0)
+		w.joinToLead("new", 0)
 		time.Sleep(time.Minute)
 		w.wantActive("a", "b")
 		a.leave()
 		time.Sleep(15 * time.Second) // Replica b needs 20s to drain, so it is still active after this sleep.
-		if w.mu.Lock(); len(w.at) != 1 {
-			t.Errorf("active ranges are %v, want only b, which is still draining", w.at)
+		if at := w.active(); len(at) != 1 {
+			t.Errorf("active ranges are %v, want only b, which is still draining", at)
 		}
-		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
 		w.wantActive("new")
-		b.leave()
-		leads.leave()
+		w.leaveAll()
 		w.wantAllReleased()
 	})
 }
@@ -559,12 +554,11 @@ func TestUnshardedLeaderStartsAfterCrashedShardsLeaseExpires(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		a.crash()
 		<-a.gone
-		leads := w.joinToLead("new", 0)
+		w.joinToLead("new", 0)
 		time.Sleep(w.cfg.LeaseDuration - time.Second)
 		w.wantIdle()
 		time.Sleep(3 * time.Second)
 		w.wantActive("new")
-		leads.leave()
 	})
 }
 
@@ -611,12 +605,12 @@ func faultSeeds(all int) (seeds []uint64) {
 func newPCG(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 1)) }
 
 func (w *fakeCluster) injectRandomFaults(rng *rand.Rand, join func(name string, drain time.Duration) *replica) {
-	var all, alive []*replica
+	var alive []*replica
 	for n := range 40 {
 		switch pick := rng.IntN(10); {
 		case pick < 4 && len(alive) < 6:
 			m := join(fmt.Sprint("replica-", n), time.Duration(rng.IntN(8000))*time.Millisecond)
-			all, alive = append(all, m), append(alive, m)
+			alive = append(alive, m)
 		case len(alive) == 0:
 		case pick < 6:
 			at := rng.IntN(len(alive))
@@ -634,14 +628,7 @@ func (w *fakeCluster) injectRandomFaults(rng *rand.Rand, join func(name string, 
 		}
 		time.Sleep(time.Duration(rng.IntN(20000)) * time.Millisecond)
 	}
-	last := []*replica{w.join("x"), w.join("y"), w.join("z")}
-	all = append(all, last...)
+	w.joinAll("x", "y", "z")
 	time.Sleep(3 * time.Minute)
-	w.mu.Lock()
-	among := slices.Sorted(maps.Keys(w.at))
-	w.mu.Unlock()
-	w.wantActive(among...)
-	for _, m := range all {
-		m.leave()
-	}
+	w.wantActive(slices.Sorted(maps.Keys(w.active()))...)
 }

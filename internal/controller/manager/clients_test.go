@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"millrace/internal/controller/settings"
 )
 
 // A service mesh may inject its sidecar before or after the controller container.
@@ -15,8 +17,7 @@ func TestEntrypointImageIsTakenFromControllerContainerNotInjectedSidecars(t *tes
 		"named otherwise": `{"name":"millrace","image":"ours"},{"name":"istio-proxy","image":"theirs"}`,
 	} {
 		pod := reply{http.StatusOK, `{"kind":"Pod","apiVersion":"v1","spec":{"containers":[` + containers + `]}}`}
-		notFound := refused(http.StatusNotFound, "NotFound") // the response to each of the four ConfigMap requests
-		api, start := newStartup(t, &scriptedServer{responses: []http.RoundTripper{notFound, notFound, notFound, notFound, pod}}, "--pod-name=millrace-1")
+		api, start := newStartup(t, respondAfter(len(settings.Names()), pod), "--pod-name=millrace-1")
 		if !start.run(t.Context()) || api.EntrypointImage != "ours" {
 			t.Errorf("%s: startup chose the entrypoint image %q, want ours", name, api.EntrypointImage)
 		}

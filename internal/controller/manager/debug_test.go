@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -61,12 +60,10 @@ func TestDebugServerRunsUntilCancelled(t *testing.T) {
 func TestTokenReviewsAreRateLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var source, refused, shown atomic.Int64
-		server := roundTripper(func(*http.Request) (*http.Response, error) {
+		rejection := reply{http.StatusCreated, `{"kind":"TokenReview","apiVersion":"authentication.k8s.io/v1","status":{"authenticated":false}}`}
+		server := roundTripper(func(r *http.Request) (*http.Response, error) {
 			source.Add(1)
-			return &http.Response{
-				StatusCode: http.StatusCreated, Header: http.Header{"Content-Type": {"application/json"}},
-				Body: io.NopCloser(strings.NewReader(`{"kind":"TokenReview","apiVersion":"authentication.k8s.io/v1","status":{"authenticated":false}}`)),
-			}, nil
+			return rejection.RoundTrip(r)
 		})
 		guarded, err := newDebugGuard(&rest.Config{Host: "https://server", Transport: server, QPS: -1}, "test")
 		must(t, err)

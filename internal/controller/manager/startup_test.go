@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -42,6 +43,11 @@ func (s *scriptedServer) RoundTrip(req *http.Request) (*http.Response, error) {
 	default:
 		return refused(http.StatusNotFound, "NotFound").RoundTrip(req)
 	}
+}
+
+// respondAfter returns a server that answers n requests normally, and then gives the responses.
+func respondAfter(n int, responses ...http.RoundTripper) *scriptedServer {
+	return &scriptedServer{responses: append(slices.Repeat([]http.RoundTripper{&scriptedServer{}}, n), responses...)}
 }
 
 type reply struct {
@@ -90,12 +96,7 @@ func TestStartupRetriesEveryError(t *testing.T) {
 		for nth, question := range append(settings.Names(), "this pod", "the version") {
 			t.Run(trouble+" to "+question, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					server := &scriptedServer{}
-					for range nth { // The requests before the nth succeed.
-						server.responses = append(server.responses, &scriptedServer{})
-					}
-					server.responses = append(server.responses, answer)
-					api, start := newStartup(t, server, "--pod-name=millrace-1")
+					api, start := newStartup(t, respondAfter(nth, answer), "--pod-name=millrace-1")
 					completed := make(chan bool, 1)
 					go func() { completed <- start.run(t.Context()) }()
 					failed := ""
@@ -124,14 +125,8 @@ func TestStartupRetriesEveryError(t *testing.T) {
 // Startup retries only the failed request, with backoff, and does not repeat requests that succeeded.
 func TestStartupBacksOffDuringOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := &scriptedServer{}
 		answered := len(settings.Names()) + 1 // one request per ConfigMap, plus one for the controller's pod
-		for range answered {
-			server.responses = append(server.responses, &scriptedServer{})
-		}
-		for range 1000 {
-			server.responses = append(server.responses, refused(http.StatusInternalServerError, "InternalError"))
-		}
+		server := respondAfter(answered, slices.Repeat([]http.RoundTripper{refused(http.StatusInternalServerError, "InternalError")}, 1000)...)
 		_, start := newStartup(t, server, "--pod-name=millrace-1")
 		ctx, stop := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer stop()
@@ -164,11 +159,7 @@ func TestStartupDetectsOpenShiftByItsAPIGroup(t *testing.T) {
 		"discovery forbidden": {[]http.RoundTripper{refused(http.StatusForbidden, "Forbidden"), found}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			server := &scriptedServer{}
-			for range len(settings.Names()) + 2 { // also the controller's pod and the version
-				server.responses = append(server.responses, &scriptedServer{})
-			}
-			server.responses = append(server.responses, test.responses...)
+			server := respondAfter(len(settings.Names())+2, test.responses...) // after the ConfigMaps, the controller's pod and the version
 			api, start := newStartup(t, server, "--pod-name=millrace-1")
 			if !start.run(t.Context()) || api.OpenShift != test.want || server.asked[len(server.asked)-1] != "/apis/security.openshift.io" {
 				t.Errorf("%s: OpenShift is %t after the requests %q", name, api.OpenShift, server.asked)
@@ -193,7 +184,7 @@ func TestStartupLogsEachFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
-		_, start := newStartup(t, &scriptedServer{responses: []http.RoundTripper{refused(http.StatusForbidden, "Forbidden")}}, "--pod-name=millrace-1")
+		_, start := newStartup(t, respondAfter(0, refused(http.StatusForbidden, "Forbidden")), "--pod-name=millrace-1")
 		if !start.run(ctx) {
 			t.Fatal("startup did not complete")
 		}

@@ -14,11 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/scheme"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/fifo"
@@ -28,6 +24,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
+	"millrace/test/util/reconciletest"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -65,6 +62,8 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Trace: queueTrace})
 		watchQueue(queue)
 		server := &leakyServer{}
+		transport := registry.Transport()(server)
+		client := taskrun.NewAPIClient(reconciletest.TektonClient(transport, crds.Version), reconciletest.CoreClient(transport))
 		gate := reconcile.NewGate()
 		reconciler := taskrun.New(taskrun.Config{EntrypointImage: "entry", Mode: taskrun.ModeImageVolume}, taskrun.Parts{
 			Caches: taskrun.Caches{
@@ -80,7 +79,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 				TaskRuns: runs,
 				Pods:     pods,
 			},
-			Client: clientOver(t, registry.Transport()(server)), Gate: gate, Trace: registry.TaskRuns(metrics.CachedRuns(t, nil)),
+			Client: client, Gate: gate, Trace: registry.TaskRuns(metrics.CachedRuns(t, nil)),
 		})
 		pool := reconcile.NewPool("taskrun", queue, reconciler.Reconcile, reconcile.PoolConfig{Workers: 1, Gate: gate, Trace: registry.Pool("taskrun", 1)})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -116,21 +115,4 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 			}
 		}
 	})
-}
-
-// clientOver returns a TaskRun reconciler client that uses server as its HTTP transport.
-func clientOver(t *testing.T, server http.RoundTripper) taskrun.Client {
-	t.Helper()
-	rc := &rest.Config{Host: "http://server.example", QPS: -1, Transport: server}
-	core, err := typedcorev1.NewForConfig(rc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	rc.APIPath, rc.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: crds.Version}
-	rc.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
-	tekton, err := rest.RESTClientFor(rc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return taskrun.NewAPIClient(tekton, core)
 }

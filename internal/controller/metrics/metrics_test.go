@@ -3,23 +3,17 @@ package metrics
 import (
 	"context"
 	"errors"
-	"flag"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/fifo"
 	"millrace/indexer"
@@ -29,12 +23,12 @@ import (
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
 	"millrace/shard"
+	"millrace/test/util/golden"
+	"millrace/test/util/testserver"
 	"millrace/webhook"
 	"millrace/wire"
 	"millrace/workqueue"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // wired returns a registry for one informer, workqueue and worker pool, with a sample recorded for every metric.
 func wired(t *testing.T) *Registry {
@@ -104,18 +98,13 @@ func watched(t *testing.T) *reflector.Reflector {
 		`"metadata":{"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}}}}
 {"type":"ADDED","object":{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"ci","uid":"u","resourceVersion":"8"}}}
 `
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := testserver.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, events)
 		w.(http.Flusher).Flush()
 		<-r.Context().Done()
 	}))
-	defer server.Close()
-	client, err := rest.UnversionedRESTClientFor(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{
-		GroupVersion: &schema.GroupVersion{Version: "v1"}, NegotiatedSerializer: serializer.NewCodecFactory(runtime.NewScheme()).WithoutConversion()}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	client := typedcorev1.NewForConfigOrDie(server.Config()).RESTClient()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	store := indexer.New("pods")
@@ -169,20 +158,7 @@ func TestNamesAndLabelsMatchGoldenFile(t *testing.T) {
 		}
 	}
 	slices.Sort(series)
-	got := strings.Join(series, "\n") + "\n"
-	golden := filepath.Join("testdata", "series.txt")
-	if *update {
-		if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("series differ from %s (go test -update writes it):\n%s", golden, got)
-	}
+	golden.Compare(t, "testdata/series.txt", strings.Join(series, "\n")+"\n")
 }
 
 func TestMetricsReportTheRecordedValues(t *testing.T) {

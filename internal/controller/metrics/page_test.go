@@ -13,6 +13,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
+
+	"millrace/test/util/golden"
 )
 
 // own returns Millrace's metric families, without the Go runtime and process metrics.
@@ -82,7 +84,7 @@ func TestDocsTableMatchesRegistry(t *testing.T) {
 	if table == want {
 		return
 	}
-	if !*update {
+	if !golden.Updating() {
 		t.Fatalf("the table in %s is out of date; run go test -update", page)
 	}
 	if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {

@@ -2,13 +2,10 @@ package prune
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,14 +15,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
 	"millrace/wire"
 )
 
@@ -180,7 +178,7 @@ type testCluster struct {
 	*testing.T
 
 	ctx    context.Context //nolint:containedctx // the context ends with the test
-	server *apiserver.Server
+	server *testserver.Server
 	pruner *Pruner
 	events *record.FakeRecorder
 }
@@ -188,13 +186,7 @@ type testCluster struct {
 func withCluster(t *testing.T, test func(c *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &testCluster{T: t, server: apiserver.New(apiserver.Config{})}
-		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), klog.Logger{}))
-		var group sync.WaitGroup
-		defer group.Wait()
-		defer stop()
-		group.Go(func() { _ = c.server.Run(ctx) })
-		c.ctx = ctx
+		c := &testCluster{T: t, ctx: klog.NewContext(t.Context(), klog.Logger{}), server: testserver.Start(t, apiserver.Config{PageCap: 7})}
 		c.restart()
 		test(c)
 	})
@@ -208,8 +200,7 @@ func (c *testCluster) must(_ any, err error) {
 }
 
 func (c *testCluster) restart() {
-	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", QPS: -1,
-		Transport: &http.Transport{DialContext: c.server.Connect("pruner").Dial}})
+	client := typedcorev1.NewForConfigOrDie(c.server.Config())
 	c.events = record.NewFakeRecorder(10)
 	c.pruner = &Pruner{Cluster: Cluster{Client: client, SystemNamespace: "tekton-pipelines"}, Recorder: c.events,
 		Trace: Trace{Deleted: func(string) {}, Invalid: func(int) {}}}
@@ -239,16 +230,13 @@ func (c *testCluster) sync() {
 	c.pruner.Caches = nil
 	for _, resource := range []string{"pipelineruns", "taskruns"} {
 		cache := indexer.New(resource)
+		deltas := fifo.New(cache, fifo.Config{})
+		deltas.Begin()
+		deltas.Commit("1")
+		deltas.Close()
+		c.must(nil, cache.Run(c.ctx, deltas)) // an empty list marks the cache as synced
 		for _, o := range c.server.Objects(resource) {
-			var run any
-			if resource == "taskruns" {
-				run = apiserver.As[crds.TaskRun](o)
-			} else {
-				run = apiserver.As[crds.PipelineRun](o)
-			}
-			raw, err := json.Marshal(run)
-			c.must(nil, err)
-			put(c, cache, wire.NewScanner(Facets(resource)...), raw)
+			put(c, cache, wire.NewScanner(Facets(resource)...), o.JSON())
 		}
 		c.pruner.Caches = append(c.pruner.Caches, cache)
 	}
@@ -311,7 +299,7 @@ func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		c.sync()
-		c.pruner.Cluster.Client = eventsForbidden{c.pruner.Cluster.Client}
+		c.server.Forbid("POST .*/events$")
 		for range 2 {
 			if err := c.pruner.pruneOnce(c.ctx, rate.NewLimiter(10, 1)); err == nil || !strings.Contains(err.Error(), "create an Event") {
 				t.Errorf("pruneOnce returned %v, want an error about creating an Event", err)
@@ -322,16 +310,6 @@ func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 			t.Errorf("%d runs are left, want keep and keep-typo", left)
 		}
 	})
-}
-
-type eventsForbidden struct{ typedcorev1.CoreV1Interface }
-
-func (eventsForbidden) Events(string) typedcorev1.EventInterface { return forbiddenEvents{} }
-
-type forbiddenEvents struct{ typedcorev1.EventInterface }
-
-func (forbiddenEvents) Create(context.Context, *corev1.Event, metav1.CreateOptions) (*corev1.Event, error) {
-	return nil, os.ErrPermission
 }
 
 func TestDocumentedSamplePolicyKeepsRunsAnnotatedToBeKept(t *testing.T) {

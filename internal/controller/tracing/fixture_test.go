@@ -131,6 +131,17 @@ func (r *fixture) while(scenario func()) {
 	}
 }
 
+// runBuild is the usual scenario: it delivers one watch event for the TaskRun build, and waits for the given number of reconciles.
+func (r *fixture) runBuild(reconciles int) {
+	r.t.Helper()
+	r.while(func() {
+		r.run(build, "")
+		for range reconciles {
+			r.next()
+		}
+	})
+}
+
 // run delivers a watch event for a new version of a TaskRun with the given annotations.
 func (r *fixture) run(key types.NamespacedName, annotations string) {
 	r.t.Helper()

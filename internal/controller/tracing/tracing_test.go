@@ -40,10 +40,7 @@ func TestAllSpansOfARunShareOneTrace(t *testing.T) {
 		r.ctl.TaskRuns(taskrun.Trace{}).Done(taskrun.Done{Key: key, Task: "compile", Status: "True", Reason: "Succeeded", Duration: time.Hour})
 		return result{}, nil
 	})
-	r.while(func() {
-		r.run(build, "")
-		r.next()
-	})
+	r.runBuild(1)
 	r.wantSpanTree(`taskrun
   deltafifo taskruns
     queue taskrun
@@ -180,11 +177,7 @@ func TestEventDuringAReconcileIsLinkedToTheSpanOfTheNextReconcile(t *testing.T) 
 		}
 		return result{}, nil
 	})
-	r.while(func() {
-		r.run(build, "")
-		r.next()
-		r.next()
-	})
+	r.runBuild(2)
 	runs := r.collector.Named("reconcile taskrun")
 	if len(runs) != 2 || len(runs[0].GetLinks()) != 1 || len(runs[1].GetLinks()) != 1 {
 		t.Errorf("the collector has\n%s", r.collector.Tree())
@@ -201,11 +194,7 @@ func TestSpanOfARetryLinksToTheSpanOfThePreviousReconcile(t *testing.T) {
 		}
 		return result{}, nil
 	})
-	r.while(func() {
-		r.run(build, "")
-		r.next()
-		r.next()
-	})
+	r.runBuild(2)
 	r.wantSpanTree(`deltafifo taskruns
   queue taskrun
     reconcile taskrun ← deltafifo taskruns
@@ -245,11 +234,7 @@ func TestReconcileSpanHasNoLinkToATimerThatHasNotFired(t *testing.T) {
 		}
 		return result{}, nil
 	})
-	r.while(func() {
-		r.run(build, "")
-		r.next()
-		r.next()
-	})
+	r.runBuild(2)
 	if got := len(r.collector.Named("reconcile taskrun")[1].GetLinks()); got != 10 || r.ctl.pendingLinkCount != 0 {
 		t.Errorf("%d links, %d still counted:\n%s", got, r.ctl.pendingLinkCount, r.collector.Tree())
 	}
@@ -269,10 +254,7 @@ func TestSpanLinksSurviveWhenAReconcileIsPostponedForAStaleCache(t *testing.T) {
 			}),
 		})
 		gate.Wrote(build, r.runs, "99")
-		r.while(func() {
-			r.run(build, "")
-			r.next()
-		})
+		r.runBuild(1)
 		r.wantSpanTree("deltafifo taskruns\n  queue taskrun\n    reconcile taskrun ← deltafifo taskruns, deltafifo pods\ndeltafifo pods\n")
 		if got := tracetest.Attribute(r.only("queue taskrun"), "millrace.queue.stale"); got != "1" || r.ctl.pendingLinkCount != 0 {
 			t.Errorf("%s stale waits, %d links still counted", got, r.ctl.pendingLinkCount)
@@ -400,10 +382,7 @@ func TestChildRunsInheritTrace(t *testing.T) {
 			_, err2 := children.CreatePipelineRun(ctx, &crds.PipelineRun{})
 			return result{}, errors.Join(err, err2)
 		})
-		r.while(func() {
-			r.run(build, "")
-			r.next()
-		})
+		r.runBuild(1)
 		want := r.tracer.traceForRun("uid-of-build", parseSpanAnnotation("")).runSpanContext
 		for _, got := range []string{
 			made.taskRun.Annotations["tekton.dev/taskrunSpanContext"],
@@ -423,10 +402,7 @@ func TestRequestsCarryTraceparent(t *testing.T) {
 		r.request(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
 		return result{}, nil
 	})
-	r.while(func() {
-		r.run(build, "")
-		r.next()
-	})
+	r.runBuild(1)
 	s := r.only("POST pods")
 	if got, want := r.seen[0].Get("Traceparent"), fmt.Sprintf("00-%x-%x-01", s.GetTraceId(), s.GetSpanId()); got != want {
 		t.Errorf("the server was given %q, want %q", got, want)

@@ -59,7 +59,7 @@ reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, i
   reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/registryworkspaces, reconcile/internal/shell,
   reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun,
-  reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
+  reconcile/resolution, reconcile/variables, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
@@ -82,14 +82,16 @@ reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/p
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo, reconcile/rerun, reconcile/variables]
 reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
   reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/variables]
-reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
+reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
+  workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
   reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout,
   reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/reconciletest, test/util/transcript, test/util/verdicts]
+  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript,
+  test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
 reconcile/taskrun/internal/plan: [crds, internal/base/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
@@ -116,6 +118,7 @@ test/util/cputime: []
 test/util/filetest: []
 test/faultproxy: []
 test/util/fixture: [crds, reconcile/variables]
+test/util/golden: []
 test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/util/race: []
 test/util/released: []
@@ -169,7 +172,7 @@ internal/base/fastjson: []
 internal/controller/guard: []
 internal/base/hook: []
 internal/base/jsontree: [crds]
-internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, wire, workqueue]
+internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, wire, workqueue]
 internal/controller/leader: [internal/controller/config, reconcile, shard, test/util/race]
 internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/config,
   internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader, internal/controller/metrics,
@@ -179,7 +182,7 @@ internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, hand
 internal/controller/events: [reconcile/call]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/prune, internal/controller/runs,
   internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart, reconcile/taskrun, reflector, shard,
-  test/util/released, webhook, wire, workqueue]
+  test/util/golden, test/util/reconciletest, test/util/released, test/util/testserver, webhook, wire, workqueue]
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins]
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,
@@ -188,7 +191,8 @@ internal/remote/resolver/git: [internal/network/egress]
 internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
-internal/controller/prune: [crds, fifo, indexer, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver, test/util/released, wire]
+internal/controller/prune: [crds, fifo, indexer, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver, test/util/released,
+  test/util/testserver, wire]
 internal/controller/settings: [crds, crds/validation, internal/base/yamlread, internal/controller/config/option, internal/network/plainhttp,
   internal/remote/trust, reconcile/coschedule, reconcile/pipelinerun, reconcile/taskrun, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, reconcile, reconcile/pipelinerun, reconcile/taskrun, reflector,
@@ -213,10 +217,11 @@ examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver
 examples/learn/lab: [test/simulation/apiserver]
 
 # Examples, tests and tools.
-examples/foo: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
-examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, transform, wire, workqueue]
+examples/foo: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
+  workqueue]
+examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 examples/tour: [internal/controller/inspect, test/stagetest, test/util/transcript]
-examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, workqueue]
+examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/testserver, workqueue]
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, workqueue]
 hack/site: []
@@ -224,7 +229,8 @@ test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust
   test/util/testcluster]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
-test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, transform, wire, workqueue]
+test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
+  workqueue]
 test/lint: [crds, test/util/released]
 test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]

@@ -1,11 +1,9 @@
 package reconciletest
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"path"
@@ -15,12 +13,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/scheme"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 )
@@ -55,27 +49,6 @@ func typeOfKind(word string) (reflect.Type, error) {
 	return nil, fmt.Errorf("unknown kind %q", word)
 }
 
-// TektonClient returns a client for a version of the group tekton.dev. It calls the server without a socket.
-func (c *Cluster) TektonClient(version string) *rest.RESTClient {
-	config := c.restConfig()
-	config.APIPath, config.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: version}
-	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
-	client, err := rest.RESTClientFor(config)
-	if err != nil {
-		c.tb.Fatalf("creating a client for %s: %v", config.GroupVersion, err)
-	}
-	return client
-}
-
-// CoreClient is like TektonClient, for the core group.
-func (c *Cluster) CoreClient() *typedcorev1.CoreV1Client {
-	return typedcorev1.NewForConfigOrDie(c.restConfig())
-}
-
-func (c *Cluster) restConfig() *rest.Config {
-	return &rest.Config{Host: "http://api.invalid", Transport: c, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
-}
-
 // RoundTrip implements http.RoundTripper. It records the request, and injects any fault that applies to it.
 func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 	r, err := parseRequest(in)
@@ -97,7 +70,7 @@ func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 	} else if r.Err != nil {
 		return nil, r.Err
 	}
-	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(body))}, nil
+	return jsonResponse(code, body), nil
 }
 
 // parseRequest parses a request for /api/v1/namespaces/default/RESOURCE/NAME/SUBRESOURCE, or a similar path under /apis/GROUP.
@@ -114,10 +87,7 @@ func parseRequest(in *http.Request) (*Request, error) {
 	if groupVersion, ok := strings.CutPrefix(prefix, "/apis/"); ok {
 		r.Resource.Group = path.Dir(groupVersion)
 	}
-	if in.Body != nil {
-		defer in.Body.Close()
-		r.Body, err = io.ReadAll(in.Body)
-	}
+	r.Body, err = readBody(in)
 	if in.Method == http.MethodPost {
 		r.Verb, r.Name = "create", decode(r.Body).GetName()
 	} else if r.Name == "" {

@@ -10,6 +10,7 @@
 package testserver
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"regexp"
@@ -53,6 +54,18 @@ func Start(tb testing.TB, cfg apiserver.Config) *Server {
 	s := &Server{Server: apiserver.New(cfg), tb: tb}
 	s.Model, s.Listener = s.Connect("test"), Serve(tb, s)
 	return s
+}
+
+// Go runs a client of the server, such as a controller, in a goroutine. When the test ends, it cancels the client's context
+// and waits for it to return. An error fails the test.
+func (s *Server) Go(run func(context.Context) error) {
+	done := make(chan error, 1)
+	go func() { done <- run(s.tb.Context()) }()
+	s.tb.Cleanup(func() {
+		if err := <-done; err != nil {
+			s.tb.Errorf("a client of the server returned %v, want nil", err)
+		}
+	})
 }
 
 // ServeHTTP records a request, and passes it to the newest handler that matches it, or else to the model.
