@@ -51,6 +51,7 @@ import (
 )
 
 func (h *harness) addCommands() {
+	h.Topics = append(h.Topics, "decodes", "plans", "done")
 	maps.Copy(h.Commands, map[string]reconciletest.Handler{
 		"complete":    {Run: h.doComplete, Options: []string{"reason"}, TakesInput: true},
 		"start":       {Run: h.doStart},

@@ -1,7 +1,7 @@
 package taskrun
 
-// The transcripts in testdata have the commands that package reconciletest documents, and those below. To add a test,
-// copy a case, change its commands, run "go test ./reconcile/taskrun -run Transcripts -rewrite", and read the diff.
+// The transcripts in testdata/transcripts have the commands that package reconciletest documents, and those below.
+// CONTRIBUTING.md explains how to add one.
 // A transcript has one TaskRun, named "run". "The pod" is the pod of its current attempt.
 //
 //	config                Merges the YAML in the input into the type settings, which includes the reconciler's Config.
@@ -51,6 +51,7 @@ import (
 )
 
 func (w *world) addCommands() {
+	w.Topics = append(w.Topics, "discards", "hooks", "settings", "decodes")
 	maps.Copy(w.Commands, map[string]reconciletest.Handler{
 		"config":    {Run: w.doConfig, TakesInput: true},
 		"pod":       {Run: w.doPod, Options: []string{"phase", "reason", "node", "ago"}, TakesInput: true},
@@ -59,7 +60,7 @@ func (w *world) addCommands() {
 		"prestart":  {Run: w.doPrestart, TakesInput: true},
 		"result":    {Run: w.doResult, Options: []string{"repeat"}, TakesInput: true},
 		"notify":    {Run: w.doNotify},
-		"before":    {Run: w.doBefore, TakesInput: true},
+		"before":    {Run: w.doBefore, TakesInput: true, InputIsCommand: true},
 		"poll":      {Run: w.doPoll, Options: []string{"every", "for"}, Reconciles: true},
 		"pods":      {Run: w.doPods},
 		"memory":    {Run: w.doMemory},

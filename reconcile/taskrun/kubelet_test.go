@@ -26,8 +26,10 @@ func (w *world) doPod(command transcript.Command) error {
 		message := command.Input
 		for clause := range strings.FieldsFuncSeq(strings.Join(command.Words(), " "), func(r rune) bool { return r == ',' }) {
 			status, clauseErr := applyClause(pod, strings.Fields(clause))
-			if err = errors.Join(err, clauseErr); err == nil && status.State.Terminated != nil {
-				exit := status.State.Terminated
+			if err = errors.Join(err, clauseErr); err != nil {
+				return
+			}
+			if exit := status.State.Terminated; exit != nil {
 				exit.Message, exit.FinishedAt = cmp.Or(message, exit.Message), metav1.NewTime(time.Now().Add(-ago))
 				message, ago = "", 0
 			}
@@ -53,13 +55,13 @@ func applyClause(pod *corev1.Pod, words []string) (*corev1.ContainerStatus, erro
 	switch {
 	case len(words) > 1 && words[1] == "waits":
 		status.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: strings.Join(words[2:], " ")}}
-	case len(words) > 1 && words[1] == "runs":
+	case len(words) == 2 && words[1] == "runs", slices.Equal(words[1:], []string{"runs", "ready"}):
 		status.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}
 	case len(words) > 2 && words[1] == "exits":
 		status.State = corev1.ContainerState{}
 		status.State.Terminated, err = exitState(status.Name, started, words[2], words[3:])
 	default:
-		err = fmt.Errorf("cannot parse %q: want CONTAINER waits, CONTAINER runs or CONTAINER exits CODE", words)
+		err = fmt.Errorf("cannot parse %q: want CONTAINER waits, CONTAINER runs [ready] or CONTAINER exits CODE", words)
 	}
 	return status, err
 }

@@ -12,7 +12,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// commands_test.go explains how to add a transcript.
+// CONTRIBUTING.md explains how to add a transcript, and commands_test.go lists the commands.
 func TestTranscripts(t *testing.T) {
 	transcript.Run(t, "testdata/transcripts/*.txt", func(t *testing.T) transcript.Player {
 		t.Helper()

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,7 +28,9 @@ type Handler struct {
 	Run        func(transcript.Command) error
 	Options    []string // the keys that the command accepts as key=value
 	TakesInput bool
-	Reconciles bool // the command calls the reconciler, so injected faults change its output
+	// InputIsCommand allows input that looks like a command, which otherwise means a forgotten "----".
+	InputIsCommand bool
+	Reconciles     bool // the command calls the reconciler, so injected faults change its output
 }
 
 // A Cluster is an API server, its caches, and a reconciler that can be restarted.
@@ -40,6 +40,7 @@ type Cluster struct {
 	Kind     string // of the runs that the reconciler reconciles
 	Gate     Gate
 	Commands map[string]Handler // by verb; a reconciler's tests add their own
+	Topics   []string           // the values of show=TOPIC; a reconciler's tests add their own
 	// Detail, if set, returns what to print after a request, such as the fields that it changes.
 	Detail func(*Request) string
 
@@ -56,7 +57,7 @@ type Cluster struct {
 	// afterReconcile is a hook for PlayWithFaults.
 	afterReconcile func(error)
 
-	topics []string // the optional output that the current command asks for
+	shown  []string // the optional output that the current command asks for
 	output []string
 }
 
@@ -66,6 +67,7 @@ func New(tb testing.TB, kind string, newReconciler func() Reconciler) *Cluster {
 	tb.Helper()
 	c := &Cluster{tb: tb, Kind: kind, newReconciler: newReconciler, Gate: Gate{}, runs: map[string]bool{}, caches: map[string]cache{}}
 	c.objects, c.Respond, c.onEvent = map[string]map[string][]byte{}, c.Serve, c.sendEvent
+	c.Topics = []string{"requests", "events"}
 	c.Commands = map[string]Handler{
 		"apply":     {Run: c.doApply, TakesInput: true},
 		"patch":     {Run: c.doPatch, TakesInput: true},
@@ -87,20 +89,11 @@ func Key(name string) types.NamespacedName {
 
 // Play runs a command and returns its output. It is a transcript.Player.
 func (c *Cluster) Play(command transcript.Command) (string, error) {
-	handler, ok := c.Commands[command.Verb]
-	if !ok {
-		return "", fmt.Errorf("unknown command %q: want one of %s", command.Verb, strings.Join(slices.Sorted(maps.Keys(c.Commands)), ", "))
+	if err := c.checkCommand(command); err != nil {
+		return "", err
 	}
-	if command.Input != "" && !handler.TakesInput {
-		return "", fmt.Errorf("%s takes no input: put a line with ---- after it", command.Verb)
-	}
-	for _, arg := range command.Args {
-		if arg.Value != "" && !slices.Contains(handler.Options, arg.Key) {
-			return "", fmt.Errorf("%s has no option %q: want one of %q", command.Verb, arg.Key, handler.Options)
-		}
-	}
-	c.topics, c.output = command.Values("show"), nil
-	if err := handler.Run(command); err != nil {
+	c.shown, c.output = command.Values("show"), nil
+	if err := c.Commands[command.Verb].Run(command); err != nil {
 		return "", fmt.Errorf("%s: %w", command.Verb, err)
 	}
 	return strings.Join(c.output, ""), nil
@@ -125,7 +118,7 @@ func (c *Cluster) Printf(format string, args ...any) {
 
 // Showf is like Printf, but prints only if the command has the option show=TOPIC.
 func (c *Cluster) Showf(topic, format string, args ...any) {
-	if slices.Contains(c.topics, topic) {
+	if slices.Contains(c.shown, topic) {
 		c.Printf(format, args...)
 	}
 }
@@ -166,8 +159,15 @@ func (c *Cluster) Objects(words []string) (kind string, names []string, err erro
 	return t.Name(), words[1:], nil
 }
 
-// Patch merges YAML or JSON into an object, as another client would.
+// Patch merges YAML or JSON into an object, as another client would. An unknown field or a wrong type is an error.
 func (c *Cluster) Patch(kind, name, patch string) error {
+	if err := checkFields(kind, patch); err != nil {
+		return err
+	}
+	return c.patchUnchecked(kind, name, patch)
+}
+
+func (c *Cluster) patchUnchecked(kind, name, patch string) error {
 	body, err := yaml.YAMLToJSONStrict([]byte(patch))
 	if err == nil {
 		_, err = c.Serve(&Request{Verb: "patch", Kind: kind, Name: name, Body: body})
@@ -189,7 +189,7 @@ func (c *Cluster) doApply(command transcript.Command) error {
 			return err
 		}
 		if !command.Has("unchecked") {
-			if err := yaml.UnmarshalStrict(body, reflect.New(t).Interface()); err != nil {
+			if err := checkFields(t.Name(), document); err != nil {
 				return err
 			}
 		}
@@ -201,9 +201,14 @@ func (c *Cluster) doApply(command transcript.Command) error {
 }
 
 func (c *Cluster) doPatch(command transcript.Command) error {
-	kind, names, err := c.Objects(command.Words())
+	words, unchecked := cutUnchecked(command)
+	patch := c.Patch
+	if unchecked {
+		patch = c.patchUnchecked
+	}
+	kind, names, err := c.Objects(words)
 	for _, name := range names {
-		err = errors.Join(err, c.Patch(kind, name, command.Input))
+		err = errors.Join(err, patch(kind, name, command.Input))
 	}
 	return err
 }

@@ -4,10 +4,12 @@
 //
 // KIND is a kind in lower case, such as taskrun. Every object is in the namespace "default".
 //
+// In apply, patch and get, a field that the kind does not have is an error, and so is a value of the wrong type.
+// To use one on purpose, end the command with the word "unchecked".
+//
 // # Acting as a user or another controller
 //
-//	apply [unchecked]     Creates the objects in the input: YAML documents, separated by "---". They need no apiVersion.
-//	                      An unknown field or a wrong type is an error, unless the command says "unchecked".
+//	apply                 Creates the objects in the input: YAML documents, separated by "---". They need no apiVersion.
 //	patch KIND NAME...    Merges the YAML in the input into the objects. null removes a field.
 //	delete KIND NAME...   Removes the objects at once.
 //	advance DURATION      Moves the clock, which starts at 2000-01-01T00:00:00Z.

@@ -19,12 +19,17 @@ func (c *Cluster) doGet(command transcript.Command) error {
 	if err != nil {
 		return err
 	}
-	words := command.Words()[1:]
+	words, unchecked := cutUnchecked(command)
 	firstPath := slices.IndexFunc(words, func(word string) bool { return strings.HasPrefix(word, ".") })
 	if firstPath < 0 {
 		firstPath = len(words)
 	}
-	names, paths := words[:firstPath], words[firstPath:]
+	names, paths := words[1:firstPath], words[firstPath:]
+	for _, path := range paths {
+		if err := checkPath(t, pathSegment.FindAllString(path, -1)); err != nil && !unchecked {
+			return err
+		}
+	}
 	oneName := len(names) == 1
 	if len(names) == 0 {
 		if names = c.Names(t.Name()); len(names) == 0 {

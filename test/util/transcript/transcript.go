@@ -2,7 +2,7 @@
 //
 //	# A comment says what the next commands show.
 //	verb word key=value key=(one,two)
-//	Optional lines of input.
+//	Optional lines of input, none of them blank.
 //	----
 //	The expected output, up to the next blank line.
 //
@@ -13,6 +13,7 @@
 package transcript
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -65,6 +66,13 @@ func Read(t *testing.T, pattern string) []*File {
 
 func readFile(t *testing.T, path string) *File {
 	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := checkLayout(string(text)); err != nil {
+		t.Fatalf("%s:%v", path, err)
+	}
 	f := &File{path: path, Name: strings.TrimSuffix(path[strings.Index(path, "/")+1:], filepath.Ext(path))}
 	var shared []*Step
 	datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string {
@@ -87,8 +95,12 @@ func readFile(t *testing.T, path string) *File {
 }
 
 // Run plays each file that matches a glob pattern as a subtest. It calls start at the beginning of each case.
+// It fails if the directory testdata has a transcript that does not match.
 func Run(t *testing.T, pattern string, start func(*testing.T) Player) {
 	t.Helper()
+	if err := checkNoStrays(os.DirFS("."), pattern); err != nil {
+		t.Fatal(err)
+	}
 	for _, f := range Read(t, pattern) {
 		t.Run(f.Name, func(t *testing.T) {
 			for _, c := range f.Cases {
@@ -102,7 +114,7 @@ func Run(t *testing.T, pattern string, start func(*testing.T) Player) {
 					t.Run(c.Name, play)
 				}
 			}
-			if f.rewrite {
+			if f.rewrite && !t.Failed() {
 				f.write(t)
 			}
 		})
