@@ -184,7 +184,8 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 	return err == nil
 }
 
-// damageClaim modifies a PVC that a run still owns, and reports whether it did. The run's outcome may change only if the PVC will be collected.
+// damageClaim modifies a PVC that a run still owns, and reports whether it did. collected is true if the change makes the garbage collector delete
+// the PVC. Only then may the run's outcome change.
 func (e episode) damageClaim(collected bool, change func(*corev1.PersistentVolumeClaim)) bool {
 	claim, ok := e.Server.Object("persistentvolumeclaims", e.trigger.Key)
 	if !ok || metav1.GetControllerOf(claim) == nil {

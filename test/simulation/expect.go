@@ -52,7 +52,7 @@ const expectAnnotation = "simulation/expect"
 func expectation(o *apiserver.Object) (x Expect) {
 	_ = json.Unmarshal([]byte(o.GetAnnotations()[expectAnnotation]), &x)
 	if o.GetAnnotations()[crds.AnnotationWorkspaceRepository] != "" {
-		x.Claims = 0 // the registry replaces them
+		x.Claims = 0 // the run's workspaces go through a registry, so it gets no PVCs
 	}
 	return x
 }

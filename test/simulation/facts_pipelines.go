@@ -83,8 +83,8 @@ func (r *Run) root() *Run {
 	return r
 }
 
-// ignoredBy reports whether the onError of the run's task in the given PipelineRun applies to the run's failure.
-// It never applies to a failure to move workspace files.
+// ignoredBy reports whether the PipelineRun p ignores a failure of its child r, because r's task has onError: continue. A failure to transfer
+// workspace files is never ignored.
 func (r *Run) ignoredBy(p *Run) bool {
 	t, _ := taskNamed(p.spec(), r.task)
 	return t.OnError == crds.PipelineTaskContinue && !crds.IsWorkspaceFailure(r.final.Reason)

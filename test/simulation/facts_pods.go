@@ -30,7 +30,7 @@ type Pod struct {
 
 	commands    []kubelet.StepStart  // the commands that its steps have started
 	started     bool                 // the kubelet has reported the start of the first step
-	deliveredTo map[string]time.Time // when each controller process first received a watch event that shows this start
+	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
 	inStatus    bool                 // the run's status records the start of a step
 
 	// A prestarted pod was created before its TaskRun. It waits until the TaskRun adopts it by becoming its owner.
@@ -57,8 +57,8 @@ func (p *Pod) live() bool {
 // waiting reports whether the pod exists and no TaskRun has adopted it yet.
 func (p *Pod) waiting() bool { return !p.deleted && p.last.Labels[crds.LabelWaiting] != "" }
 
-// startKnownTo reports whether a watch event or the TaskRun's status has shown the sender of a request that the pod's first step started.
-// An event that arrives after the process has sent its request is too late.
+// startKnownTo reports whether the process that sent request e could have known that the pod's first step had started. It could if the TaskRun's
+// status shows the start, or if a watch event delivered the start before the process sent e.
 func (p *Pod) startKnownTo(e apiserver.Exchange) bool {
 	at, delivered := p.deliveredTo[e.Actor]
 	return p.started && (delivered && !at.After(e.Sent) || p.inStatus)
@@ -100,7 +100,8 @@ func (f *Facts) addPod(o *apiserver.Object) {
 	f.pods, f.podsByUID[o.GetUID()] = append(f.pods, pod), pod
 }
 
-// seePodDeletion counts a waiting pod that the controller deletes as replaced if its TaskRun still needs a pod, and otherwise as discarded.
+// seePodDeletion records who deleted a pod. If the controller deletes a prestarted pod that is still waiting, the pod counts as "replaced" if its
+// TaskRun still needs a pod, and otherwise as "discarded".
 func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
 	needsIt := func(c *Run) bool { return !c.hasEnded() && podName(c.Key.Name, 0) == pod.key.Name }
 	switch {

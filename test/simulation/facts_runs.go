@@ -32,7 +32,7 @@ type Run struct {
 	created   time.Time
 	cancelled time.Time // when the controller cancelled it, or zero
 	ended     time.Time // when it completed or was deleted, or zero
-	final     runState  // its state at that time; zero if it was deleted first
+	final     runState  // its state when it completed; zero if it was deleted first
 
 	parent *Run   // the PipelineRun that created it, or nil
 	task   string // its pipeline task, as labelled at creation, because faults may remove labels

@@ -7,7 +7,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// visibility records what the controller processes could know about a run. The invariants excuse only what no process could have known.
+// visibility records what the controller processes could know about a run. The invariants excuse a mistake only if no process had the information
+// to avoid it.
 type visibility struct {
 	// The first fields apply to a PipelineRun.
 	shownTo map[string]bool // processes that have received any version of the run
@@ -20,7 +21,7 @@ type visibility struct {
 	creatorSurvived bool     // the creator lived to make another write for the PipelineRun
 	responseLost    bool     // the create response was dropped, and the controller did not read or write the PipelineRun while the child ran
 	unlisted        bool     // the create response was dropped, and no list of children or write of the PipelineRun succeeded while the child existed
-	listFailed      bool     // the creator tried such a list, so its read of the PipelineRun showed it nothing
+	listFailed      bool     // the creator tried to list the children and failed, so reading the PipelineRun did not reveal this child
 	noticed         bool     // the child was updated, or its creator received its watch event
 	met             []string // the other processes that could have seen the child before it was deleted
 	// forgotten is true if a child run was deleted without a trace: status.childReferences never listed the child, and the restarted controller
@@ -95,8 +96,8 @@ func (r *Run) childrenListedBy(actor string, answered bool) {
 	}
 }
 
-// accessedBy records that a controller process read the PipelineRun, after which it is assumed to have seen the existing child runs.
-// listed is true if it certainly has, because it listed them or wrote the PipelineRun.
+// accessedBy records that a controller process accessed the PipelineRun. The process is then assumed to have seen the existing child runs. listed
+// is true if that is certain, because the process listed the children or wrote the PipelineRun.
 func (r *Run) accessedBy(actor string, listed bool) {
 	for _, c := range r.children {
 		c.responseLost = c.responseLost && c.hasEnded()
@@ -105,7 +106,8 @@ func (r *Run) accessedBy(actor string, listed bool) {
 	}
 }
 
-// writtenBy records that a controller process was still alive after creating its earlier children of the PipelineRun.
+// writtenBy records that a controller process wrote the PipelineRun or created a child of it. That proves that the process survived the creation of
+// its earlier children.
 func (r *Run) writtenBy(actor string) {
 	for _, c := range r.children {
 		c.creatorSurvived = c.creatorSurvived || c.creator == actor

@@ -94,7 +94,7 @@ func (c checker) checkInformerQueues(who string, m metrics, resource string, mos
 func memoryIsBounded(c checker) {
 	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
 	var checks []func()
-	boundNewSamples := func() { // this must run before a later request changes the history
+	boundNewSamples := func() { // computes the size limits for new samples; must run before the next request changes h
 		for _, s := range c.samples[len(checks):] {
 			cacheable := h.mayBeCached(s, h.version)
 			queueable := cacheable

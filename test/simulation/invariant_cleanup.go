@@ -89,7 +89,8 @@ func noKeptRunDeleted(c checker) {
 	})
 }
 
-// checkKeepMarks reports the marks that protect a deleted run or its children. early reports whether an object's notice period has yet to pass.
+// checkKeepMarks reports a violation if the deleted run or one of its children has a label or annotation that prevents cleanup. early reports
+// whether an object has had no IgnoredSetting Event yet, or got the first one less than an hour ago.
 func (c checker) checkKeepMarks(e apiserver.Exchange, early func(types.UID) bool) {
 	deleted := c.runs[e.Before.GetUID()]
 	for _, run := range append(filtered(deleted.children, func(child *Run) bool { return !child.Deleted }), deleted) {

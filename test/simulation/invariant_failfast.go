@@ -83,7 +83,7 @@ func (c checker) checkFailFastOutcome(p *Run) {
 	// Timestamps have one-second precision, so the controller may name any task that failed at about the same time as the first.
 	asEarly := func(child *Run) bool { return child.task == named && child.ended.Sub(first.ended) < 2*promptly }
 	switch {
-	case p.parent != nil && s.Reason == string(crds.PipelineRunReasonWorkspaceFailed): // replaces any other failure's reason
+	case p.parent != nil && s.Reason == string(crds.PipelineRunReasonWorkspaceFailed): // in a nested run, this reason overrides that of any other failure
 	case invalid != "":
 		if s.Reason != string(crds.PipelineRunReasonFailedValidation) || !mentions(s.Message, invalid) {
 			c.reportf("%s ends with %s, want a validation failure that names task %s", p, s, invalid)
@@ -144,7 +144,7 @@ func (r *Run) invalidTask() string {
 
 // namedFailure returns the failed task that a status message mentions. It returns "" if the message mentions any other task, or none.
 func (r *Run) namedFailure(message string) string {
-	message, _, _ = strings.Cut(message, `; task "`) // the rest explains a problem with workspace files, which any task may have
+	message, _, _ = strings.Cut(message, `; task "`) // drop the suffix about workspace files, which may name any task
 	named := filtered(r.spec().Tasks, func(t crds.PipelineTask) bool { return mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(r.failures(), func(c *Run) bool { return c.task == named[0].Name }) {
 		return ""

@@ -12,9 +12,9 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// ancestorsFilesArrive checks invariant I31. A step gets the files of the last attempt that ran a command in each TaskRun
-// before it, whether that attempt failed or not. Only finally may run without them or on a conflict. No run succeeds after
-// that, or after a failed transfer.
+// ancestorsFilesArrive checks invariant I31: a step gets the workspace files of every TaskRun that it depends on. The files come from that
+// TaskRun's last attempt that ran a command, even if the attempt failed. Only a finally task may run with missing or conflicting files, and its
+// PipelineRun must then not succeed. Nor may a PipelineRun succeed after one of its TaskRuns failed to transfer files.
 func ancestorsFilesArrive(c checker) {
 	k := filesCheck{c, map[*Pod]bool{}, map[*Run]string{}}
 	c.onTaskRunUpdate(k.seeStatus)
@@ -39,8 +39,8 @@ func ancestorsFilesArrive(c checker) {
 type filesCheck struct {
 	checker
 
-	// known holds the pods for which the TaskRun's status has shown that all steps started. Otherwise the attempt may have ended
-	// before the kubelet reported that, which no controller can tell from an attempt that never started.
+	// known holds the pods whose TaskRun status has shown that all steps started, or that the pod was deleted. Only their files are required. Any other
+	// attempt may have ended before the kubelet reported its start, so to the controller it looks as if it never started.
 	known    map[*Pod]bool
 	mustFail map[*Run]string // why a PipelineRun must not succeed
 }

@@ -21,7 +21,7 @@ type member struct {
 	running, waiting bool
 }
 
-// memberOf returns the zero member for any other object, and for nil.
+// memberOf returns a run's state in its concurrency group. It returns the zero member unless o is a top-level run in a group.
 func memberOf(o *apiserver.Object) member {
 	s := stateOf(o)
 	if s.Status == "" || metav1.GetControllerOf(o) != nil || o.GetAnnotations()[crds.AnnotationConcurrencyGroup] == "" {
@@ -33,7 +33,7 @@ func memberOf(o *apiserver.Object) member {
 	}
 }
 
-// membership returns the zero member for a run whose labels were removed, because it no longer belongs to its group.
+// membership returns the run's current state in its concurrency group. A run whose labels were removed has left its group, and gets the zero member.
 func (r *Run) membership() member {
 	if r == nil || len(r.last.GetLabels()) == 0 {
 		return member{}

@@ -67,7 +67,7 @@ type assignment struct {
 	renewed   time.Time // when the last renewal was sent
 }
 
-// holds hashes the namespace with the Kubernetes library instead of the controller's code.
+// holds reports whether the namespace is in the assigned range. It hashes with the Kubernetes library, to be independent of the controller's code.
 func (a *assignment) holds(namespace string) bool {
 	from, to, _ := strings.Cut(a.text, "-")
 	hash := "0x" + sharding.HashField(namespace)
@@ -123,7 +123,7 @@ func noUnexpectedExit(c checker) {
 		for _, x := range filtered(c.exits, func(x exit) bool { return x.terminated.IsZero() && begun[x.actor] }) {
 			sent, earlier := renewed[x.actor], filtered(renewals, func(r renewal) bool { return r.at.Before(x.at) })
 			for _, stall := range c.stalls {
-				if stall.to.Equal(renewed[x.actor]) { // the stall held the renewal back, and the leader counts from when it sent it
+				if stall.to.Equal(renewed[x.actor]) { // the stall delayed this renewal, so the leader may have sent it as early as the stall's start
 					sent = stall.from
 				}
 			}

@@ -7,8 +7,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// slotsTaken counts the siblings of a child run that were unfinished at some point between the given time and its creation. It returns
-// one count for the whole PipelineRun and one for the child's pipeline task.
+// slotsTaken counts the siblings of the child run r that were unfinished at some point between since and r's creation. It returns one count for the
+// whole PipelineRun and one for r's pipeline task.
 func (r *Run) slotsTaken(since time.Time) (inRun, inTask int) {
 	takes := func(other *Run) bool {
 		return other != r && !other.created.After(r.created) && other.unfinishedAfter(since)

@@ -38,7 +38,7 @@ func pipelineRunCompletesLast(c checker) {
 	})
 }
 
-// stopping reports whether a child run is cancelled or being deleted. A graceful stop does not count, and a CustomRun must be cancelled.
+// stopping reports whether a child run is cancelled or being deleted. A graceful stop does not count. For a CustomRun, only cancellation counts.
 func (r *Run) stopping() bool {
 	deleting := r.last.GetDeletionTimestamp() != nil && r.resource != "customruns"
 	if r.resource == "pipelineruns" {

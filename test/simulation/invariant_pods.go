@@ -55,7 +55,7 @@ func startedPodNotRecreated(c checker) {
 		}
 	})
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
-		if run.attemptOf(pod) < 0 { // an earlier attempt is accepted, because a create request can arrive late
+		if run.attemptOf(pod) < 0 { // a pod for an earlier attempt is allowed, because a create request can arrive late
 			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
 		}
 		for _, earlier := range run.earlierPods() {

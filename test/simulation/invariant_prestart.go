@@ -65,7 +65,7 @@ func sameValues(c checker) {
 	})
 }
 
-// expectedInputs computes the trailing arguments and the environment of a step from its TaskRun. They are empty if the TaskRun lacks the step.
+// expectedInputs computes the trailing arguments and the environment of a step from its TaskRun. Both are nil if the TaskRun lacks the step.
 func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env map[string]string) {
 	steps := cmp.Or(run.Spec.TaskSpec, run.Status.TaskSpec, &crds.TaskSpec{}).Steps
 	i := slices.IndexFunc(steps, func(step crds.Step) bool { return "step-"+step.Name == s.Container })

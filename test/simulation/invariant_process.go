@@ -95,7 +95,8 @@ type retriedRequest struct {
 	key                     types.NamespacedName
 }
 
-// limitRejections returns a function that records a rejected request, and reports one that is rejected more than once per second on average.
+// limitRejections returns a function that records a rejected request. That function reports a violation if the same request is rejected more than
+// 30 times in 30 s.
 func (c checker) limitRejections() func(apiserver.Exchange, retriedRequest) {
 	const window, most = 30 * time.Second, 30
 	recent := map[retriedRequest][]time.Time{}
@@ -132,7 +133,7 @@ func backsOff(c checker) {
 // definition. That lookup is not a retry.
 func retriesAreRateLimited(c checker) {
 	rejected := c.limitRejections()
-	edited := map[string]bool{} // by namespace: no lookup has followed the latest edit of a new run
+	edited := map[string]bool{} // namespaces in which a new run was edited and the resulting lookup has not happened yet
 	c.onExchange(func(e apiserver.Exchange) {
 		missing, ns := e.Code == http.StatusNotFound, e.Key.Namespace
 		switch {
@@ -142,7 +143,7 @@ func retriesAreRateLimited(c checker) {
 			}
 		case missing && e.Verb == "get" && (e.Resource == "tasks" || e.Resource == "pipelines") && edited[ns]:
 			delete(edited, ns)
-		case missing && e.Resource == "serviceaccounts": // many runs look up the same one, which would look like one run retrying too fast
+		case missing && e.Resource == "serviceaccounts": // many runs look up the same ServiceAccount, which would look like one run retrying too fast
 		case e.Code >= 400 && !listsOrWatches(e.Request) && e.Resource != "leases" && e.Resource != "events":
 			rejected(e, retriedRequest{e.Actor, e.Resource, e.Verb + " " + e.Subresource, e.Key})
 		}

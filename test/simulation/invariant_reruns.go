@@ -57,7 +57,7 @@ func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workK
 	return all
 }
 
-// hasSucceededWork reports whether a child run has succeeded, or is a nested PipelineRun that contains one that has.
+// hasSucceededWork reports whether a child run has succeeded. For a nested PipelineRun, it reports whether any run below it has.
 func (r *Run) hasSucceededWork() bool {
 	if r.resource == "pipelineruns" {
 		return !r.forgotten && slices.ContainsFunc(r.children, (*Run).hasSucceededWork)

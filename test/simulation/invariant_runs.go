@@ -107,7 +107,7 @@ func (c checker) checkAttempt(run *Run, before, after crds.TaskRunStatus) {
 	}
 }
 
-// checkTimes checks that a recorded startTime stays, and that the completionTime is not before it.
+// checkTimes checks that startTime never changes once it is set, and that completionTime is not before startTime.
 func (c checker) checkTimes(run *Run, oldStart, start, completion *metav1.Time) {
 	if oldStart != nil && !oldStart.Equal(start) {
 		c.reportf("the startTime of %s changed from %s to %s", run, text(oldStart), text(start))
@@ -276,13 +276,14 @@ func (c checker) checkChildCounts(p *Run) {
 	for _, task := range p.excusedTasks() {
 		delete(want, task)
 	}
-	timedOutFirst := p.expect.Reason == string(crds.PipelineRunReasonTimedOut) && len(p.children) == 0 // before its first task started
+	timedOutFirst := p.expect.Reason == string(crds.PipelineRunReasonTimedOut) && len(p.children) == 0 // the run timed out before its first task started
 	if got := p.childCounts(); !maps.Equal(got, want) && !p.expect.Partial && !timedOutFirst {
 		c.reportf("%s has the child counts %v, want %v as without faults", p, got, want)
 	}
 }
 
-// outcomeOf returns the reason that a TaskRun would have had on a PVC. A timeout during a transfer is named after that.
+// outcomeOf returns the reason that a TaskRun would have had with a PVC instead of a registry. The two differ if a run times out and also fails to
+// transfer its files: the condition then has the reason of the failed transfer.
 func outcomeOf(c crds.Condition) string {
 	if crds.IsWorkspaceFailure(c.Reason) && strings.HasPrefix(c.Message, `TaskRun "`) && strings.Contains(c.Message, "failed to finish within") {
 		return timedOut

@@ -61,7 +61,7 @@ var scripts = map[string][]string{
 		// It may also recreate a child if the create response was lost and the child was deleted before its watch event arrived.
 		afterA + "unanswered: create b; {|show b}; delete b; create b",
 		afterA + "unanswered: create b; {|succeed b}; delete b; create b",
-		// Reading the PipelineRun shows the controller no child if it then cannot list them.
+		// Reading the PipelineRun does not reveal a child to the controller if the following list of children fails.
 		afterA + "unanswered: create b; get-pipeline; list-children 403; {|list-children 200}; delete b; create b",
 		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
 		sequence + "create a; crash; delete a; {|set p children=a,b}; create a",
@@ -147,7 +147,8 @@ var scripts = map[string][]string{
 		afterA + "unanswered: create b; {|successor: list-children 200}; delete b; set p children=a; " + fails,
 		// childReferences may omit a child whose create request was in flight when the PipelineRun completed.
 		afterA + "set p children=a; " + succeeds + "{slow:|} create b",
-		// If a fails during a controller restart, b need not start, unless the successor knew the PipelineRun or the old leader lived on.
+		// If task a fails during a controller restart, task b need not start. This excuse does not apply if the new leader had already seen the
+		// PipelineRun, or if the old leader made another write after creating a.
 		beforeFailover + "{|successor: show p}; " + afterFailover,
 		beforeFailover + "{|successor: list-pipelines}; " + afterFailover,
 		beforeFailover + "{|set p is=Running}; " + afterFailover,

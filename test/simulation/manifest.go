@@ -25,7 +25,7 @@ type manifest struct {
 // A template returns one kind of run, whose durations it draws at random.
 type template func(draw) manifest
 
-// A draw returns a random duration that depends only on the seed, the run's name and what it is for.
+// A draw returns a random duration that depends only on the seed, the run's name and the label what, which names the duration's purpose.
 type draw func(low, high time.Duration, what string) time.Duration
 
 // taskRun returns a TaskRun with an embedded Task.
@@ -106,7 +106,7 @@ func (m manifest) withVolume(workspace string) manifest {
 	return m
 }
 
-// withSharedVolume gives all tasks of the Pipeline, except finally, one volume.
+// withSharedVolume makes all tasks of the Pipeline, except the finally tasks, share one volume.
 func (m manifest) withSharedVolume() manifest {
 	for i := range m.spec().Tasks {
 		m.spec().Tasks[i].Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
@@ -117,7 +117,7 @@ func (m manifest) withSharedVolume() manifest {
 // A taskBuilder is a pipeline task under construction.
 type taskBuilder struct{ crds.PipelineTask }
 
-// pipelineTask returns a task with one step and one result, r. Package kubelet documents the words of simulated steps.
+// pipelineTask returns a task with one step and one result, r. words are the step's instructions, such as "sleep=5s"; see package kubelet.
 func pipelineTask(name string, words ...string) taskBuilder {
 	spec := crds.TaskSpec{Steps: []crds.Step{stepOf("only", words...)}, Results: []crds.TaskResult{{Name: "r"}}}
 	return taskBuilder{crds.PipelineTask{Name: name, TaskSpec: &crds.EmbeddedTask{TaskSpec: spec}}}
@@ -175,7 +175,7 @@ func scriptStep(script string) crds.Step {
 	return crds.Step{Name: "script", Image: "registry.example.com/busybox", Script: "#!/bin/sh\n" + script + "\n"}
 }
 
-// countsAttempts is the word that tells a simulated step its attempt. With "until=N", the step stops failing in attempt N.
+// countsAttempts is the argument that passes the retry count to a simulated step. With "until=N", the step stops failing when the count reaches N.
 const countsAttempts = "attempt=$(context.task.retry-count)"
 
 func sleeping(d time.Duration) string { return "sleep=" + d.Round(time.Millisecond).String() }

@@ -15,8 +15,8 @@ import (
 // filesWorkspace is the workspace that Plan.Registry adds to pipelines.
 const filesWorkspace = "files"
 
-// A user creates the objects of a workload. With Plan.Registry, its runs pass their workspaces through a registry, and
-// some reserve only their largest step.
+// A user is the API client that creates a workload's objects. With Plan.Registry, it makes each run pass workspaces through a registry, and enables
+// reserve-largest-step on about half of the runs.
 type user struct {
 	apiserver.Actor
 
@@ -59,7 +59,7 @@ func (u user) annotate(run *metav1.ObjectMeta) {
 	metav1.SetMetaDataAnnotation(run, crds.AnnotationReserveLargestStep, strconv.FormatBool(u.seed.Happens(0.5, "reserve", run.Name)))
 }
 
-// bindFiles gives most embedded tasks the workspace. The draw depends only on the task's name, so a rerun gets the same spec.
+// bindFiles binds filesWorkspace to most embedded tasks. The random choice depends only on the seed and the task's name, so a rerun gets the same spec.
 func (u user) bindFiles(spec *crds.PipelineSpec) {
 	spec.Workspaces = append(spec.Workspaces, crds.PipelineWorkspaceDeclaration{Name: filesWorkspace})
 	for _, tasks := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {

@@ -57,7 +57,8 @@ func encoded(definition any) string {
 	return base64.StdEncoding.EncodeToString([]byte(text(definition)))
 }
 
-// fetched returns the status patch for a file in the repository. Its Pipeline uses its Task.
+// fetched returns the status patch that resolves a file of the simulated git repository. task.yaml holds a Task, and any other path holds a
+// Pipeline that uses that Task.
 func fetched(path string) string {
 	m := pipelineRun(remoteTask("by-git", gitResolver)).withResult("r", "$(tasks.by-git.results.r)")
 	if path == "task.yaml" {
@@ -67,7 +68,7 @@ func fetched(path string) string {
 	return fmt.Sprintf(status, encoded(definitionOf(m, "", "fetched", nil)))
 }
 
-// alone returns a TaskRun of the embedded Task.
+// alone returns a standalone TaskRun that executes the pipeline task's embedded Task.
 func (t taskBuilder) alone() manifest {
 	return manifest{task: &crds.TaskRunSpec{TaskSpec: &t.TaskSpec.TaskSpec}}
 }

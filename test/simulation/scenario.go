@@ -23,7 +23,8 @@ func Scenarios() []Workload {
 		refusal("LimitRange", limitRange(), 90*time.Second, failsAndSaysWhy("maximum cpu", time.Minute)),
 		refusal("webhook", webhookDenied(), 90*time.Second, failsAndSaysWhy("denied the request", time.Minute)),
 		refusal("webhook away", webhookUnavailable(), time.Minute, waitsAndSaysWhy("failed calling webhook")),
-		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")), // after a minute, the run would fail
+		// This rejection is shorter, because a run fails if its ServiceAccount is missing for a minute.
+		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")),
 		refusal("namespace", namespaceTerminating("blue"), time.Minute, failsAndSaysWhy("being terminated", 0)),
 		{Name: FloodScenario, Duration: soon + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
 		{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
@@ -278,7 +279,8 @@ func progressesWithoutPodEvents(c checker) {
 			c.reportf("got %d handler stalls and %d metric samples, want exactly 1 and at least 1", c.Faults[stalls], len(c.samples))
 		}
 		for _, run := range c.TaskRuns {
-			limit := min(run.allowance()+time.Minute, c.start.Add(soon+stallsFor+30*time.Second).Sub(run.created)) // also at most 30 s after the stall
+			// Each run must complete within its allowance plus a minute, and no later than 30 s after the stall ends.
+			limit := min(run.allowance()+time.Minute, c.start.Add(soon+stallsFor+30*time.Second).Sub(run.created))
 			if !run.completedWithin(limit) {
 				c.reportf("%s %s while pod handlers were stalled, want it to complete within %s", run, run.progress(), limit)
 			}

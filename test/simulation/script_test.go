@@ -35,13 +35,13 @@ type script struct {
 
 	server     *apiserver.Server
 	violations []string
-	prefix     string            // of the current command
+	prefix     string            // the prefix of the current command, such as "slow:"
 	pipeline   *apiserver.Object // the PipelineRun that owns new children
 }
 
 const leader = "millrace-0.1"
 
-// play runs a script in virtual time, after the faults have ended, and returns it with the violations of the invariant.
+// play runs a script in virtual time, as if fault injection had already ended. The returned script holds the violations of the invariant id.
 func play(t *testing.T, id, commands string) (s *script) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -68,7 +68,7 @@ func (s *script) run(words []string) {
 	if len(words) == 0 {
 		return
 	}
-	verb, args := words[0], append(slices.Clone(words[1:]), "", "") // optional arguments are empty
+	verb, args := words[0], append(slices.Clone(words[1:]), "", "") // pad, so that omitted arguments read as ""
 	for _, commands := range []func(subject, arg string, rest []string) map[string]func(){s.userCommands, s.runCommands, s.podCommands, s.processCommands} {
 		if do := commands(args[0], args[1], words[min(2, len(words)):])[verb]; do != nil {
 			do()
@@ -101,7 +101,7 @@ func (s *script) userCommands(name, arg string, _ []string) map[string]func() {
 			edit(`{"spec":{"params":[{"name":"p","value":"a$$b"}],` +
 				`"taskSpec":{"steps":[{"name":"only","args":["$(params.p)"],"env":[{"name":"LATE","value":"$(params.p)"}]}]}}}`)
 		},
-		"edit-often": func() { // edits the run 40 times. After each edit, the controller looks for a missing Task arg times.
+		"edit-often": func() { // edits the run 40 times; arg is how often the controller looks up a missing Task after each edit
 			for i := range 40 {
 				edit(fmt.Sprintf(`{"metadata":{"annotations":{"edit":"%d"}}}`, i))
 				for range number(arg) {
@@ -141,18 +141,18 @@ func pipelines() map[string]manifest {
 	}
 }
 
-// runCommands are the controller's writes of runs. statusOf describes the words that set a status.
+// runCommands returns the commands with which the controller writes runs. See statusOf for the arguments that set a status.
 func (s *script) runCommands(name, arg string, words []string) map[string]func() {
 	now := text(metav1.Now())
 	failure := func() map[string]any { return statusOf(append([]string{"is=" + failed}, words...)) }
 	return map[string]func(){
-		"create": func() { s.must(s.controller().Create("taskruns", s.child(name, words))) }, // the words are the value of the child's param
+		"create": func() { s.must(s.controller().Create("taskruns", s.child(name, words))) }, // the remaining arguments become the value of the child's param
 		"reject": func() { // tries to create the child, but a quota rejects it
 			s.server.SetQuota("blue", "taskruns", 0)
 			_, _ = s.controller().Create("taskruns", s.child(name, words))
 			s.server.SetQuota("blue", "taskruns", ampleQuota)
 		},
-		"cancel": func() { // blames the task arg
+		"cancel": func() { // cancels the TaskRun, with a message that the task named arg failed
 			s.must(s.controller().Patch("taskruns", "", runKey(name), `{"spec":{"status":"TaskRunCancelled","statusMessage":"task \"`+arg+`\" failed"}}`))
 		},
 		"label": func() {
@@ -182,7 +182,7 @@ func (s *script) runCommands(name, arg string, words []string) map[string]func()
 	}
 }
 
-// podCommands are the controller's writes of pods and PVCs, and the kubelet's actions.
+// podCommands returns the commands for the controller's writes of pods and PVCs, and for the kubelet's actions.
 func (s *script) podCommands(name, arg string, words []string) map[string]func() {
 	createPod := func(pod *corev1.Pod) { s.must(s.controller().Create("pods", pod)) }
 	discard := func(version *string) {
@@ -195,7 +195,7 @@ func (s *script) podCommands(name, arg string, words []string) map[string]func()
 		s.seeStep(start)
 	}
 	return map[string]func(){
-		"pod": func() { createPod(podFor(podOf(s.object(name)).Name+arg, s.object(name))) }, // of the current attempt, with the name suffix arg
+		"pod": func() { createPod(podFor(podOf(s.object(name)).Name+arg, s.object(name))) }, // creates the current attempt's pod, with arg appended to its name
 		"pod-with-pvc": func() {
 			pod := podFor(podKey(name).Name, s.object(name))
 			source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: arg}}
@@ -223,14 +223,14 @@ func (s *script) podCommands(name, arg string, words []string) map[string]func()
 		"bind": func() {
 			s.must(s.server.Actor("kubelet").Patch("pods", "", podKey(name), `{"spec":{"nodeName":"node-1"}}`))
 		},
-		"report": func() { // the phase arg, and maybe a step's state as in statusOf
+		"report": func() { // sets the pod's phase to arg; an optional further argument sets the step's state (see stepState)
 			status := map[string]any{"phase": arg}
 			if len(words) > 1 {
 				status["containerStatuses"] = []any{map[string]any{"name": "step-only", "state": stepState(words[1])}}
 			}
 			s.must(s.server.Actor("kubelet").Patch("pods", "status", podKey(name), `{"status":`+text(status)+`}`))
 		},
-		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the command with an argument and a value of LATE
+		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the step with arg as its argument; the rest is the value of $LATE
 		"run": func() { // creates the child if it is missing, and starts its step with the child's param
 			if s.object(name) == nil {
 				s.must(s.controller().Create("taskruns", s.child(name, nil)))
@@ -241,7 +241,7 @@ func (s *script) podCommands(name, arg string, words []string) map[string]func()
 	}
 }
 
-// processCommands concern what a controller process reads and receives, and what happens to it.
+// processCommands returns the commands for a controller process's reads, watch events and lifecycle.
 func (s *script) processCommands(subject, arg string, words []string) map[string]func() {
 	d, _ := time.ParseDuration(subject)
 	show := func(resource string, o *apiserver.Object) {
@@ -255,24 +255,25 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"show-pod":       func() { show("pods", s.pod(subject)) },
 		"get-pipeline":   func() { s.request("get", "pipelineruns", runKey("p"), 200, "") },
 		"list-pipelines": func() { s.request("list", "pipelineruns", keyOf("", ""), 200, "") },
-		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // with this status code
-		"rejected": func() { // the server rejects the verb arg times within 30 s
+		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the response's status code
+		"rejected": func() { // subject is a verb, and arg is how often the server rejects it within 30 s
 			for range number(arg) {
 				s.request(subject, "taskruns", runKey("a"), 503, "")
 				time.Sleep(29 * time.Second / time.Duration(number(arg)))
 			}
 		},
-		"grant":  func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
-		"lease":  func() { s.lease(leaseName, "") },
-		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) }, // a range of namespaces with or without blue
-		"stall": func() { // renews the Lease this long after the end of a stall of 20 s
+		"grant": func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
+		"lease": func() { s.lease(leaseName, "") },
+		// The acquired shard includes the namespace blue only if subject is "blue".
+		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
+		"stall": func() { // records a 20 s network stall that ended d ago, and renews the Lease
 			s.stalls = []period{{time.Now().Add(-d - 20*time.Second), time.Now().Add(-d)}}
 			s.lease(leaseName, "")
 		},
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
 		"crash":   func() { s.gone[s.actor()] = true },
 		"exit":    func() { s.exits = []exit{{actor: s.actor(), at: time.Now()}} },
-		"stop":    func() { s.exits = []exit{{actor: s.actor(), terminated: time.Now().Add(-d), at: time.Now()}} }, // takes this long after SIGTERM
+		"stop":    func() { s.exits = []exit{{actor: s.actor(), terminated: time.Now().Add(-d), at: time.Now()}} }, // exits d after SIGTERM
 		"leak":    func() { s.leaks = "goroutine 7 [select]" },
 		"log":     func() { _, _ = s.logs.Write([]byte("the token is " + messages[subject])) },
 		"exist":   func() { s.objectCounts[arg] = number(subject) },
@@ -280,7 +281,8 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"sample": func() {
 			s.samples = []sample{{metrics(metricsOf(append(words, subject))), "millrace-0", time.Now(), map[string]int{}}}
 		},
-		"damage-pod": func() { s.disturbNext(runKey(subject), s.TaskRuns[number(arg)].UID, "pod loses its owner") }, // of the run's nth incarnation
+		// arg is the index in s.TaskRuns of the damaged pod's owner.
+		"damage-pod": func() { s.disturbNext(runKey(subject), s.TaskRuns[number(arg)].UID, "pod loses its owner") },
 	}
 }
 
@@ -403,7 +405,7 @@ func (s *script) request(verb, resource string, key types.NamespacedName, code i
 	s.see(apiserver.Exchange{Request: r, Sent: time.Now(), At: time.Now(), Code: code, Message: message})
 }
 
-// lease acquires or renews a Lease, with a shard's range of namespaces if there is one.
+// lease acquires or renews a Lease. namespaces is a shard's namespace range, or "" for the leader Lease.
 func (s *script) lease(name, namespaces string) {
 	change := func(l *coordinationv1.Lease) {
 		l.Annotations = map[string]string{"millrace/claim": namespaces}

@@ -116,7 +116,7 @@ func (p *controlledPipeline) push(t taskBuilder) {
 	}
 }
 
-// add pushes a task that may randomly get runAfter on the first task. A failing task may get onError: continue.
+// add is like push, but may randomly make the task run after the first task, and may give a failing task onError: continue.
 func (p *controlledPipeline) add(t taskBuilder, fails bool) {
 	if p.expect.Runs[firstTask] > 0 && p.happens(0.5, t.Name+" follows") {
 		t = t.after(firstTask)
@@ -157,7 +157,7 @@ func drawRetryPolicy(d dice) RetryPolicy {
 	}
 }
 
-// flakyWords returns a step's words that fail a random number of times, and reports whether the TaskRun will fail despite its retry policy.
+// flakyWords returns the arguments of a step that fails a random number of times. It also reports whether the TaskRun will fail despite its retry policy.
 func flakyWords(d dice, policy RetryPolicy, work time.Duration) (words []string, fails bool) {
 	failure, until := pick(d, "failure", "exit=75", "exit=75", "exit=1", "oom"), 1+d.below(flakyRetries+1, "failed attempts")
 	causes := []string{string(crds.TaskRunReasonStepOOM)}

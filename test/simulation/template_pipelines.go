@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-// pipelineTemplates returns the kinds of PipelineRun that the default workload chooses from. Keep each small, because it creates many runs.
+// pipelineTemplates returns the kinds of PipelineRun that the default workload chooses from. Keep each small, because the workload creates many runs.
 func pipelineTemplates() []template {
 	return []template{fromPipeline, forked, secondTry, failsWithFinally, withSkippedTask, outOfTime, smallMatrix}
 }

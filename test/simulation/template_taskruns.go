@@ -27,7 +27,7 @@ func lasting(work time.Duration) manifest {
 	return taskRun(stepOf("only", sleeping(work))).expecting(Expect{Reason: succeeded, Work: work})
 }
 
-// endless returns a run whose step would take an hour, so that a timeout must end it after the given time.
+// endless returns a run whose step would take an hour. The run is expected to time out after limit, but the caller must arrange that timeout.
 func endless(limit time.Duration) manifest {
 	return taskRun(stepOf("endless", sleeping(time.Hour))).expecting(Expect{Reason: timedOut, Work: limit})
 }

@@ -32,7 +32,7 @@ func (d dice) delay(low, high time.Duration, what string) time.Duration {
 
 func pick[T any](d dice, what string, options ...T) T { return options[d.below(len(options), what)] }
 
-// drawn returns the run that a template gives for this name.
+// drawn returns a run built from the template, with random durations derived from the seed and the run's namespace and name.
 func (w *World) drawn(ns, name string, what template) manifest {
 	return what(func(low, high time.Duration, purpose string) time.Duration {
 		return w.Plan.Seed.Between(low, high, "recipe", ns+"/"+name, purpose)
@@ -166,7 +166,7 @@ func (r userRun) afterCompletion(wait time.Duration, do func(apiserver.Exchange)
 	r.afterUpdate(func(e apiserver.Exchange) bool { return stateOf(e.After).done }, wait, do)
 }
 
-// namespace creates the default ServiceAccount of a namespace, unless the workload already has.
+// namespace creates the default ServiceAccount of a namespace, the first time it is called for that namespace.
 func (w *World) namespace(ns string) {
 	if !w.namespaces[ns] {
 		w.namespaces[ns] = true

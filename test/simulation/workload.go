@@ -24,9 +24,9 @@ type Workload struct {
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
 	brief    bool          // stop after Duration, without waiting for runs to complete
-	registry bool          // as if Plan.Registry were set
+	registry bool          // behave as if Plan.Registry were set
 	quick    bool          // deliver watch events with almost no latency
-	check    func(checker) // runs in addition to the invariants
+	check    func(checker) // an extra check, in addition to the invariants
 }
 
 // The randomized workloads.

@@ -33,7 +33,7 @@ func lostFiles() Workload {
 	}
 }
 
-// ignoredFailureUsers adds runs in which a task uses the files of an ignored failure, which the other workloads rarely have.
+// ignoredFailureUsers adds runs in which a task uses the files of a failed task with onError: continue. The other workloads rarely produce this case.
 func ignoredFailureUsers(w *World) {
 	for i, word := range []string{"hang", "hang", "oom", "exit=3", "exit=0", "exit=0"} {
 		d := w.dice(fmt.Sprint("ignored-", i))
@@ -41,7 +41,8 @@ func ignoredFailureUsers(w *World) {
 	}
 }
 
-// ignoredFailure returns a pipeline whose first task fails as word says. It succeeds, because that task saves its files.
+// ignoredFailure returns a pipeline whose first task has onError: continue. word, such as "hang" or "exit=3", sets how that task's step ends. The
+// PipelineRun is expected to succeed, because even a failed task saves its files.
 func ignoredFailure(word string, hasNext, hasFinally bool) manifest {
 	first := pipelineTask("first", "sleep=8s", word).ignoringFailure()
 	if word == "hang" {

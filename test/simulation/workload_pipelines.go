@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// onePipelineRun returns the users of a workload with the single run blue/p. Each further function can set up more.
+// onePipelineRun returns a Workload.Users function that submits the single run blue/p, and then calls each function in more.
 func onePipelineRun(m manifest, more ...func(*World)) func(*World) {
 	return func(w *World) {
 		w.submits(soon, "blue", "p", m)
@@ -17,7 +17,7 @@ func onePipelineRun(m manifest, more ...func(*World)) func(*World) {
 	}
 }
 
-// stopsWith returns users who set the spec.status of blue/p.
+// stopsWith returns a function that schedules a user's update of spec.status on blue/p.
 func stopsWith(status string) func(*World) {
 	return func(w *World) { w.run("pipelineruns", "blue", "p").stops(recovered, status) }
 }

@@ -14,7 +14,7 @@ import (
 // recovered is a time by which a controller that crashed at one of its first writes has been replaced.
 const recovered = soon + 45*time.Second
 
-// oneTaskRun returns the users of a workload with the single run blue/a and the definitions that it may refer to.
+// oneTaskRun returns a Workload.Users function that creates the single run blue/a and the definitions that the run may refer to.
 func oneTaskRun(what template) func(*World) {
 	return func(w *World) {
 		w.definitions("blue")

@@ -40,7 +40,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// ServeHTTP answers a request of the link's actor that arrived through another HTTP server. It needs no [Server.Run], and
+// ServeHTTP serves a request that arrived through another HTTP server, and attributes it to the link's actor. It works without [Server.Run], and
 // bypasses the link's partitions and stalls.
 func (l *Link) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l.server.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), linkKey{}, l)))
@@ -75,7 +75,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveVersion(w)
 		return
 	}
-	if r.URL.Path == "/apis/security.openshift.io" { // the controller's test for OpenShift
+	if r.URL.Path == "/apis/security.openshift.io" { // the controller requests this API group to detect OpenShift
 		http.NotFound(w, r)
 		return
 	}

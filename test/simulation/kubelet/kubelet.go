@@ -24,11 +24,11 @@ type Config struct {
 	Clock func(*corev1.Pod) time.Duration
 	// OnStep is called when a step's command starts. Optional.
 	OnStep func(StepStart)
-	// Files gives pods real files. Optional.
+	// Files performs real file operations for steps and workspace transfers. Optional.
 	Files Files
 }
 
-// Files does the work on files that the model otherwise only pretends to do.
+// Files lets a test read and write real files for steps and workspace transfers. Without it, simulated containers touch no files.
 type Files interface {
 	// Transfer runs a container that pulls or pushes workspaces, and returns its termination message.
 	Transfer(pod types.UID, c corev1.Container) (message string, ok bool)
@@ -99,7 +99,7 @@ type podState struct {
 	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
 	killing  bool
-	saving   bool          // the pod is being stopped, and its push uses the grace period
+	saving   bool          // the pod is being stopped, but its push container keeps running during the grace period
 	stopping bool          // the steps have finished, and the sidecars have received SIGTERM
 	lost     bool          // the node is down, so nothing runs or is reported
 	clock    time.Duration // offset of the node's clock

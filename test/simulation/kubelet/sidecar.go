@@ -90,7 +90,7 @@ func (k *Kubelet) endSidecar(m *podState, c *container, code int32, reason strin
 	})
 }
 
-// stopSidecars sends SIGTERM to the native sidecars. One that ignores it is killed after the grace period.
+// stopSidecars sends SIGTERM to the native sidecars. A sidecar that ignores the signal is killed after the grace period.
 func (k *Kubelet) stopSidecars(m *podState) {
 	if m.stopping {
 		return

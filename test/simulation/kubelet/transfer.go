@@ -20,11 +20,11 @@ const (
 	PushIsSlow    = "pushes slowly"
 )
 
-// TransferError is the message of a pull or push that fails while its pod is not being stopped. Conflict is what a pull
-// reports if it may keep one of two versions.
+// TransferError is the termination message of a failed pull or push, unless the pod is being stopped. Conflict is the message of a pull that finds
+// two versions of a file and, because of -allow_conflicts, succeeds anyway.
 const TransferError, Conflict = "the registry refuses the transfer", "parallel tasks changed a path differently"
 
-// A slow transfer may outlast the grace period.
+// A slow transfer takes between slowFrom and slowTo, so it may outlast the pod's termination grace period.
 const slowFrom, slowTo, gracePeriod = 6 * time.Second, 45 * time.Second, 30 * time.Second
 
 func registryFault(kind string) faultType {
@@ -83,7 +83,7 @@ func (m *podState) runningPush() *container {
 	return nil
 }
 
-// pushTime returns how long the push takes. One that fails has retried for a while.
+// pushTime returns how long the push takes. A failing push is slow too, to simulate its retries.
 func (k *Kubelet) pushTime(m *podState) time.Duration {
 	if m.registryFault == PushIsSlow || m.registryFault == PushFails {
 		return k.cfg.Seed.Between(slowFrom, slowTo, "push", m.name)
@@ -91,8 +91,8 @@ func (k *Kubelet) pushTime(m *podState) time.Duration {
 	return k.cfg.Seed.Between(10*time.Millisecond, time.Second, "push", m.name)
 }
 
-// awaitPush ends the container that pushes the workspaces, if the last step has written its post file. If that step's
-// entrypoint was killed, it has not, and the container runs until the pod is stopped.
+// awaitPush schedules the exit of the push container once the last step has written its post file. A killed entrypoint writes no post file, so in
+// that case the push container runs until the pod is stopped.
 func (k *Kubelet) awaitPush(m *podState) {
 	push := m.runningPush()
 	lastStep := slices.IndexFunc(m.main, func(c *container) bool { return c.sidecar || c.spec.Name == pushContainer }) - 1
@@ -108,7 +108,7 @@ func (k *Kubelet) awaitPush(m *podState) {
 	})
 }
 
-// stop sends SIGTERM to all containers, and calls then when they have ended. A push has the grace period to save the files.
+// stop sends SIGTERM to all containers, and runs the callback once they have exited. A running push may use the grace period to finish.
 func (k *Kubelet) stop(m *podState, code int32, then func()) {
 	push := m.runningPush()
 	if push == nil {
