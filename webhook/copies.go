@@ -11,8 +11,8 @@ import (
 // PipelineRun gives a run that it cancels.
 var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as )`)
 
-// dropCopiedState removes from a new run what the controller wrote about the run that it is a copy
-// of. The Dashboard and tkn clear spec.status in a copy, but keep the message that explains it.
+// dropCopiedState handles a new run that is a copy of another run: it removes what the controller wrote on the original. The
+// Dashboard and tkn clear spec.status in a copy, but keep the message that explains that status.
 func dropCopiedState(object any) {
 	switch run := object.(type) {
 	case *crds.TaskRun:

@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 )
 
-// setEngine gives a new run to Millrace, or removes the label that a copy of a Millrace run has.
+// setEngine adds crds.LabelEngine to a new run if millrace is true. Otherwise it removes that label, which a copy of a Millrace run carries.
 func setEngine(req admissionRequest, millrace bool) admissionResult {
 	var run metav1.PartialObjectMetadata
 	if req.isUpdate || json.Unmarshal(req.object, &run) != nil {

@@ -52,7 +52,7 @@ type Config struct {
 	//
 	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
 	SidecarPolicyInstalled func() bool
-	// GetRun reads a run's metadata from the API server. Without it, the webhook allows what Tekton creates for Millrace's runs.
+	// GetRun reads a run's metadata from the API server. If it is nil, the webhook does not reject the objects that Tekton creates for Millrace's runs.
 	GetRun func(kind string, key types.NamespacedName) (metav1.Object, error)
 	// Trace holds optional hooks.
 	Trace Trace

@@ -12,7 +12,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// defaultWorkspaceRepository writes the cluster's default on a new run, so that a later change of the setting cannot
+// defaultWorkspaceRepository annotates a new run with the cluster's default repository, so that a later change of the setting cannot
 // move the files of a run that has started.
 func defaultWorkspaceRepository(repository string, object any) {
 	var meta *metav1.ObjectMeta
@@ -26,14 +26,14 @@ func defaultWorkspaceRepository(repository string, object any) {
 	if !slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil }) {
 		return
 	}
-	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a copy of a run has the default of its time
+	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a copied run carries the original's default, which may be outdated
 	if repository != "" {
 		metav1.SetMetaDataAnnotation(meta, crds.AnnotationDefaultRepository, crds.ExpandRepository(repository, meta.Namespace))
 	}
 }
 
-// repositoryWarnings returns the warnings about a new object's workspace repository. A child run has none, because its
-// parent has had them.
+// repositoryWarnings returns the warnings about a new object's workspace repository. A child run gets none, because they were
+// already reported for its parent.
 func repositoryWarnings(object any, o validation.Options) []string {
 	meta, ok := object.(metav1.Object)
 	if !ok || o.RepositoryWarning == nil {
@@ -49,8 +49,8 @@ func repositoryWarnings(object any, o validation.Options) []string {
 	return nil
 }
 
-// withDefaultRepository adds defaultWorkspaceRepository's change to the result for a run that Tekton's webhook defaults.
-// It reads only fields that v1 and v1beta1 share.
+// withDefaultRepository adds the patch of defaultWorkspaceRepository to result, for a run whose other defaults come from Tekton's
+// webhook. It reads only fields that v1 and v1beta1 share.
 func withDefaultRepository(result admissionResult, req admissionRequest, o validation.Options) admissionResult {
 	var written struct {
 		metav1.ObjectMeta `json:"metadata"`

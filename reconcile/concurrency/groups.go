@@ -178,8 +178,8 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 	return d.wait, nil
 }
 
-// noteRejectedCancel slows down the next attempt with this version of the run. Each event on the newest run would otherwise
-// repeat it, for as long as the cache is stale.
+// noteRejectedCancel delays the next attempt to cancel this version of the run. Otherwise each event on the group's newest run would
+// repeat the rejected request, for as long as the cache is stale.
 func (g *Groups) noteRejectedCancel(group groupKey, rejected member) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -84,8 +84,8 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	})
 	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
 	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
-	// Only a parent cancels a run before it joins, so this message was copied from another run.
-	// Admission removes it, unless the webhook is unavailable.
+	// Before a run joins its group, only a parent can have cancelled it. Without a parent, the status message was therefore copied from
+	// another run. Admission removes such a message, unless the webhook is unavailable.
 	if runAnnotations[crds.AnnotationStatusMessage] != "" && !hasParent(run) {
 		annotations[crds.AnnotationStatusMessage] = ""
 	}

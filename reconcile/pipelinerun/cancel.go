@@ -34,9 +34,9 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 	return cancels
 }
 
-// cancelChildren cancels children concurrently, and returns the first failure in plan order. After
-// a failure it only waits for the requests in flight. With pastConflicts it continues after a conflict,
-// because each child that has just changed would otherwise delay all later ones by a backoff.
+// cancelChildren cancels children concurrently, and returns the first failure in plan order. After a failure it sends no more
+// requests, and waits for those in flight. If pastConflicts is true, a conflict does not stop it. Otherwise each child that has just
+// changed would delay the remaining cancellations by a backoff.
 func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, pastConflicts bool,
 ) (failed planner.Action, err error) {
 	returned := make(chan *cancellation)

@@ -70,8 +70,8 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	}
 }
 
-// DeletedChildren tells a Reconciler about deleted children, in case their creator stopped before it
-// wrote the reference. Its methods are safe for concurrent use and do not block.
+// DeletedChildren tells a Reconciler about deleted children, in case the replica that created a child stopped before adding it to
+// status.childReferences. Its methods are safe for concurrent use and do not block.
 type DeletedChildren struct {
 	records  *runStore
 	inFlight *shell.InFlight
@@ -98,8 +98,8 @@ func (d DeletedChildren) Record(kind string, run *wire.Object) {
 	}
 }
 
-// Forget frees the records of a run that has completed or is deleted. A reconcile frees them too,
-// but a standby does not reconcile. A reconcile of the run that is in progress then creates no child.
+// Forget frees the records of a run that has completed or is deleted. A standby replica needs this, because it does not run the
+// reconcile that would free them. If the run is being reconciled, Forget keeps that reconcile from creating a child.
 func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
 	d.inFlight.Invalidate(key, run)
 	d.records.with(key, func(record *runRecord) { record.dropChildren(func(c createdChild) bool { return c.parentUID == run }) })

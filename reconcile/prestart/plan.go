@@ -109,7 +109,7 @@ func (o observation) whyDelete(pod *corev1.Pod) Outcome {
 		return Unneeded
 	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
 		return Failed
-	case isUnschedulable, isGated(pod): // in a queue, it would compete with real pods for the next room
+	case isUnschedulable, isGated(pod): // a queued pod would compete with the pods of real TaskRuns for free capacity
 		return Unschedulable
 	case !followsPredecessors(pod, o.placementsOf(o.upcoming[i].After), o.claims):
 		return GaveWay

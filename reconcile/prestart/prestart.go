@@ -48,7 +48,7 @@ type Parts struct {
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
 	// Count is called once for each Outcome of each pod.
 	Count func(Outcome)
-	// PriorityClasses lists the cluster's classes. Without it, no pod is assumed to have a negative priority.
+	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
 	PriorityClasses func(context.Context) ([]schedulingv1.PriorityClass, error)
 	// ManagedBy lists the values of spec.managedBy that this controller handles. Default: crds.ManagedBy.
 	ManagedBy []string

@@ -8,14 +8,14 @@ import (
 	"millrace/crds"
 )
 
-// AnnotationWithheld is a status annotation that holds the artifact results that a rerun omits from
-// status.results if [ChainsWatches] it. Tekton Chains would sign them with incomplete provenance,
-// because it reads only childReferences, which omit the reused tasks.
+// AnnotationWithheld is the status annotation that holds a rerun's artifact results if [ChainsWatches] is true. They are left out of
+// status.results, because Tekton Chains would sign them with incomplete provenance: it reads only childReferences, which omit the
+// reused tasks.
 const AnnotationWithheld = crds.StatusWithheld
 
-// ChainsWatches reports whether Tekton Chains handles a run. Chains adds a finalizer to each run in
-// the namespaces that it watches, so detection needs no RBAC permission. A rerun also relies on its
-// source run, in case Chains is behind.
+// ChainsWatches reports whether Tekton Chains handles a run. Chains adds a finalizer to each run in the namespaces that it watches,
+// so detection needs no RBAC permission. A rerun also counts as handled if its source run was, because Chains may not have added the
+// finalizer yet.
 func ChainsWatches(run *crds.PipelineRun) bool {
 	return slices.ContainsFunc(run.Finalizers, func(name string) bool { return strings.HasPrefix(name, "chains.tekton.dev") }) ||
 		run.Annotations["chains.tekton.dev/signed"] == "true" || run.Status.Annotations[crds.StatusSourceHadChains] != ""

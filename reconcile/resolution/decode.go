@@ -23,11 +23,10 @@ type decodedDocument[T any] struct {
 	warnings []string // the parts of the document that have no effect
 }
 
-// decodeDocument parses a resolved document. It drops a stray field, an overridden key and a second
-// document with a warning, but rejects a misspelt field and a guard that would be lost.
+// decodeDocument parses a resolved document. It drops a stray field, an overridden key and a second document with a warning. It
+// rejects a misspelt field, and a when or runAfter list that a duplicate key overrides.
 //
-// Errors quote the document only if it is a Tekton object. Otherwise they could leak the response
-// of any server that the controller can reach.
+// Errors quote the document only if it is a Tekton object. Otherwise they could leak the response of any server that the controller can reach.
 func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err error) {
 	read, err := yamlread.Read(data)
 	if invalid, ok := errors.AsType[*yamlread.Error](err); ok {

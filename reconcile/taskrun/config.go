@@ -98,7 +98,7 @@ type Config struct {
 	SetSecurityContext bool
 	// OpenShift keeps the controller's own containers within OpenShift's pipelines SCC. ModeAuto then uses an init container.
 	OpenShift bool
-	// ReserveLargestStep makes a pod request the CPU and memory of its largest step, unless its run has an annotation.
+	// ReserveLargestStep makes a pod request the CPU and memory of its largest step. crds.AnnotationReserveLargestStep on a run overrides it.
 	ReserveLargestStep bool
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pass workspaces through a registry.
 	RegistryCertificates string
@@ -159,7 +159,7 @@ func (r *Reconciler) currentConfig() Config {
 	if r.deps.Settings != nil {
 		r.deps.Settings(&c)
 	}
-	// The pipelines SCC forbids image volumes. The pod might not be rejected, but admitted with another user under restricted-v2.
+	// OpenShift's pipelines SCC forbids image volumes. A pod with one might be admitted under restricted-v2 instead, and run as another user.
 	if c.OpenShift && c.Mode != ModeImageVolume {
 		c.Mode = ModeInitContainer
 	}

@@ -185,7 +185,8 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 		return fmt.Errorf("get pod: %w", err)
 	}
 	o.setPod(pod)
-	// Beside Tekton, the cache selects crds.LabelEngine too. Tekton may have created the pod just before the run got that label.
+	// In a cluster shared with Tekton, only pods with crds.LabelEngine are cached. A pod lacks that label if Tekton created it just
+	// before the run was labelled.
 	cached := pod.Labels[layout.LabelTaskRun] != "" && (pod.Labels[crds.LabelEngine] != "" || o.Run.Labels[crds.LabelEngine] == "")
 	o.PodUncached = !cached && o.Pod != nil
 	if cached {

@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// readBindingDefaults returns no defaults for a missing or edited annotation, so the references stay.
+// readBindingDefaults returns nil if the annotation is missing or malformed. The references that it would resolve then stay as written.
 func readBindingDefaults(annotations map[string]string) (defaults map[string]string) {
 	if raw := annotations[crds.AnnotationBindingDefaults]; raw == "" || json.Unmarshal([]byte(raw), &defaults) != nil {
 		return nil

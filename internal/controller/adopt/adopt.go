@@ -34,7 +34,7 @@ const Unlabelled = "!" + crds.LabelEngine
 // ManagedByFacet returns the facet that the caches of unlabelled runs must extract.
 func ManagedByFacet() wire.Facet { return wire.NewFacet("spec.managedBy") }
 
-// A Adopter labels the runs that no other controller will finish.
+// An Adopter labels the runs that no other controller will finish.
 type Adopter struct {
 	Tekton, TektonBeta, Core rest.Interface
 
@@ -44,7 +44,7 @@ type Adopter struct {
 	Queue                  handler.Queue
 
 	ManagedBy     []string    // the values of spec.managedBy that Millrace reconciles
-	TektonStopped func() bool // reports whether Millrace takes Tekton's runs
+	TektonStopped func() bool // reports whether Tekton's controller has stopped and Millrace should adopt its runs
 
 	DefaultRepository func() string // returns the setting default-workspace-repository; may be nil
 }
@@ -90,8 +90,8 @@ func (a *Adopter) Reconcile(ctx context.Context, key types.NamespacedName) (reco
 	return reconcile.Result{}, nil
 }
 
-// label labels an object after everything that it owns. A run is therefore never reconciled without its children, and an
-// adoption that fails halfway is repeated.
+// label sets crds.LabelEngine on everything that an object owns, and then on the object. Because the run is labelled last, it is
+// never reconciled without its children, and an adoption that fails halfway is repeated.
 func (a *Adopter) label(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
 	ownerLabel, dependents := dependentsOf(resource)
 	for _, dependent := range dependents {
@@ -124,7 +124,7 @@ func (a *Adopter) label(ctx context.Context, resource string, key types.Namespac
 	return nil
 }
 
-// dependentsOf returns the resources that a run can own, and their label that names it. A PipelineRun owns its prestarted pods.
+// dependentsOf returns the resources that a run can own, and the label in which they carry the run's name. A PipelineRun owns its prestarted pods.
 func dependentsOf(resource string) (ownerLabel string, dependents []string) {
 	switch resource {
 	case crds.ResourcePipelineRuns:

@@ -12,8 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// Conflicts reports the runs that --managed-by gives to Millrace but that another controller writes to as well. Tekton does
-// so unless a policy prevents it, because it ignores spec.managedBy when a pod or child triggers it.
+// Conflicts reports the runs that --managed-by gives to Millrace but that another controller writes to as well. Unless a policy
+// prevents it, Tekton writes to such runs, because it ignores spec.managedBy when a pod or child triggers the reconcile.
 type Conflicts struct {
 	managers             []string
 	managedBy, ownedPart wire.Facet

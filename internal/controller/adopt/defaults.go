@@ -25,7 +25,7 @@ type newRun struct {
 	} `json:"status"`
 }
 
-// setDefaultRepository does for a run that has not started what the webhook does for one that it labels.
+// setDefaultRepository annotates a run that has not started with the default workspace repository, as the webhook does for a new run.
 func (a *Adopter) setDefaultRepository(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
 	if a.DefaultRepository == nil {
 		return nil

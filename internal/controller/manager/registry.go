@@ -12,11 +12,11 @@ import (
 	"millrace/internal/network/registry"
 )
 
-// publicRootsFile holds the CAs of Millrace's image, which the transfer containers have too.
+// publicRootsFile holds the public CAs in Millrace's image. The containers that pull and push workspaces have the same CAs.
 const publicRootsFile = "/etc/ssl/certs/ca-certificates.crt"
 
-// registryCertificates returns the private CAs that the controller trusts. The Deployment mounts the ConfigMap
-// config-registry-cert at SSL_CERT_FILE. As crypto/x509 does, it treats a missing file as empty.
+// registryCertificates returns the private CAs that the controller trusts. The Deployment mounts the ConfigMap config-registry-cert
+// at SSL_CERT_FILE. A missing file counts as empty, as it does in crypto/x509.
 func registryCertificates(ctx context.Context) string {
 	bundle, _ := os.ReadFile(os.Getenv("SSL_CERT_FILE"))
 	if len(bundle) == 0 {

@@ -103,8 +103,8 @@ func (s *Scope) Pools() []*reconcile.Pool {
 	return append(all, s.otherPools...)
 }
 
-// AddPool registers a worker pool that reconciles no kind of run. Like every pool, it cancels its reconciles
-// if the Lease is lost. takeOver fills the queue when this replica becomes the leader.
+// AddPool registers a worker pool other than those of the run reconcilers. Like every pool, it cancels its reconciles if the Lease
+// is lost. takeOver fills the queue when this replica becomes the leader.
 func (s *Scope) AddPool(queue *Queue, fn reconcile.Func, cfg reconcile.PoolConfig, takeOver func()) {
 	s.otherPools = append(s.otherPools, reconcile.NewPool(queue.Name(), queue, s.cancelOnLeaseLoss(fn), cfg))
 	s.onTakeOver = append(s.onTakeOver, takeOver)

@@ -56,7 +56,7 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	names := map[string][]string{}
 	for _, cache := range p.Caches {
 		if cache.Name() == crds.ResourcePipelineRuns {
-			cached, _, _ := indexer.Read[references](cache).Get(run) // without them, the label still finds the children
+			cached, _, _ := indexer.Read[references](cache).Get(run) // if this read fails, the label still finds the children
 			for _, ref := range cached.Status.ChildReferences {
 				names[ref.Kind] = append(names[ref.Kind], ref.Name)
 			}
@@ -65,7 +65,7 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	return names
 }
 
-// readChildren returns the runs that have a PipelineRun's label, and the named ones, which may have lost it.
+// readChildren returns the runs that have a PipelineRun's label. It adds the runs listed in names, which may have lost that label.
 func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
 	read := func(request *rest.Request, kind string, into any) error {
 		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).

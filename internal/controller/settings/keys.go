@@ -193,8 +193,8 @@ func (v *Values) bindKeys() []Key {
 // less.
 const resultSizeLimit = 1572864
 
-// descriptionsOption binds keep-status-spec-descriptions. Provenance records it only if it is set,
-// so that the default feature flags match Tekton's.
+// descriptionsOption binds the setting keep-status-spec-descriptions. A run's provenance records the setting only if it is
+// explicitly true, so that the default feature flags match Tekton's.
 func (v *Values) descriptionsOption() option.Value {
 	return option.Of(&v.KeepDescriptions, true, "boolean", func(text string) (bool, error) {
 		keep, err := strconv.ParseBool(text)

@@ -9,8 +9,8 @@ import (
 // MaxCertificateBytes limits the PEM text that PrivateCertificates returns, because pods hold copies of it.
 const MaxCertificateBytes = 32 << 10
 
-// PrivateCertificates returns, as PEM, the certificates of a bundle that are not among the public roots, and the number of
-// those that exceed MaxCertificateBytes. It drops everything else in the bundle, such as a private key.
+// PrivateCertificates returns, as PEM, the certificates of a bundle that are not among the public roots. It drops everything else,
+// such as a private key. omitted counts the certificates that did not fit into MaxCertificateBytes.
 func PrivateCertificates(bundle, publicRoots []byte) (certificates string, omitted int) {
 	seen := map[string]bool{}
 	for block, rest := pem.Decode(publicRoots); block != nil; block, rest = pem.Decode(rest) {

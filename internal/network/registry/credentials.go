@@ -50,8 +50,8 @@ func helperFor(dir string, repository name.Repository) string {
 	return config.CredHelpers[repository.RegistryStr()]
 }
 
-// runHelper gets a login from a Docker credential helper. The registry library cannot stop a helper, and holds a global lock while
-// one runs, so a helper that hangs there would block the lookups in every registry.
+// runHelper gets a login from a Docker credential helper. It does not use the registry library, which cannot stop a helper and holds
+// a global lock while one runs. One hung helper would then block the lookups in every registry.
 func runHelper(ctx context.Context, helper, host string) (authn.Authenticator, error) {
 	cmd := exec.CommandContext(ctx, "docker-credential-"+helper, "get")
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(host), os.Stderr, time.Second

@@ -46,7 +46,7 @@ type Config struct {
 	Dial      func(ctx context.Context, network, address string) (net.Conn, error) // opens SSH connections
 	SSH       SSHFiles
 	Namespace string // the namespace of the resolvers' ConfigMaps
-	// OverrideNamespace may be empty. A ConfigMap there replaces the one in Namespace.
+	// OverrideNamespace is an optional namespace whose ConfigMaps take precedence over those in Namespace.
 	OverrideNamespace string
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
 	ArtifactHub, TektonHub string

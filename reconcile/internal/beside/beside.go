@@ -80,7 +80,8 @@ func IsUnknownField(run metav1.Object, err error) bool {
 	return err != nil && isShared(run) && strings.Contains(err.Error(), "cannot decode incoming new object: json: unknown field")
 }
 
-// WithoutFeatureFlags returns a copy of a TaskRun's earlier attempts without the flags, of which Tekton may know only some.
+// WithoutFeatureFlags returns a copy of a TaskRun's earlier attempts without the feature flags in their provenance, because Tekton
+// may not know every flag.
 func WithoutFeatureFlags(attempts []crds.TaskRunStatus) []crds.TaskRunStatus {
 	attempts = slices.Clone(attempts)
 	for i, attempt := range attempts {

@@ -33,7 +33,7 @@ func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) 
 	return lost
 }
 
-// maxLosses is the number of losses that keep their paths. Each further loss is taken to affect its whole workspace.
+// maxLosses is how many losses Compact keeps with their exact paths. Each further loss counts as affecting its whole workspace.
 const maxLosses = 64
 
 // Compact drops each loss whose paths are all inside those of an earlier loss. The losses of a large matrix then fit

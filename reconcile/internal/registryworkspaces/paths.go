@@ -10,11 +10,11 @@ import (
 	"millrace/crds"
 )
 
-// Paths maps the name of a registry workspace to directories in it. Each starts with a slash, which is the volume's root.
+// Paths maps the name of a registry workspace to directories in that workspace. Each directory is absolute, and "/" is the volume's root.
 type Paths map[string][]string
 
-// volumePath joins subPaths to an element of Paths. If they contain a variable, it returns the root, because the value may
-// name any part of the volume.
+// volumePath joins subPaths into one directory, in the form that Paths uses. If a subPath contains a variable, volumePath returns
+// the root, because the variable's value may name any part of the volume.
 func volumePath(subPaths ...string) string {
 	joined := "/" + path.Join(subPaths...)
 	if strings.Contains(joined, "$(") {

@@ -42,8 +42,8 @@ func RecordOf(run metav1.Object) (r Record, ok bool) {
 	return r, ok
 }
 
-// DescribeFailure returns why the child keeps its pipeline from succeeding, or "". interrupted is true if the child alone
-// was cancelled, in which case an unfinished pull or push is no failure.
+// DescribeFailure returns why the child keeps its pipeline from succeeding, or "". interrupted is true if the child was cancelled
+// but its parent was not. An unfinished pull or push then does not count as a failure.
 func (r Record) DescribeFailure(task string, interrupted bool) string {
 	switch {
 	case r.Failure != "" && !interrupted:
@@ -78,8 +78,8 @@ func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.
 	return p
 }
 
-// completedItsPush reports whether a failed attempt ran its push to the end. If it had changed no file, its outputs equal
-// those of the previous attempt, so they do not show that.
+// completedItsPush reports whether a failed attempt ran its push to the end. Comparing outputs is not enough, because an attempt
+// that changed no file has the same outputs as the previous attempt.
 func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool {
 	stepFailed := condition.Reason == string(crds.TaskRunReasonStepFailed) ||
 		condition.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(condition.Message, `"step-`)

@@ -174,7 +174,7 @@ func (s *Session) openPackStream(response io.Reader) (io.Reader, error) {
 
 // verifyChecksum checks the pack's trailing SHA-1, so that a truncated download is not cached.
 func verifyChecksum(pack io.ReaderAt, size int64) (err error) {
-	fips140.WithoutEnforcement(func() { err = compareTrailer(pack, size) }) // TLS or SSH authenticates the pack
+	fips140.WithoutEnforcement(func() { err = compareTrailer(pack, size) }) // SHA-1 only detects corruption; TLS or SSH authenticates the pack
 	return err
 }
 

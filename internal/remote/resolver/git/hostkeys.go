@@ -134,7 +134,7 @@ func (k hostKeys) algorithms() (names []string) {
 	return slices.Compact(names)
 }
 
-// withoutAlgorithmsOf returns the algorithms that make a server present another type of key.
+// withoutAlgorithmsOf returns algorithms without those for key's type, so that the server must present another type of key.
 func withoutAlgorithmsOf(key ssh.PublicKey, algorithms []string) []string {
 	keyType := strings.NewReplacer(ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA)
 	return slices.DeleteFunc(slices.Clone(algorithms), func(name string) bool { return keyType.Replace(name) == key.Type() })

@@ -68,7 +68,7 @@ func (s SSH) connect(ctx context.Context) (connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	var mismatch error // the first, which names the server's preferred key
+	var mismatch error // the first host key error, which names the server's preferred key
 	for algorithms := keys.algorithms(); ; {
 		attempt, rejected := *config, make(chan ssh.PublicKey, 1)
 		attempt.HostKeyAlgorithms = algorithms
@@ -117,7 +117,7 @@ func (s SSH) clientConfig() (*ssh.ClientConfig, error) {
 		signers = append(signers, signer)
 	}
 	config := &ssh.ClientConfig{User: s.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signers...)}}
-	if fips140.Enforced() { // the library would prefer X25519 and its own GCM nonces, which this mode rejects
+	if fips140.Enforced() { // the SSH library would prefer X25519 and its own GCM nonces, which FIPS 140-only mode rejects
 		config.KeyExchanges = []string{ssh.KeyExchangeECDHP256, ssh.KeyExchangeECDHP384, ssh.KeyExchangeECDHP521}
 		config.Ciphers = []string{ssh.CipherAES128CTR, ssh.CipherAES192CTR, ssh.CipherAES256CTR}
 	}

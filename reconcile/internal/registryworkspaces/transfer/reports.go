@@ -20,7 +20,7 @@ type pullReport struct {
 	Warning  string `json:"warning"`
 }
 
-// parsePullReport also reads a message that the kubelet has truncated. It then returns only the first field.
+// parsePullReport decodes the pull's termination message. If the kubelet has truncated the message, only the first field is returned.
 func parsePullReport(message string) (report pullReport) {
 	if message == "" || json.Unmarshal([]byte(message), &report) == nil {
 		return report

@@ -88,8 +88,8 @@ func (u Unfinished) Interrupted(cause string) string {
 }
 
 // Failed returns the reason and message for an attempt that ends with the condition c, after the pull or push failed or was
-// interrupted. onError must not ignore such an attempt. The reason stays if the run cannot succeed anyway, as after a
-// cancellation, an eviction, or a failed step without onError.
+// interrupted. It replaces c's reason with one that onError does not ignore. It keeps c's reason if the run cannot succeed anyway,
+// as after a cancellation, an eviction, or a failed step without onError.
 func (u Unfinished) Failed(c crds.Condition) (crds.TaskRunReason, string) {
 	reason := crds.TaskRunReason(c.Reason)
 	switch {

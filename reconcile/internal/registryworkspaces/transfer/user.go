@@ -19,9 +19,9 @@ type Users struct {
 	Fallback   int64 // the UID to use if the steps run as root but the containers may not
 }
 
-// SecurityContext sets the user and capabilities in a restricted context, and returns that context. It chooses root, which
-// can read and restore every user's files. If the pod or a step asks to be non-root, the namespace may forbid root, so it
-// chooses the steps' user instead.
+// SecurityContext sets the user and capabilities in a restricted context, and returns that context. The user is normally root, which
+// can read and restore every user's files. If the pod or a step asks to be non-root, the namespace may forbid root, so the steps'
+// user is chosen instead.
 func (u Users) SecurityContext(context *corev1.SecurityContext) *corev1.SecurityContext {
 	pod := cmp.Or(u.Pod, &corev1.PodSecurityContext{})
 	isTrue := func(value *bool) bool { return value != nil && *value }

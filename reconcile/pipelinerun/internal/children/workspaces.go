@@ -189,7 +189,7 @@ func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec, referen
 	switch {
 	case legacy:
 		references = expand.References(&t.TaskSpec.TaskSpec)
-	case slices.ContainsFunc(references, func(name string) bool { return strings.HasPrefix(name, "workspaces") }): // only those in containers count
+	case slices.ContainsFunc(references, func(name string) bool { return strings.HasPrefix(name, "workspaces") }): // only references in containers count
 		references = expand.References(&crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate})
 	}
 	for _, name := range references {

@@ -59,8 +59,8 @@ func hasFailure(d *DAG) bool {
 	return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
 }
 
-// triggersFailFast reports whether r failed without having been asked to cancel. The reason does not
-// show that: a custom task's controller chooses its own, and a nested run's finally task may fail.
+// triggersFailFast reports whether r failed without having been asked to cancel. The child's reason cannot identify a cancellation:
+// a custom task's controller chooses its own reasons, and a cancelled nested run may fail in a finally task.
 func (t *Task) triggersFailFast(r Run) bool {
 	cancelled := r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus == crds.PipelineRunSpecStatusCancelledRunFinally)
 	return !cancelled && t.stateFromChild(r.Child) == Failed
@@ -71,8 +71,8 @@ func (t *Task) firstFailedRun() int {
 	return slices.IndexFunc(t.Runs, t.triggersFailFast)
 }
 
-// stoppedEarly reports whether from lacks results that t needs only because some of its combinations
-// did not start, or because fail fast cancelled it. That does not make t invalid.
+// stoppedEarly reports whether the task from was cut short: some of its combinations did not start, or fail fast cancelled it.
+// Results that are missing for that reason do not make t, which needs them, invalid.
 func stoppedEarly(d *DAG, from, t *Task) bool {
 	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
 	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
@@ -115,7 +115,7 @@ func unstoredLimitedSize(d *DAG, t *Task) int {
 	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
 		return 0
 	}
-	combinations, _ := d.Scope.Combinations(t.Node) // Start reports a failure
+	combinations, _ := d.Scope.Combinations(t.Node) // Start reports this error later
 	return len(combinations)
 }
 

@@ -84,9 +84,9 @@ func (d *DAG) resumeState(t *Task) State {
 	return Ready
 }
 
-// recordWithoutStarting handles a task whose children are unlisted when the run stops. A quota or a
-// crash may have left its matrix incomplete, so a matrix first has its size stored, and is then
-// evaluated as a limitedMatrix. If the size is unknown, the task stays Ready and Start rejects it.
+// recordWithoutStarting handles a task whose children are not yet listed in the status when the run stops. A quota or a crash may
+// have left a matrix incomplete, so the matrix's size is stored first, and the task is then evaluated as a limitedMatrix. If the
+// size is unknown, the task stays Ready and Start rejects it.
 func recordWithoutStarting(d *DAG, t *Task) {
 	size := 1
 	if t.Matrix != nil {

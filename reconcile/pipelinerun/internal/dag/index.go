@@ -26,7 +26,7 @@ type Index struct {
 	dagTaskBuffer   []Task  // storage for the tasks of the latest DAG
 	dagPointers     []*Task // DAG.Tasks followed by DAG.Order, which are the same in every DAG
 
-	withMatrixOrOnError []*Task                  // the subset of DAG.Tasks that sets either field, so that a plan need not read every task's spec
+	withMatrixOrOnError []*Task                  // the DAG.Tasks with a matrix or onError, so that a plan need not read every task's spec
 	limitedMatrices     map[string][]combination // by task; see limitedMatrix.combinations
 }
 
@@ -196,8 +196,8 @@ func (x *Index) setChild(refIndex int, c *Child) {
 	}
 }
 
-// TakeResultsToPrefetch returns the children of the task that Update last saw succeed, if a task
-// that no longer waits refers to their results. It returns them only once.
+// TakeResultsToPrefetch returns the children of the task that Update last saw succeed, if their results are used by a task whose
+// dependencies have all succeeded. It returns those children only once.
 func (x *Index) TakeResultsToPrefetch() []Run {
 	if x == nil || x.justSucceeded == nil {
 		return nil

@@ -110,7 +110,7 @@ func lostFiles(d *DAG, t *Task, registry crds.RegistryWorkspaces) (lost []crds.L
 			unknown = "had not completed when its PipelineRun did"
 		case !recorded && !pushed:
 			unknown = "has no record of them"
-		case reuses(d, t): // the tasks before it may have run again
+		case reuses(d, t): // skip the inherited losses, because the tasks before t may have run again
 			lost = append(lost, record.Lost...)
 		default:
 			lost = slices.Concat(lost, record.Inherited, record.Lost)

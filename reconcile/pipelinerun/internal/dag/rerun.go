@@ -65,8 +65,8 @@ func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
 	return nil
 }
 
-// reusedDescendantOutputs returns the files of the reused tasks after t. They include those of t's earlier, ignored
-// failure. So t must start from them, or its two runs would conflict.
+// reusedDescendantOutputs returns the outputs of the reused tasks that come after t. Those outputs include the files that t wrote in
+// the source run, where its failure was ignored. t must start from them, or its old and new changes would conflict.
 func reusedDescendantOutputs(d *DAG, t *Task, workspace string) (digests []string) {
 	if t == nil || len(d.Rerun.Reused) == 0 {
 		return nil

@@ -238,7 +238,7 @@ func childCreationFailure(name string, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
 }
 
-// pvcGracePeriod is how long a run waits for a user to lift a PVC's rejection, as a TaskRun does.
+// pvcGracePeriod is how long a run waits for a user to fix the cause of a rejected PVC. A TaskRun waits equally long.
 const pvcGracePeriod = time.Minute
 
 // shouldRetryPVC reports whether to retry a rejected PVC create. Only the run's timeouts limit the

@@ -42,9 +42,9 @@ func (b *Builder) describeReuse(withheld []crds.PipelineRunResult) (message stri
 	return message
 }
 
-// withReusedTasks adds the tasks that a rerun reused whole to the skipped tasks, because the
-// Dashboard shows any other task without a TaskRun as pending. Call it only on completion: in a
-// running run, a listed task counts as skipped, and so do the tasks that use its results.
+// withReusedTasks adds a rerun's fully reused tasks to the skipped tasks, because the Dashboard shows a task without a TaskRun as
+// pending unless it is skipped. Call it only on completion. While a run is in progress, a listed task counts as skipped, and so do
+// the tasks that use its results.
 func (b *Builder) withReusedTasks(status crds.PipelineRunStatus) []crds.SkippedTask {
 	skipped := slices.Clip(status.SkippedTasks)
 	for _, t := range b.DAG.Tasks {

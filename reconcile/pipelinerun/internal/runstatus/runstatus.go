@@ -175,7 +175,7 @@ func (b *Builder) Failed(f *failure.Failure, refs []crds.ChildStatusReference) c
 	status := b.Run.Status
 	status.ChildReferences = refs
 	if b.DAG != nil && b.DAG.Scope != nil {
-		status, _ = b.withWorkspaceOutputs(status) // f is the failure to report
+		status, _ = b.withWorkspaceOutputs(status) // ignore a second failure, because f is the one to report
 	}
 	return b.completedStatus(status, conditionForFailure(f), nil)
 }

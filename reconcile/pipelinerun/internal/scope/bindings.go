@@ -13,11 +13,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// BindingParams returns the status annotations that keep a Pipeline's default out of a child's
-// workspace bindings. As in Tekton, a param in a binding has the PipelineRun's value, or else the
-// child's: from the pipeline task, its matrix or the Task's default. The Pipeline's default applies
-// last. The choice is stored when the run starts, because Tasks are not read again. If taskSpec
-// returns nil, as for a nested Pipeline, the TaskRun makes the choice.
+// BindingParams returns the status annotations that list the params in workspace bindings that each child substitutes itself. As in
+// Tekton, such a param takes the PipelineRun's value first. Next comes the child's value, from the pipeline task, its matrix or the
+// Task's default. The Pipeline's default applies last. The choice is stored when the run starts, because Tasks are not read again.
+// If taskSpec returns nil, as for a nested Pipeline, the TaskRun makes the choice.
 func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[string]string {
 	defaulted := s.defaultedBindingReferences()
 	annotations := map[string]string{}

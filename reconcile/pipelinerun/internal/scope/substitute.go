@@ -130,8 +130,8 @@ func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crd
 	return out, nil
 }
 
-// leavesUnchanged reports whether v has no value for an embedded task, as when the task refers only
-// to its own params and results. A step's params and when expressions are normalized even then.
+// leavesUnchanged reports whether substituting v cannot change an embedded task, as when the task refers only to its own params and
+// results. It is false if a step has params or when expressions, because substitution always normalizes those.
 func leavesUnchanged(v variables.Set, names []string, steps []crds.Step) bool {
 	return len(v.Strings)+len(v.Arrays)+len(v.Objects)+len(v.Results) == 0 && !slices.ContainsFunc(names, v.Known) &&
 		!slices.ContainsFunc(steps, func(step crds.Step) bool { return len(step.Params)+len(step.When) > 0 })
@@ -242,7 +242,8 @@ func OuterReferences(spec crds.PipelineSpec) []string {
 	return names
 }
 
-// unresolved removes the references to values. A string may stand for a whole array or object.
+// unresolved removes the references that values can resolve. A string value resolves any reference to its param, because the string
+// may stand for a whole array or object.
 func unresolved(references []string, values map[string]crds.ParamValue) []string {
 	v := variables.New()
 	v.SetParams(values)

@@ -30,8 +30,8 @@ func (o *Observation) podMayRunSteps() bool {
 	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[layout.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
 }
 
-// withNodeProblem replaces the message of an unfinished attempt whose node is not ready. The reason
-// stays, because clients offer actions by reason. millrace describe matches the message's start.
+// withNodeProblem replaces the message of an unfinished attempt whose node is not ready. It keeps the reason, from which clients
+// decide which actions to offer. The command "millrace describe" depends on how the message starts.
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.nodeProblem(); problem != "" {
 		until := "the node is ready, deleted or tainted out-of-service"

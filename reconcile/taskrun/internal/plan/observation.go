@@ -55,7 +55,7 @@ type Observation struct {
 	ResultsLog           []byte // the log of the results sidecar; nil until it is read
 	ResultsLogErr        error  // a permanent error from reading the log of the results sidecar
 	Events               EventCheck
-	TransferLog          EventCheck // the last read of a transfer's log; its warning is the error that the transfer retries
+	TransferLog          EventCheck // the last read of the pull's or push's log; its warning is the error being retried
 	TransferLogIsCurrent bool       // this reconcile has read TransferLog
 
 	Derived

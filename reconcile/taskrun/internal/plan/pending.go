@@ -16,8 +16,8 @@ func (pl planner) stayPending(runStatus crds.TaskRunStatus) Plan {
 	return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(runStatus, pending))
 }
 
-// awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it. If the
-// command asks, it first stores the repository that the run would inherit.
+// awaitUpload keeps a run pending while the command "millrace run" can still complete its upload, and otherwise fails the run. If
+// the command has requested it, awaitUpload stores in the status the repository that the run would inherit from its Task.
 func (pl planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.clock.now)
 	if left <= 0 || !pl.Run.IsPending() {

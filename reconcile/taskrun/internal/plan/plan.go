@@ -81,11 +81,11 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case beside.SigningAnnotations(run) != nil:
 		patch := PatchMetadata{Annotations: beside.SigningAnnotations(run)}
 		return Plan{Why: "Tekton Chains must not sign the run", Actions: []Action{patch}, Requeue: time.Millisecond}
-	case stoppedAttemptOf(run) != nil: // its timeout no longer counts
+	case stoppedAttemptOf(run) != nil: // the attempt has already been stopped, so its timeout no longer applies
 		return awaitSavedFiles(pl)
 	case run.IsCancelled():
 		return pl.stopAttempt(crds.TaskRunReasonCancelled, cancelMessage(run))
-	case holdsFailedAttempt(run): // its timeout no longer counts
+	case holdsFailedAttempt(run): // the attempt has already failed, so its timeout no longer applies
 		return awaitRetryOfHeldAttempt(&pl)
 	case pl.clock.timedOut(o.Pod):
 		message := fmt.Sprintf("TaskRun %q failed to finish within %q", run.Name, pl.clock.timeout)

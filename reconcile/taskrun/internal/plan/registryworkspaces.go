@@ -73,7 +73,7 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	switch {
 	case !ran && !pl.PodFromServer:
 		return Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !transfer.PushStarted(pl.Pod): // if it has, a sidecar may have changed files
+	case !ran && !transfer.PushStarted(pl.Pod): // once the push has started, a sidecar may have changed files
 		return Plan{}, false
 	}
 	stopped := transfer.StoppedAttempt{
@@ -115,7 +115,7 @@ func awaitSavedFiles(pl planner) Plan {
 	}
 	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == transfer.PushContainer && owned && status.HasPushed(pl.Pod) &&
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
-		return pl.reportCompleted(pl.Run.Status) // the steps succeeded in time, as they would have on a PVC
+		return pl.reportCompleted(pl.Run.Status) // only the push was late; with a PVC, the run would have succeeded in time
 	}
 	runStatus := pl.Run.Status
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts

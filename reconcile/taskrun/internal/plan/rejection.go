@@ -18,8 +18,8 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// rejectionGracePeriod is how long an attempt waits for a user to lift a rejection, for example by
-// creating the ServiceAccount. It is limited, because the cause is often a mistake in the run.
+// rejectionGracePeriod is how long an attempt waits for a user to fix the cause of a rejection, for example by creating the
+// ServiceAccount. The wait is limited, because the cause is often a mistake in the run.
 const rejectionGracePeriod = time.Minute
 
 // A ClaimError is the API server's rejection of a workspace's PVC.

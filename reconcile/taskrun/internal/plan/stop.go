@@ -27,8 +27,8 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 		return pl.completeRun(runStatus, status.Failed(reason, message))
 	}
 	finish := pl.completeRun
-	// Another owner's pod may be this run's with the owner reference removed. Nothing stops it, so a
-	// retry would run beside it.
+	// Do not retry if the pod seems to have another owner. It may be this run's pod with the owner reference removed. Nothing stops that
+	// pod, so a retry would run at the same time.
 	if reason != crds.TaskRunReasonCancelled && podOwnership(pl.Pod, pl.Run) != ownedByOther {
 		finish = func(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 			return pl.completeAttempt(runStatus, condition, nil)

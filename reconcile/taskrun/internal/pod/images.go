@@ -51,7 +51,7 @@ func (i Image) architectureFlags(hasArgs bool) (flags []string) {
 	for _, architecture := range slices.Sorted(maps.Keys(i.Architectures)) {
 		command := i.Architectures[architecture].defaultCommand(hasArgs)
 		if len(command) == 0 {
-			command = []string{""} // the step fails there, instead of running another architecture's command
+			command = []string{""} // fail the step on that architecture, instead of running another architecture's command
 		}
 		for _, word := range command {
 			flags = append(flags, "-arch_word", architecture+"="+word)

@@ -79,8 +79,8 @@ func mergeEnvVar(base, override corev1.EnvVar) corev1.EnvVar {
 	return merged.Env[0]
 }
 
-// withOptionalSource lets a step start although the source of a variable is missing. Older releases
-// ran a step that emptied the variable without reading that source.
+// withOptionalSource marks a variable's Secret or ConfigMap as optional, so that the step starts even if that object is missing.
+// Older releases did not read the object if a step overrode the variable with an empty value.
 func withOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
 	variable = *variable.DeepCopy()
 	if from := variable.ValueFrom; from != nil && from.SecretKeyRef != nil {

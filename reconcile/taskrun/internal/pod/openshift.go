@@ -44,8 +44,8 @@ func withinPipelinesSCC(context *corev1.SecurityContext) *corev1.SecurityContext
 	return context
 }
 
-// trustClusterCAs gives an init container the CA bundles that Tekton's operator mounts only in regular containers.
-// Without them, a registry would accept the push and fail the pull.
+// trustClusterCAs gives an init container the CA bundles that Tekton's operator mounts only in regular containers. Without them, the
+// push would trust the registry, but the pull, which is an init container, would not.
 func trustClusterCAs(pod *corev1.PodSpec, c *corev1.Container) {
 	bundle := func(configMap, key string) corev1.VolumeProjection {
 		return corev1.VolumeProjection{ConfigMap: &corev1.ConfigMapProjection{

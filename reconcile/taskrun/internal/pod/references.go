@@ -65,9 +65,9 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	return flags
 }
 
-// newMarker returns a hash of a step's texts, so that no task result in them can contain it. The
-// run's identity makes it unpredictable for the author of a ConfigMap or Secret. A child run uses
-// its parent's UID, because its pod may be created before the child exists.
+// newMarker returns a hash of a step's texts, so that a task result inside those texts cannot contain the marker. The hash includes
+// the run's UID and name, so that the author of a ConfigMap or Secret cannot predict it. A child run uses its parent's UID, because
+// the pod may be created before the child exists.
 func (b podBuilder) newMarker(texts []*string) string {
 	uid := b.Run.UID
 	if parent := metav1.GetControllerOfNoCopy(b.Run); parent != nil {

@@ -37,11 +37,11 @@ type share struct {
 	wanted, floor, granted int64
 }
 
-// reserveLargestStep lowers requests until the pod reserves only its largest step and its sidecars. Each container keeps its
-// limit, and the least request that the LimitRanges allow. specified holds the steps without their shares of a LimitRange's
-// default request, which they keep.
+// reserveLargestStep lowers requests until the pod reserves only its largest step and its sidecars. Limits do not change, and no
+// request drops below what the LimitRanges allow. specified holds the steps before a LimitRange's default request was divided among
+// them. A request that comes from that default is not lowered.
 func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedStep, name corev1.ResourceName) {
-	if limitsPodRatio(in.LimitRanges, name) { // it also depends on sidecars, which a webhook may inject
+	if limitsPodRatio(in.LimitRanges, name) { // the pod's limit-to-request ratio also depends on sidecars, which a webhook may inject
 		return
 	}
 	read := containersWhoseRequestIsRead(in.Spec, inputs, name)
@@ -85,7 +85,8 @@ func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedSt
 	}
 }
 
-// grantLargestFirst divides spare memory, so that the step most likely to exhaust the node's is the last to be killed.
+// grantLargestFirst gives spare memory to the steps with the largest requests first. The step most likely to exhaust the node's
+// memory is then the last to be killed.
 func grantLargestFirst(shares []share, spare int64) {
 	slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(b.wanted, a.wanted) })
 	for i, s := range shares {
@@ -94,8 +95,9 @@ func grantLargestFirst(shares []share, spare int64) {
 	}
 }
 
-// grantInProportion divides CPU. A CPU request is also a container's weight against the others in its pod, so lowering them
-// all by one factor keeps a busy sidecar from starving a step. The shares that their floors hold up come first.
+// grantInProportion divides total CPU in proportion to the original requests. A CPU request is also a container's weight within its
+// pod, so lowering all requests by one factor keeps a busy sidecar from starving a step. Shares whose floor exceeds their
+// proportional part are granted first, and the others divide the rest.
 func grantInProportion(shares []share, total int64) {
 	var wanted int64
 	for _, s := range shares {
@@ -147,7 +149,7 @@ func containersWhoseRequestIsRead(spec *crds.TaskSpec, inputs resolvedPodInputs,
 	return read
 }
 
-// leastRequest returns the smallest request that the LimitRanges admit with a limit. Zero means the default limit.
+// leastRequest returns the smallest request that the LimitRanges allow for the given limit. A limit of 0 means the default limit.
 func leastRequest(ranges []corev1.LimitRange, kind corev1.LimitType, name corev1.ResourceName, limit int64) (least int64) {
 	limit = cmp.Or(limit, defaultLimit(ranges, name))
 	for _, r := range ranges {

@@ -189,7 +189,7 @@ func changesSharedVolume(pod *corev1.Pod, config Config) bool {
 
 func alwaysAppliesFSGroup(c *corev1.PodSecurityContext, config Config) bool {
 	c = cmp.Or(c, &corev1.PodSecurityContext{})
-	hasGroup := c.FSGroup != nil || config.OpenShift // an SCC assigns one
+	hasGroup := c.FSGroup != nil || config.OpenShift // on OpenShift, an SCC assigns an fsGroup
 	return hasGroup && (c.FSGroupChangePolicy == nil || *c.FSGroupChangePolicy != corev1.FSGroupChangeOnRootMismatch)
 }
 

@@ -21,13 +21,12 @@ func absoluteWorkingDir(dir string) string {
 	return path.Join(crds.PathWorkspaces, dir)
 }
 
-// workingDirInitializers returns the init containers that create the steps' missing working
-// directories in volumes. The container runtime would create them as root with mode 0755.
+// workingDirInitializers returns the init containers that create the steps' missing working directories in volumes. The container
+// runtime would create them as root with mode 0755.
 //
-// Each directory is created with the image and security context of its first step, because only
-// that step's user may be able to write to the parent, and git requires it as the owner. Steps that
-// agree in both share a container. See withImageUserFallbacks for a directory that this user cannot
-// create.
+// Each directory is created with the image and security context of the first step that uses it. That step's user may be the only one
+// who can write to the parent directory, and git requires that user to be the owner. Steps with the same image and security context
+// share a container. See withImageUserFallbacks for a directory that this user cannot create.
 func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	type location struct{ volume, subPath, dir string }
 	seen := map[location]bool{}

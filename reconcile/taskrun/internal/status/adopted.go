@@ -32,7 +32,7 @@ func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string 
 		return "it cannot be scheduled"
 	case len(stuck) > 0:
 		return "it cannot start: " + stuck[0].reason
-	case pod.CreationTimestamp.After(now): // its deadline could not be extended by the time that it has waited
+	case pod.CreationTimestamp.After(now): // the wait would be negative, so adoption could not extend the pod's deadline by it
 		return "its creation time is in the future"
 	case mayAwaitMissingVolume(pod, now):
 		return "it may be waiting for a Secret or ConfigMap that did not exist"

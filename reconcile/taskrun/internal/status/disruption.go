@@ -58,10 +58,9 @@ func lostContainer(pod *corev1.Pod) bool {
 	return false
 }
 
-// NodeProblem describes the pod's node if it is not ready, and otherwise returns "". nodeState is
-// what the Node shows, such as "is unreachable". It is empty if the controller cannot watch Nodes.
-// The pod then shows the problem only if all its containers were ready: the node controller clears
-// Ready, and leaves ContainersReady.
+// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is what the Node shows, such
+// as "is unreachable", and is empty if the controller cannot watch Nodes. NodeProblem then relies on the pod: the node controller
+// clears the pod's Ready condition but not ContainersReady. That mismatch appears only if all containers were ready.
 func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
 		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {

@@ -19,7 +19,7 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
 	case reason == crds.TaskRunReasonPodEvicted, reason == crds.TaskRunReasonPodDeleted:
 		cause.Evicted = true
 	case pod == nil:
-	case reason == crds.TaskRunReasonTimedOut: // the timeout can end the wait for a lost node
+	case reason == crds.TaskRunReasonTimedOut: // the run may have timed out while it waited for a lost node
 		cause.Evicted = !IsComplete(pod) && wasDisrupted(pod)
 	case terminatedByKubelet(pod):
 		cause.Evicted = true

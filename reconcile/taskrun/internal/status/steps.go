@@ -161,7 +161,7 @@ func ranBeforeTerminating(terminated *corev1.ContainerStateTerminated) bool {
 	case "StartError", "ContainerCannotRun":
 		return false
 	case "ContainerStatusUnknown":
-		return terminated.StartedAt.Unix() > 0 // beside Tekton, a missing time is stored as the epoch
+		return terminated.StartedAt.Unix() > 0 // in a cluster shared with Tekton, a missing time is stored as the Unix epoch
 	default:
 		return true
 	}

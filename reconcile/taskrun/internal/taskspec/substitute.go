@@ -69,7 +69,7 @@ func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 	}
 	for i, step := range spec.Steps {
 		container := layout.StepContainer(step, i)
-		for _, name := range []string{container, layout.StepPrefix + cmp.Or(step.Name, layout.StepName(step, i))} { // they differ if the name is long
+		for _, name := range []string{container, layout.StepPrefix + cmp.Or(step.Name, layout.StepName(step, i))} { // these differ for a long step name
 			v.Strings["steps."+name+".exitCode.path"] = crds.PathSteps + "/" + container + "/exitCode"
 		}
 	}

@@ -101,7 +101,7 @@ func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable registryworkspaces.Paths) {
 	var mounts []corev1.VolumeMount
 	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
-		mounts = append(mounts, own...) // they may name $(workspaces.NAME.volume)
+		mounts = append(mounts, own...) // a container's own mounts may name $(workspaces.NAME.volume)
 		for _, m := range w.Mounts(spec, usages) {
 			mounts = append(mounts, m.VolumeMount)
 		}
