@@ -13,8 +13,8 @@ import (
 
 // setUpCredentials writes the credential files, and copies them to HOME.
 //
-// As in Tekton, .docker and .ssh are created with their parents. Git's files lie directly in HOME. A missing HOME is
-// created for them too, except in a workspace or another volume that outlives the pod, where the password would stay.
+// As in Tekton, .docker and .ssh are created with their parents. Git's files go directly in HOME, which is created if it is missing.
+// The exception is a missing HOME in a workspace or another volume that outlives the pod, because the password would stay there.
 func (s stepRunner) setUpCredentials() error {
 	files, err := s.credentials.writeFiles()
 	home := os.Getenv("HOME")

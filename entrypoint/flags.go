@@ -35,7 +35,7 @@ type stepRunner struct {
 	ignoreExitCode     bool          // the container succeeds after the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
-	maxOverflowBytes   int           // a message of up to this size is compressed, and then logged, if it does not fit
+	maxOverflowBytes   int           // an oversized termination message of up to this size is compressed, and logged if it is still too large
 	resultsInSidecar   bool          // the collector sidecar reports the results
 	maxMessageBytes    int           // termination message limit, in bytes
 	stdoutPath         string        // receives a copy of stdout
@@ -55,7 +55,7 @@ type stepRunner struct {
 	credentials           credentialConfig
 	lastingDirs           []string      // the mounts, besides workspaceDirs, of volumes that outlive the pod
 	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
-	minLifetime           time.Duration // for a native sidecar: do not exit earlier, unless a signal arrives
+	minLifetime           time.Duration // for a native sidecar: keep running for at least this long, unless a signal arrives
 	replaceProcess        bool          // regular sidecar: replace this process with the command
 
 	script     resultTemplate // written to scriptFile just before the command runs
@@ -162,7 +162,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	return s, s.validate(onError)
 }
 
-// commandFor replaces the first n words of command with those that archWords has for the architecture, if any.
+// commandFor replaces the first n words of command with the architecture's own words, if it has any. Each entry of archWords is ARCH=WORD.
 func commandFor(architecture string, command, archWords []string, n uint) []string {
 	var own []string
 	for _, entry := range archWords {

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// awaitSteps waits until no step can change a file. The last step's post file does not show that, because a step that
-// waits writes its own as soon as the pod is stopped. ctx ends at that point, and the kubelet bounds the rest of the wait.
+// awaitSteps waits until no step can change a file. It checks every step's post file, because when the pod is stopped, a waiting step
+// writes its post file while an earlier step may still be running. ctx ends when the pod is stopped.
+// awaitSteps then waits only for the steps that are still alive, and the kubelet bounds that wait.
 func awaitSteps(ctx context.Context, postFiles []string) {
 	poll := time.NewTicker(25 * time.Millisecond)
 	defer poll.Stop()
@@ -26,7 +27,8 @@ func isPosted(postFile string) bool {
 	})
 }
 
-// isAlive reports whether a step's entrypoint may hold its lock. One that was killed or never started writes no post file.
+// isAlive reports whether a step's entrypoint may still be running, judging by its lock on the file "started".
+// An entrypoint that was killed or never started writes no post file.
 func isAlive(postFile string) bool {
 	started, err := os.Open(filepath.Join(filepath.Dir(postFile), "started"))
 	if err != nil {

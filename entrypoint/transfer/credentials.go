@@ -17,11 +17,11 @@ import (
 type credentials struct {
 	dir        string
 	repository name.Repository
-	// Each reader returns the logins of a Secret, by the key that a Docker config would have.
+	// Each reader returns the logins in one Secret, keyed by registry as in a Docker config.
 	readers []func() map[string]authn.AuthConfig
 }
 
-// addCredentialFlags accepts the entrypoint's flags for Secrets. A Secret that cannot be read is skipped, as it is there.
+// addCredentialFlags registers the same flags for Secrets as the entrypoint has. As in the entrypoint, an unreadable Secret is skipped.
 func addCredentialFlags(flags *flag.FlagSet) *credentials {
 	c := &credentials{}
 	flags.StringVar(&c.dir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")

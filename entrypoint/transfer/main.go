@@ -150,7 +150,7 @@ func (t transfer) pull(ctx context.Context) (string, error) {
 	return string(message), err
 }
 
-// warn logs a text about a workspace and returns it, unless it is empty.
+// warn logs text with the workspace's name as a prefix, and returns the prefixed text. For an empty text, it only returns "".
 func warn(workspace, text string) string {
 	if text != "" {
 		text = fmt.Sprintf("workspace %q: %s", workspace, text)

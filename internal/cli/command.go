@@ -112,7 +112,7 @@ func (e *usageError) Unwrap() error { return e.error }
 // errAlreadyReported means that the command has already printed or logged its error.
 var errAlreadyReported = errors.New("told")
 
-// errInvalidInput has also been reported already, and selects another exit code.
+// errInvalidInput is like errAlreadyReported, but the command exits with exitUsage.
 var errInvalidInput = errors.New("invalid input")
 
 func (a App) controllerCommand(getenv func(string) string) *cobra.Command {

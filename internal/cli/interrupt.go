@@ -24,13 +24,13 @@ func interruption(ctx context.Context) error {
 	return interruptedError{syscall.SIGINT}
 }
 
-// interruptContext is signalContext for a command that must also clean up when its terminal or its output pipe closes.
-// Neither counts as a second signal, because a closing terminal sends several SIGHUPs.
+// interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes.
+// Neither event counts as the second signal that forces an exit, because a closing terminal sends several SIGHUPs.
 func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	signalled, stopSignals := signalContext(c.Context())
 	ctx, cancel := context.WithCancelCause(signalled)
 	hangups, pipes := make(chan os.Signal, 1), make(chan os.Signal, 1)
-	if !signal.Ignored(syscall.SIGHUP) { // nohup keeps its meaning
+	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
 		signal.Notify(hangups, syscall.SIGHUP)
 	}
 	// With this, a write to a closed pipe returns an error instead of ending the process. The signal itself is not

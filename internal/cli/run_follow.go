@@ -62,7 +62,7 @@ func (o *runOptions) execute(ctx context.Context, c *cobra.Command, r *run.Run) 
 		session.Release(ctx, r.Completed())
 	}
 	warnings, err := r.VerifyCompleted(c.Context(), session.API)
-	printWarnings(c, warnings) // a long log hides those before the run
+	printWarnings(c, warnings) // again, because a long log hides the warnings printed before the run
 	switch err = errors.Join(downloadErr, err); {
 	case err != nil:
 		return plainError(err)

@@ -36,8 +36,8 @@ func New[T any](v *T) *T {
 	return out
 }
 
-// isBuiltIn reports whether t is one of Kubernetes' own API types. Their generated methods take half
-// the time of reflection. Another type's methods may be out of date, and then share memory.
+// isBuiltIn reports whether t is one of Kubernetes' own API types, whose generated DeepCopy methods take half the time of reflection.
+// The methods of other types are not used, because an outdated one would return a copy that shares memory with the original.
 func isBuiltIn(t reflect.Type) bool { return strings.HasPrefix(t.PkgPath(), "k8s.io/api/") }
 
 // Supports reports whether values of t can be copied. Interfaces, functions, channels and unexported
@@ -185,7 +185,7 @@ func (a *analysis) analyze(t reflect.Type) *copier {
 	return c
 }
 
-// fieldsOf lists the fields that are not flat in t, which is the type of the struct at parent.
+// fieldsOf lists the fields of the struct type t that an assignment does not copy deeply. parent locates t in the outermost struct.
 func (a *analysis) fieldsOf(t reflect.Type, parent field, exported bool) (fields []field) {
 	for f := range t.Fields() {
 		next := field{parent.offset + f.Offset, f.Type.Kind() != reflect.Struct, a.analyze(f.Type), slices.Concat(parent.index, f.Index)}

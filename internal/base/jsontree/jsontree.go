@@ -102,11 +102,11 @@ func To[T any](tree any) (T, error) {
 		return *direct, nil
 	}
 	var out T
-	err := decodeThroughJSON(tree, &out) // gives an error the path from the root
+	err := decodeThroughJSON(tree, &out) // repeated with encoding/json, whose error has the field's full path
 	return out, err
 }
 
-// decode sets v, which is zero. It returns false for an invalid value or an unknown field.
+// decode fills v from tree. v must hold its zero value. decode returns false for an invalid value or an unknown field.
 func decode(tree any, v reflect.Value) bool {
 	text, isText := tree.(string)
 	list, _ := tree.([]any)

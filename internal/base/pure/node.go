@@ -1,4 +1,4 @@
 package pure
 
-// NodeMissing is the state of a node whose Node has been deleted. It completes the sentence `node "NAME" …`.
+// NodeMissing describes a node whose Node object has been deleted. It completes the sentence `node "NAME" …`.
 const NodeMissing = "does not exist"

@@ -22,10 +22,10 @@ type Document struct {
 	// Ignored lists the first few parts of the input that were left out of the JSON field:
 	// overridden duplicate keys, and a second document.
 	Ignored []*Error
-	// LostLists has the line of each key whose non-empty list a different duplicate overrides.
+	// LostLists maps a duplicate key to the line of its earlier occurrence, if a non-empty list there was overridden by a different value.
 	LostLists map[string]int
-	// Respelt lists the first numbers and booleans that JSON spells differently, such as 1.20 and no.
-	// They matter where the reader takes any scalar for a string.
+	// Respelt lists the first numbers and booleans that JSON spells differently, such as 1.20 (1.2) and no (false).
+	// The spelling matters in a field that converts any scalar to a string, such as a param's value.
 	Respelt []*Error
 }
 

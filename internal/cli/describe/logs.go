@@ -48,8 +48,8 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	}
 }
 
-// lostLogHints names the setting that would have kept the logs of stopped tasks. Call it after
-// addLogs, which finds deleted pods for a user who cannot list them.
+// lostLogHints names the setting that would have kept the logs of stopped tasks. Call it after addLogs: if the user
+// may not list pods, only the errors that addLogs records show which pods were deleted.
 func lostLogHints(s *Summary, snap *snapshot) []string {
 	kept := map[string]bool{}
 	for i := range snap.pods {

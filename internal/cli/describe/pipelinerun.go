@@ -181,8 +181,8 @@ func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
 	return candidates
 }
 
-// failFastCause returns the task that made the run fail fast. If tasks lacks it, as the combinations
-// of a matrix do, it returns the earliest failure among them, or nil.
+// failFastCause returns the task that made the run fail fast. If that task is not in tasks, as when tasks holds the
+// combinations of a matrix, it returns the task in tasks that failed first, or nil.
 func (p *pipeline) failFastCause(tasks []*Task) *Task {
 	name := p.run.Status.Annotations[crds.StatusFailedFirst]
 	if name == "" {

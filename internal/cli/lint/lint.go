@@ -22,7 +22,7 @@ type Config struct {
 	Admission        validation.Options
 	DefaultWorkspace bool          // whether default-task-run-workspace-binding is set
 	NativeSidecars   bool          // whether enable-kubernetes-sidecar is set
-	SeveralPVCs      bool          // whether coschedule is not workspaces
+	SeveralPVCs      bool          // whether a task may bind several PVCs: true unless the coschedule setting is "workspaces"
 	Strict           bool          // reject unknown fields, as kubectl does
 	Disabled         map[Rule]bool // the rules whose findings are dropped
 

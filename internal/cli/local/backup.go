@@ -14,8 +14,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// backupName is the directory, inside a download's own, that holds what the download must not destroy. It has a .gitignore
-// that ignores everything. Uploads and lint skip it by name.
+// backupName is the subdirectory of a download's destination that keeps the files which the download must not destroy.
+// It has a .gitignore that ignores everything. Uploads and lint skip it by name.
 const backupName = ".millrace-backup"
 
 const incomingPrefix = "incoming-"
@@ -24,7 +24,7 @@ const incomingPrefix = "incoming-"
 type backup struct {
 	dir      string
 	incoming string   // receives the stream, on the same file system as the destination
-	kept     string   // holds the copies; created for the first one
+	kept     string   // the directory for the files that keep saves; created on first use
 	lock     *os.File // the destination, with a shared lock that protects incoming from other downloads
 }
 
@@ -80,7 +80,8 @@ func (b *backup) keep(file, kind, name string) (kept string, err error) {
 	return kept, move(file, kept, os.Rename)
 }
 
-// close removes the received files. The last download to end also removes those of killed ones, and a directory without copies.
+// close removes this download's incoming directory. If no other download is running, it also removes the incoming directories
+// that killed downloads left behind, and then the backup directory if no files are kept there.
 func (b *backup) close() {
 	defer b.lock.Close()
 	_ = os.RemoveAll(b.incoming) // the next download tries again

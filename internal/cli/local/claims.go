@@ -130,12 +130,12 @@ func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
 		pure.List(names), names[0], s.scopeFlags(), crds.AnnotationAutoCleanupPVC)
 }
 
-// Release reports that no download will follow. If run has asked for cleanup and has completed, Release deletes its PVCs.
+// Release marks the run's PVCs as no longer needed for a download. If run has asked for cleanup and has completed, Release deletes them.
 // It also works after an interrupt.
 func (s *Session) Release(ctx context.Context, run metav1.Object) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // it may come from a Pipeline in the cluster
+	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // the annotation may come from a Pipeline in the cluster
 	for _, claim := range s.plan.claims {
 		if state := claim.Labels[crds.LabelTemporary]; state == awaitingDownload || cleanup && state == "" {
 			_ = s.patchClaim(ctx, claim.Name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelTemporary, released))
@@ -191,7 +191,7 @@ func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (del
 	return deleted
 }
 
-// expiredClaims returns the claims whose runs have all completed, except those of the latest failures of each name.
+// expiredClaims returns the PVCs whose runs have all completed. It omits those of the latest failed runs with each generateName.
 func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, now time.Time) (expired []*metav1.PartialObjectMetadata) {
 	slices.SortStableFunc(claims, func(a, b *metav1.PartialObjectMetadata) int {
 		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
@@ -220,8 +220,8 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, no
 	return expired
 }
 
-// deleteClaim deletes a PVC as the controller's cleanup does. Completed pods would keep it from being removed, and they
-// stay for their logs, so the protection is removed too.
+// deleteClaim deletes a PVC as the controller's cleanup does. It also removes the pvc-protection finalizer. Otherwise the
+// completed pods, which are kept for their logs, would block the deletion.
 func (s *Session) deleteClaim(ctx context.Context, claim *metav1.PartialObjectMetadata) error {
 	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &claim.UID}}
 	if err := s.API.Delete().Namespace(s.Namespace).Resource(resourceClaims).Name(claim.Name).Body(options).Do(ctx).Error(); err != nil {

@@ -29,7 +29,7 @@ import (
 // A container is the target of exec.
 type container struct {
 	pod, name string
-	taskRun   string // set for a helper
+	taskRun   string // the name of the helper TaskRun, if the container belongs to one
 }
 
 // execFunc runs the program entrypoint/local in a container.
@@ -61,7 +61,7 @@ func (s *Session) execOverNetwork(ctx context.Context, c container, streams remo
 	return executor.StreamWithContext(ctx, streams)
 }
 
-// call runs a command without a terminal. If it fails, the error is its message.
+// call runs a command without a terminal. If the command fails and has written to stderr, the error holds that text.
 func (s *Session) call(ctx context.Context, c container, stdin io.Reader, stdout io.Writer, args ...string) error {
 	stderr := &limitedBuffer{}
 	err := s.exec(ctx, c, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: stderr}, args...)

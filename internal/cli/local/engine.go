@@ -15,8 +15,8 @@ import (
 // This file handles a cluster that Millrace shares with Tekton. There, only a run with crds.LabelEngine is Millrace's, and
 // Tekton's webhook admits it.
 
-// awaitEngine returns an error unless a controller that supports the plan has the run. Millrace's own admission proves
-// that. Otherwise the run needs the label, which Millrace adds before it writes any status.
+// awaitEngine returns an error unless the run is handled by a controller that supports the plan. That is certain if Millrace admitted
+// the run. Otherwise awaitEngine waits for crds.LabelEngine, which Millrace adds before it writes any status.
 func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	if run.GetLabels()[crds.LabelEngine] != "" || s.admittedByMillrace(ctx, run) {
 		return nil
@@ -37,8 +37,8 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	})
 }
 
-// admittedByMillrace reports whether admission keeps a run from being signed. The webhooks of Tekton and of older
-// releases remove that annotation. If the run does not need it, a dry run asks for the answer.
+// admittedByMillrace reports whether admission preserves the annotation that stops Tekton Chains from signing a run. The webhooks of
+// Tekton and of older releases remove that annotation. If run does not need the annotation, a dry run of a TaskRun tests for this.
 func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) bool {
 	if len(s.plan.sources) > 0 || s.plan.debug {
 		return run.GetAnnotations()[crds.AnnotationChainsSigned] != ""
@@ -51,7 +51,7 @@ func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) boo
 	crds.PreventSigning(probe.Annotations)
 	request := s.runRequest(s.API.Post(), crds.KindTaskRun).Param("dryRun", metav1.DryRunAll).WarningHandler(rest.NoWarnings{})
 	probe, err := create(ctx, request, probe, crds.KindTaskRun)
-	return err != nil || probe.Annotations[crds.AnnotationChainsSigned] != "" // a rejection shows nothing
+	return err != nil || probe.Annotations[crds.AnnotationChainsSigned] != "" // a rejected probe is no evidence against Millrace
 }
 
 // recreate replaces a pending run with a copy under a new name, because Tekton's webhook rejects any change of its

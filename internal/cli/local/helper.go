@@ -21,15 +21,15 @@ const (
 	helperTimeout = pure.TransferTimeout
 )
 
-// An identity is what decides a step's user, its node and its admission.
+// An identity holds the settings that determine a step's user and node, and whether its pod is admitted.
 type identity struct {
 	Step           crds.Step
 	PodTemplate    *crds.PodTemplate
 	ServiceAccount string
 }
 
-// newHelper returns a TaskRun that mounts a run's workspaces. It imitates the first of the run's steps that use the first
-// workspace, or the last one if last is true.
+// newHelper returns a TaskRun that mounts a run's workspaces. The TaskRun takes the identity of a step that uses workspaces[0]:
+// the first such step, or the last such step if last is true.
 func newHelper(run metav1.Object, workspaces []string, last bool) *crds.TaskRun {
 	candidates := identities(run, workspaces[0])
 	if last {

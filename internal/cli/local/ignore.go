@@ -86,7 +86,7 @@ func outerGitignore(root string) (found string) {
 type filter struct {
 	root    string
 	scopes  []scope  // the work trees around the current file, outermost first
-	exposed []string // the files that are uploaded although a rule outside the ignored root matches them
+	exposed []string // if git ignores root itself: the files that are uploaded although a rule outside root matches them
 }
 
 type scope struct {

@@ -37,8 +37,9 @@ var credentialFile = regexp.MustCompile(`(^|/)(\.git-credentials|\.docker/config
 type history struct {
 	start      time.Time
 	uploaded   map[string]*uploads.Entry
-	downloaded map[string]*uploads.Entry // by an earlier output, whose changes are no local edits
-	// moved holds the hashes of the replaced files. Moving one also changes the ctime of its other hard links.
+	downloaded map[string]*uploads.Entry // the files that an earlier output wrote, which do not count as the user's edits
+	// moved holds the hashes of the files that were moved to the backup. A move changes the ctime of the file's other hard links,
+	// which must not count as an edit.
 	moved map[[sha256.Size]byte]bool
 }
 
@@ -164,7 +165,7 @@ func (m *merge) enterDir(ctx context.Context, name string, local, remote *upload
 	case local != nil && local.Mode.IsDir():
 		m.gitDirs.add(file)
 		return m.mergeDir(ctx, name, false)
-	case local == nil && sameContent(base, remote): // the user deleted it, so only a new file brings it back
+	case local == nil && sameContent(base, remote): // the user deleted the directory; recreate it only for a new file
 		return m.mergeDir(ctx, name, false)
 	case m.edited(file, local) || local != nil && local.Mode&fs.ModeIrregular != 0:
 		return m.mergeDir(ctx, name, true)
@@ -225,7 +226,7 @@ func replaceable(file string, local *uploads.Entry) bool {
 	return local.Mode&fs.ModeIrregular == 0
 }
 
-// replace moves the local file to the backup, and calls create. Moving also keeps a save that came after the comparison.
+// replace moves the local file to the backup, and calls create. A move also preserves an edit that the user saved after the comparison.
 func (m *merge) replace(name string, local *uploads.Entry, create func() error) error {
 	file := filepath.Join(m.root, name)
 	if local == nil || local.Mode.IsDir() {
@@ -271,8 +272,8 @@ func sameContent(a, b *uploads.Entry) bool {
 		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
 }
 
-// mergeMode applies to the local mode what the steps changed, except that it lets no more users read or write. A volume with
-// an fsGroup adds such permissions to every file.
+// mergeMode applies the steps' permission changes to the local mode. It never adds read or write permission, because a volume with
+// an fsGroup adds those to every file.
 func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 	if local == nil || !local.Mode.IsRegular() || !remote.Mode.IsRegular() {
 		return remote.Mode

@@ -99,7 +99,7 @@ func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) 
 
 func newSource(workspace, value string) (source, error) {
 	s := source{workspace: workspace, dir: value, into: "."}
-	// A directory's name may contain a comma, so the options end at the first prefix that exists.
+	// A directory's name may contain a comma, so options are removed from the end only until the rest is a path that exists.
 	for _, err := os.Stat(s.dir); err != nil; _, err = os.Stat(s.dir) {
 		comma := strings.LastIndex(s.dir, ",")
 		if comma < 0 {
@@ -216,7 +216,7 @@ func (p *Plan) transfers(workspace string) bool {
 	return slices.Contains(p.uploaded(), workspace) || slices.Contains(p.downloaded(), workspace)
 }
 
-// isRerun is false for a copy of a rerun, which has the annotation but reuses nothing.
+// isRerun reports whether run reuses an earlier run's work. A copy of a rerun does not, although it has crds.AnnotationRerunOf.
 func isRerun(run metav1.Object) bool {
 	pipelineRun, ok := run.(*crds.PipelineRun)
 	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)

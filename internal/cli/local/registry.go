@@ -76,7 +76,7 @@ func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.Regis
 		case !hasStatus && time.Since(start) < firstStatusTimeout:
 			return false, nil
 		}
-		// An older controller leaves the run pending without an answer. A PVC is the one choice that no definition forbids.
+		// An older controller leaves the run pending and never reports a repository. Fall back to a PVC, which every definition allows.
 		inherited = crds.NoWorkspaceRepository
 		s.printf("millrace: warning: the controller did not report the definition's %s, so the files use a PVC; "+
 			"upgrade the controller, or set that annotation on the run\n", crds.AnnotationWorkspaceRepository)
@@ -128,8 +128,8 @@ func (s *Session) push(ctx context.Context, c container, registry crds.RegistryW
 	return registry, err
 }
 
-// finalFiles returns the workspaces of a completed run that pass through a registry, with their last files as inputs. A
-// download takes what there is, because the files of a failed run are often the ones that the user needs.
+// finalFiles returns the workspaces of a completed run that pass through a registry, with their last files as inputs. It accepts
+// incomplete files, because the files of a failed run are often the ones that the user needs.
 func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	templates := slices.DeleteFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate == nil })
 	if len(templates) == 0 {
@@ -139,7 +139,7 @@ func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.Regis
 	if err != nil {
 		return crds.RegistryWorkspaces{}, err
 	}
-	// A PipelineRun's status has the decision that counts, which a rerun takes from its source.
+	// A PipelineRun's status overrides its annotations here, because a rerun takes its choice of registry from the original run.
 	registry, err := crds.RegistryWorkspacesOf(labels.Merge(completed.Annotations, completed.Status.Annotations), bindingsOf(run))
 	if err != nil {
 		return registry, err

@@ -117,7 +117,7 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	if err != nil {
 		return err
 	}
-	// The test keeps a cancellation that arrived during the upload.
+	// The "test" operation keeps the patch from undoing a cancellation that arrived during the upload.
 	operations := []patchOperation{{"op": "test", "path": "/spec/status", "value": kindOf(run) + "Pending"}, {"op": "remove", "path": "/spec/status"}}
 	if run.GetLabels()[crds.LabelUploading] != "" {
 		operations = append(operations, patchOperation{"op": "remove", "path": "/metadata/labels/" + strings.ReplaceAll(crds.LabelUploading, "/", "~1")})

@@ -13,10 +13,11 @@ import (
 )
 
 const (
-	// snapshotAttempts, with a pause that doubles from firstPause, waits about three seconds for the files to stop changing.
+	// snapshotAttempts limits the attempts to read a directory whose files keep changing. The pause between attempts starts at
+	// firstPause and doubles, which adds up to about three seconds.
 	snapshotAttempts = 7
 	firstPause       = 50 * time.Millisecond
-	// strictAttempts take a file that grows for one that is being saved. Later attempts take it for a log.
+	// strictAttempts is how many of the first attempts reject a growing file, which may be half saved. Later attempts accept it as a log.
 	strictAttempts = 4
 )
 
@@ -132,7 +133,8 @@ func cacheDir() string {
 	return dir
 }
 
-// A spoolWriter ends the reading after a cancellation, and distinguishes its own errors from those of the source.
+// A spoolWriter writes to the spool file, and fails after a cancellation. It records its own write errors, so that the caller can
+// tell them from errors in reading the directory.
 type spoolWriter struct {
 	file      *os.File
 	cancelled func() error

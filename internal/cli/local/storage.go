@@ -22,7 +22,7 @@ import (
 const (
 	// storageSettles is how long a new PVC may go unnoticed by the scheduler and the volume controller.
 	storageSettles = 2 * time.Second
-	// storagePatience is how long something else has to create what is missing.
+	// storagePatience is how long to wait for a missing PVC or StorageClass to be created before the wait becomes an error.
 	storagePatience = 10 * time.Second
 )
 

@@ -33,7 +33,7 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 		defer snapshots[i].close()
 	}
 	upload := func(c container) error {
-		// A message can change a log file in a directory that is still being read.
+		// Print nothing until all snapshots are done: the command's output may be redirected to a file in a directory that is being read.
 		for _, snapshot := range snapshots {
 			<-snapshot.done
 		}

@@ -17,20 +17,20 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A workTree lists the files below a directory that git does not ignore. A list of the ignored files would leak each one
-// that it lacks: Git before 2.32 omits those inside untracked directories, and Git on macOS respells names in NFC.
+// A workTree lists the files below a directory that git does not ignore. Listing the ignored files instead would upload any that
+// the list misses: Git before 2.32 omits ignored files inside untracked directories, and Git on macOS respells names in NFC.
 type workTree struct {
 	dir string
 	// standalone means that dir is in no repository, or is itself ignored. Only the .gitignore files inside it then apply.
 	standalone bool
-	// unignored is set if dir is ignored. It lists what git would include otherwise.
+	// unignored is set if git ignores dir itself. It lists the files that git would include if dir were not ignored.
 	unignored *workTree
 
-	// The keys are folded names.
+	// The keys of these maps are names that have been normalized with fold.
 	files        map[string][]string // git's spellings
 	parents      map[string]bool     // the directories that hold listed files
 	repositories map[string]bool     // submodules and nested repositories, whose files are not listed
-	ignoredDirs  map[string]bool     // decides about directories without files; listed for the first one
+	ignoredDirs  map[string]bool     // consulted only for directories without files; filled on first use
 }
 
 func listWorkTree(dir string) (*workTree, error) {
@@ -166,8 +166,8 @@ func (w *workTree) ignores(name string) (bool, error) {
 	return err == nil, err
 }
 
-// git runs a command for this work tree. A standalone one borrows an empty repository from the cache, where a killed process
-// leaves nothing new behind.
+// git runs a git command for this work tree. A standalone work tree uses an empty repository, which is kept in the cache directory
+// so that killed processes do not each leave a temporary one behind.
 func (w *workTree) git(args ...string) (string, error) {
 	if !w.standalone {
 		return git(w.dir, args...)

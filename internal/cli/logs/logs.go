@@ -205,7 +205,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	var order printOrder
 	var err error
 	for {
-		// Under a limit, a child may have waited for a sibling that it does not depend on.
+		// Under a parallelism limit, a child may have waited for a sibling that it does not depend on. Print completed siblings' logs first.
 		hasCompleted := func(childRun) bool { return false }
 		if p.Follow && run.HasParallelismLimit() {
 			hasCompleted = p.completionCheck(ctx, key.Namespace)

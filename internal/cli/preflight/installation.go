@@ -145,8 +145,8 @@ func (c *checker) checkTekton(ctx context.Context) {
 	tekton, name := c.tekton, c.tekton.String()
 	c.report.Tekton = cmp.Or(tekton.Labels["app.kubernetes.io/version"], "unknown")
 
-	// The commands of steps 1 and 2 name Tekton's namespace. The overlays of step 3 need more changes for another namespace, so the
-	// user confirms it.
+	// Without --namespace, Millrace is assumed to be in Tekton's namespace for steps 1 and 2, whose commands name it. The overlays of
+	// step 3 need more changes for a non-default namespace, so that step is blocked until the user passes --namespace.
 	planned, blocks := c.Namespace, allSteps
 	switch {
 	case planned != "":

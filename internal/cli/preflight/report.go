@@ -44,11 +44,11 @@ type Report struct {
 	Findings   []*Finding     `json:"findings"` // sorted with blockers first
 
 	// A rollback check leaves these fields empty.
-	Mode            string   `json:"mode,omitempty"`    // the step that Blockers counts for
+	Mode            string   `json:"mode,omitempty"`    // the mode of the step whose blockers are counted in Blockers
 	Current         string   `json:"current,omitempty"` // the mode of the cluster's step, or "" without Millrace
 	Steps           []Step   `json:"steps,omitempty"`
-	TrialNamespaces []string `json:"trialNamespaces,omitempty"` // the namespaces that have the label
-	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's, in steps 1 and 2
+	TrialNamespaces []string `json:"trialNamespaces,omitempty"` // the namespaces whose crds.LabelEngine selects Millrace
+	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's unfinished runs, in steps 1 and 2
 
 	current, target step // Print shows the commands that lead from one to the other
 }

@@ -15,7 +15,7 @@ import (
 
 const (
 	firstRelease = "0.1.0"
-	// releaseWithoutControls takes any matrix that status.childReferences lists for complete.
+	// releaseWithoutControls assumes that a matrix has fully started once status.childReferences lists any of its children.
 	releaseWithoutControls = "0.2.0"
 	// previousRelease can finish every run that this release starts, unless its files are in a registry.
 	previousRelease = "0.4.0"
@@ -105,7 +105,7 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	})
 }
 
-// hasBindingDefaults matches the key on a child, and the keys in its parent's status, which start with it.
+// hasBindingDefaults looks for crds.AnnotationBindingDefaults. A child has that exact key, and its parent's status uses it as a prefix.
 func (r *rollbackRun) hasBindingDefaults() bool {
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, crds.AnnotationBindingDefaults) })
 }

@@ -39,8 +39,8 @@ var (
 type clone struct {
 	dir     string // relative to the volume
 	inStep  bool   // the task has other steps, which may be the ones that test the source
-	deletes bool   // it is known to empty dir first
-	isWipe  bool   // it only deletes, and may get the files in another way
+	deletes bool   // the task is known to empty dir first
+	isWipe  bool   // no clone was found, but the task deletes the files and may fetch others in another way
 }
 
 // cloneInto returns what t checks out into one of its workspaces, or nil.
@@ -58,7 +58,7 @@ func (t *sourceTask) cloneInto(workspace string) *clone {
 		return nil
 	}
 	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
-	if t.spec != nil { // a name proves nothing, so a Task that is not in the files is judged after the run
+	if t.spec != nil { // a name alone does not prove a deletion, so a Task from the cluster is checked after the run
 		_, always := t.wipes(workspace)
 		found.deletes = always || t.param("deleteExisting") == "true"
 	}
@@ -83,8 +83,8 @@ type stepText struct {
 	guarded       bool
 }
 
-// resolve returns the path that target names at an offset of the commands. It takes a directory that a variable names for
-// the workspace at root.
+// resolve returns the path that target names, after applying the cd commands that precede offset in s.commands.
+// It assumes that a cd to a shell variable enters the workspace, which is mounted at root.
 func (s stepText) resolve(target string, offset int, root string) string {
 	dir := s.dir
 	for _, cd := range append(cdCommand.FindAllStringSubmatch(s.commands[:offset], -1), []string{"", target}) {
@@ -140,7 +140,7 @@ func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
 	return root, texts
 }
 
-// hasCloneStep reports whether a step checks out into a workspace, or elsewhere before a step copies files.
+// hasCloneStep reports whether a step clones into the workspace, or may copy into it what was cloned elsewhere.
 func (t *sourceTask) hasCloneStep(workspace string) bool {
 	if t.spec == nil { // a Task such as git-cli takes its script as a param
 		return slices.ContainsFunc(slices.Collect(maps.Values(t.params)), func(v crds.ParamValue) bool { return cloneCommand.MatchString(v.StringVal) })

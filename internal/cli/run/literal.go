@@ -13,8 +13,8 @@ import (
 
 var notInParamName = regexp.MustCompile(`[^\w-]+`)
 
-// addLiteralParam adds a pipeline param whose value is never expanded, and returns its name. The
-// controller then substitutes the value, with its own rules for arrays, objects and CEL.
+// addLiteralParam adds a pipeline param and returns its name. Any $(...) inside value stays plain text. Callers refer to the param
+// instead of inlining value, so that the controller's own substitution rules for arrays, objects and CEL apply.
 func addLiteralParam(run *crds.PipelineRunSpec, purpose string, value crds.ParamValue) string {
 	param := crds.Param{Name: "millrace-" + notInParamName.ReplaceAllString(purpose, "-"), Value: value}
 	if containsDollar(value) {
@@ -38,7 +38,7 @@ func containsDollar(value crds.ParamValue) bool {
 	return strings.Contains(string(raw), "$")
 }
 
-// sealLiterals moves the marks of literal text from spec to an annotation, if spec has any.
+// sealLiterals removes the no-expand markers of literal text from spec, and records their positions in an annotation, if there are any.
 func sealLiterals[T any](meta *metav1.ObjectMeta, spec *T) error {
 	var scratch metav1.ObjectMeta
 	sealed, err := variables.Seal(&scratch, *spec)

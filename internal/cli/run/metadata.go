@@ -28,7 +28,7 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 		name = cmp.Or(written.GenerateName, name)
 		labels, annotations = crds.CopyRunMetadata(written)
 		concurrency.Strip(labels, annotations)
-		// The controller sets these labels again. Without a definition's name, it used the run's or its parent's.
+		// Drop the labels that hold the old run's name, or its parent's, in place of a definition's name. The controller sets them again.
 		isChild := labels["tekton.dev/pipelineRun"] != ""
 		maps.DeleteFunc(labels, func(key, value string) bool {
 			return key == crds.LabelPipeline && isChild || (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name

@@ -84,7 +84,7 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 	return nil
 }
 
-// keepOrder makes each remaining task run after the remaining tasks that it waited for through omitted ones.
+// keepOrder preserves the order of the remaining tasks: if C waited for A through an omitted task B, C now runs after A.
 func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has reported the faults
 	inherited := make([][]string, len(g.Nodes))     // for each task, the remaining tasks before the omitted ones that it needs
@@ -175,7 +175,8 @@ func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 	}
 }
 
-// scan records the references in part. If part is embedded in a task, what that task passes hides the pipeline's.
+// scan records the params and workspaces that part refers to. If part is embedded in a task, a param or workspace that the task
+// passes shadows the pipeline's, which then does not count as used.
 func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	eachReference(part, func(name string) {
 		p, selector := referencedParam(u.specs, name)

@@ -74,7 +74,7 @@ func (s *resultSupplier) supply(assignments []string) error {
 		if w.ref.Task == "" {
 			w.flag = variable
 		} else if short := w.ref.Task + "." + w.ref.Result; w.ref.Kind == reference.Result && s.wanted["tasks."+short] == nil {
-			w.flag = short // unless the result is named like the task's status or reason, which is wanted too
+			w.flag = short // not if the short form would collide with the task's status or reason
 		}
 		byFlag[w.flag] = w
 	}
@@ -120,8 +120,8 @@ func (s *resultSupplier) record(required bool) replacer {
 	}
 }
 
-// canReport reports whether a pipeline result is still valid without its references to omitted
-// tasks. The API rejects one that is constant, and a string that starts with text.
+// canReport reports whether a pipeline result is still valid once its references to omitted tasks are replaced with values.
+// The API rejects a result without any reference, and a string result that starts with plain text.
 func (s *resultSupplier) canReport(value crds.ParamValue) (valid bool) {
 	remains := func(name string) bool {
 		_, variable, _ := s.parse(name)
@@ -163,8 +163,8 @@ func (s *resultSupplier) assign(byFlag map[string]*wantedResult, assignments []s
 	return nil
 }
 
-// declaration returns the type of a result. If its Task is not local, the uses decide, and for
-// [*] the form of the given text.
+// declaration returns the type of a result. If the result's Task is not in the local files, the type is inferred from the references
+// to the result. For a [*] reference, the result is an object if text starts with "{", and otherwise an array.
 func (s *resultSupplier) declaration(w *wantedResult, text string) crds.ParamSpec {
 	spec, t := crds.ParamSpec{Name: w.flag, Type: crds.ParamTypeString}, s.omitted[w.ref.Task]
 	switch {
@@ -301,7 +301,7 @@ func (s *resultSupplier) fillPipelineResults() {
 	})
 	for i := range pipeline.Results {
 		value := &pipeline.Results[i].Value
-		rewrite(value, func(name string) (string, bool) { // the spelling that values has
+		rewrite(value, func(name string) (string, bool) { // respell each reference to match the keys of values
 			_, variable, selector := s.parse(name)
 			return "$(" + variable + selector + ")", variable != ""
 		})

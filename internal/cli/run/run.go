@@ -54,7 +54,7 @@ type Run struct {
 
 	args           Arguments
 	doubts         []string             // the reasons why the run may use other definitions or files than the user means
-	earlierUploads []string             // the workspaces that are bound as in an earlier run with an upload
+	earlierUploads []string             // the workspaces that an exported run still binds to its earlier upload
 	actions        map[actionKey]string // the inlined StepActions that are named like a clone
 	uploads        map[string]string    // set by Verify
 	completed      storedRun            // set by Wait

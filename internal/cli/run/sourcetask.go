@@ -25,7 +25,7 @@ type sourceTask struct {
 
 	params     map[string]crds.ParamValue // its own
 	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
-	workspaces []string                   // all that it binds
+	workspaces []string                   // the names of all workspaces that the task binds
 	mounts     map[string]mount           // the workspaces that hold an upload
 	actions    map[actionKey]string       // the inlined StepActions that are named like a clone
 }
@@ -147,7 +147,8 @@ func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
 	return values
 }
 
-// evaluate reports whether when expressions may let a task or step run, and whether params alone decide that they do.
+// evaluate checks the when expressions of a task or step. runs is false if they are known to skip it. certain is false if the outcome
+// depends on CEL or on a variable that is not in values.
 func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
 	certain = true
 	for _, w := range when {

@@ -33,7 +33,8 @@ func (r *Run) Verify(uploads map[string]string) (warnings []string, err error) {
 	return r.verify(r.Object)
 }
 
-// VerifyCompleted returns the warnings that still apply after Wait, and an error if the run's success is false.
+// VerifyCompleted returns the warnings that still apply after Wait. It returns an error if the run succeeded without doing what
+// the user asked for, as when a clone replaced the upload.
 func (r *Run) VerifyCompleted(ctx context.Context, api rest.Interface) (warnings []string, err error) {
 	if r.completed.Succeeded().Status != corev1.ConditionTrue {
 		warnings, _ = r.verify(r.Object) // the command fails anyway

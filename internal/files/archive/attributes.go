@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// completeFile closes a file and sets its attributes. The mode follows the owner, because a change of the owner clears the
-// setuid bit. The time is last, because closing a file on a network file system may write to it.
+// completeFile closes a file and sets its attributes. It sets the mode after the owner, because a change of the owner clears the
+// setuid bit. It sets the time last, because closing a file on a network file system may write to the file.
 func (p Policy) completeFile(d *Dir, file *os.File, header *tar.Header) error {
 	at, err := d.locate(header.Name)
 	if err != nil {
@@ -19,7 +19,7 @@ func (p Policy) completeFile(d *Dir, file *os.File, header *tar.Header) error {
 	return cmp.Or(p.setOwner(at, header), p.setMode(int(file.Fd()), header), file.Close(), setTime(at, header))
 }
 
-// completeDir sets a directory's attributes. The mode is last, because it may forbid access to the root.
+// completeDir sets a directory's attributes. It sets the mode last, because for the top directory, the new mode may block the other calls.
 func (p Policy) completeDir(d *Dir, header *tar.Header) error {
 	at, err := d.locate(header.Name)
 	if err != nil {

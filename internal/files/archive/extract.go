@@ -190,7 +190,7 @@ func (e *Extractor) removeAll(name string) error {
 // Finish gives the directories their attributes, children before their parents.
 func (e *Extractor) Finish() error {
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(e.dirs))) {
-		// The root of an emptyDir belongs to root, and everyone can write to it. Another user cannot change that, and need not.
+		// Ignore EPERM for the top directory. In an emptyDir, it belongs to the root user and is already writable by everyone.
 		if err := e.policy.completeDir(e.Dir, e.dirs[name]); err != nil && (name != "." || !errors.Is(err, unix.EPERM)) {
 			return fmt.Errorf("%s: %w", name, err)
 		}

@@ -9,8 +9,8 @@ import (
 
 const markOffset = 1 << 40
 
-// markUntruncated reserves a disk block far beyond the end of a file. Truncating the file frees that block, so it later shows
-// whether a step wrote the file with > or with >>. If the mark cannot be set, an append counts as a rewrite, and equal
+// markUntruncated reserves a disk block far beyond the end of a file. Truncating the file frees that block, so its presence later shows
+// that a step wrote the file with >> and not with >. If the mark cannot be set, an append counts as a rewrite, and equal
 // appends are merged with a warning.
 func markUntruncated(file *os.File) {
 	_ = unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, markOffset, 1)
@@ -28,7 +28,7 @@ func isUntruncated(file *os.File) bool {
 	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, file.Fd(), fsIocFiemap, uintptr(unsafe.Pointer(&query))); errno == 0 {
 		return query.mappedExtents > 0
 	}
-	// tmpfs has no extents. Unlike a disk, it counts only blocks of data.
+	// tmpfs does not report extents. Its block count includes no metadata, so a block beyond the file's size must be the mark.
 	var fs unix.Statfs_t
 	var s unix.Stat_t
 	return unix.Fstatfs(int(file.Fd()), &fs) == nil && fs.Type == unix.TMPFS_MAGIC &&

@@ -135,7 +135,7 @@ func (g *guard) refuseHTTP(host string) error {
 
 func (g *guard) hostname() string { return (&url.URL{Host: g.registry.RegistryStr()}).Hostname() }
 
-// isRestricted reports whether a registry must not send the client to a host.
+// isRestricted reports whether the client must refuse a host that the registry directs it to, such as a cloud metadata address.
 func (g *guard) isRestricted(hostname string) bool {
 	addr, err := netip.ParseAddr(hostname)
 	if err != nil || hostname == g.hostname() {

@@ -98,10 +98,10 @@ func diagnose(err error, op operation, repository name.Repository) error {
 		message, permanent = diagnoseResponse(response, op, repository)
 	case hasConnection:
 		message, permanent = diagnoseConnection(connection.host, connection.err)
-	case errors.As(err, new(*net.OpError)) || errors.Is(err, io.ErrUnexpectedEOF): // in a response's body
+	case errors.As(err, new(*net.OpError)) || errors.Is(err, io.ErrUnexpectedEOF): // the connection broke while a response's body was read
 		message, permanent = diagnoseConnection(repository.RegistryStr(), err)
 	case refusedByLibrary.MatchString(err.Error()):
-		if wrapped, ok := errors.AsType[*url.Error](err); ok { // it quotes the signed URL
+		if wrapped, ok := errors.AsType[*url.Error](err); ok { // unwrap, because a url.Error quotes the signed URL
 			err = wrapped.Err
 		}
 		message, permanent = err.Error()+"; correct that URL in the configuration of the registry or its token server", true
@@ -126,7 +126,7 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 		return fmt.Sprintf("the TLS certificate of %s is not valid (%v); renew it, or use a name that it lists", host, certificate.Err), true
 	case errors.As(err, new(tls.RecordHeaderError)):
 		return fmt.Sprintf("%s serves plain HTTP, but TLS is required; %s", host, allowHTTPRemedy(host)), true
-	case isDNS: // retry even for an unknown name, because that of a headless Service disappears during a restart
+	case isDNS: // retry even for an unknown name, because a headless Service's DNS name disappears during a restart
 		return fmt.Sprintf("the DNS lookup of %s failed (%s); check the name, and that pods can resolve it", dns.Name, dns.Err), false
 	case isNetwork && network.Op == "proxyconnect":
 		return fmt.Sprintf("cannot connect to the proxy for %s (%v); check HTTPS_PROXY and NO_PROXY in the pod template", host, network.Err), false

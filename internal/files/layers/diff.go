@@ -96,8 +96,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		}
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
-			// A new directory with mode 777 was probably created for a subPath or workingDir. On a shared volume, that would
-			// not have happened if a parallel task had created the directory first.
+			// A new directory with mode 777 was probably created for a subPath or workingDir, so the task did not choose that mode.
+			// On a shared volume, the directory would have kept the mode from a parallel task that created it first.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}
@@ -115,8 +115,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 // may stop soon.
 var errStillChanging = errors.New("it was deleted or truncated after the last step; stop the sidecar that writes to it")
 
-// exceedsLimit reports whether the entries hold more than maxLayerBytes of data. Holes do not count, but it opens the files
-// to find them only if the sizes add up to more than the limit.
+// exceedsLimit reports whether the entries hold more than maxLayerBytes of data, not counting the holes in sparse files.
+// Finding holes means opening each file, so that is skipped if the files' full sizes are within the limit.
 func exceedsLimit(root *archive.Dir, entries []*tar.Header) bool {
 	var size, data int64
 	for _, header := range entries {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// An Exclusion holds the patterns of the paths whose changes a task does not push. They are those of .gitignore, without
+// An Exclusion holds the patterns of the paths whose changes a task does not push. The syntax is that of .gitignore, without
 // negation, and with ** only at the start or end.
 type Exclusion []string
 

@@ -35,8 +35,8 @@ func newExtractor(w Workspace) (*extractor, error) {
 	}, err
 }
 
-// ownerDenied decides whether a user other than root can continue without setting a file's owner. It can if only the group
-// differs, and for a directory of root, because the kubelet creates those for a subPath.
+// ownerDenied decides whether a non-root user can continue after failing to set a file's owner. It returns nil if only the group
+// differs. It also returns nil for a directory that root owns, because the kubelet creates such directories for a subPath.
 func ownerDenied(header *tar.Header) error {
 	if header.Uid == os.Geteuid() || header.Uid == 0 && header.Typeflag == tar.TypeDir {
 		return nil
@@ -113,7 +113,7 @@ func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
 	case isFile(header):
 		return e.createFile(header, content)
 	case header.Typeflag == tar.TypeDir && record == touched:
-		if earlier, ok := e.AddedDir(header.Name); ok { // it keeps its mode and owner
+		if earlier, ok := e.AddedDir(header.Name); ok { // an existing directory keeps its mode and owner
 			earlier.ModTime = header.ModTime
 			header = &earlier
 		}

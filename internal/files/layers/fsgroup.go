@@ -6,8 +6,8 @@ import "archive/tar"
 // An emptyDir is still empty at that time, so Pull changes the files itself.
 type FSGroup struct {
 	ID int
-	// OnRootMismatch is true for that fsGroupChangePolicy, with which the kubelet skips a PVC that an earlier pod with the
-	// same group has used. That pod's files already have the group, so Pull leaves files with the group unchanged.
+	// OnRootMismatch is true if the pod's fsGroupChangePolicy is OnRootMismatch. The kubelet then skips a PVC that an earlier pod with the
+	// same group has used. To match that, Pull does not change files that already have the group.
 	OnRootMismatch bool
 }
 

@@ -24,7 +24,7 @@ const maxManifestLayers = 199
 // The annotations of a manifest.
 const (
 	annotationCreated = "org.opencontainers.image.created"
-	// annotationEarlier holds the digests of the manifests that list the layers before this one's, separated by commas.
+	// annotationEarlier links the parts of a layer list that is split over several manifests. It holds the earlier parts' digests, separated by commas.
 	annotationEarlier = "dev.millrace.earlier"
 )
 

@@ -70,7 +70,7 @@ func (m *merge) recorder(layer int) func(string, change) error {
 }
 
 // check returns a ConflictError for the first path that cannot be merged. The warning names a path to which parallel tasks
-// wrote the same content. If they both appended to a new file, merging has lost lines.
+// wrote the same content. That content is kept once, which loses lines if both tasks meant to append to a new file.
 func (m *merge) check() (warning string, _ error) {
 	var conflicts, merged []ConflictError
 	var failed error
@@ -126,7 +126,7 @@ func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 }
 
 // lastChanges returns the changes to one path that no descendant's change has superseded. A change for which complete returns
-// true supersedes all changes of its ancestors. Another change supersedes them only if it is to a directory and they are not.
+// true supersedes all changes of its ancestors. Any other change supersedes only if it leaves a directory where the ancestor's did not.
 func (m *merge) lastChanges(changes []change, complete func(change) bool) (last []change) {
 	replaced, beforeDir := new(big.Int), new(big.Int)
 	for _, c := range slices.Backward(changes) {

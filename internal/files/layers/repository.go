@@ -34,8 +34,8 @@ type Repository struct {
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
-	// The library's retries are turned off, because they do not cover a broken download, and it caches a failed login.
-	// The method retry starts over with a new client instead.
+	// The library's retries are turned off, because they do not cover a broken download, and the library caches a failed login.
+	// Instead, Repository.retry starts over with a new client.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
 	return &Repository{name: repository, opts: opts, logf: logf}
 }

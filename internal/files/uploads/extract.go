@@ -94,9 +94,9 @@ func restrictMode(header *tar.Header) {
 	}
 }
 
-// pointsInside reports whether a symlink's target is inside the directory. After another symlink, ".." could lead anywhere,
-// so the target may have ".." only at its start. Those lead up through real directories, because the extractor creates
-// nothing below a symlink.
+// pointsInside reports whether a symlink's target is inside the directory. The target may have ".." only at its start, because
+// after another symlink, ".." could lead anywhere. A leading ".." is safe: the link's parents are real directories, because the
+// extractor creates nothing below a symlink.
 func pointsInside(link *tar.Header) bool {
 	target := strings.TrimSuffix(strings.TrimPrefix(link.Linkname, "./"), "/")
 	return !path.IsAbs(link.Linkname) && path.Clean(target) == target && filepath.IsLocal(path.Join(path.Dir(link.Name), target))
