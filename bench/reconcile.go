@@ -15,16 +15,16 @@ import (
 	"millrace/wire"
 )
 
-// A replay measures the CPU time per watch event, from the socket through a worker that reads. As in the TaskRun controller,
-// each event of a TaskRun or its pod enqueues the run, and each reconcile reads both.
+// A replay measures the CPU time per watch event, from reading the socket until a worker has read the cached objects. As in the
+// TaskRun controller, each event of a TaskRun or its pod enqueues the run, and each reconcile reads both.
 //
-// To measure one resource, the replay neither watches nor reads the other. A timer enqueues the run at each of the other's events.
+// To measure only TaskRuns or only pods, the replay neither watches nor reads the other resource. A timer enqueues the run in place of its events.
 type replay struct {
 	spec    server.Spec
 	watched []server.Resource
-	// sampleEvery is the interval between the reads that are kept, and compared with the served objects after the measurement.
+	// sampleEvery is n if every nth object read is saved. After the measurement, the saved objects are compared with those that the server sent.
 	sampleEvery int
-	// tolerance is the largest fraction of the reads that may be saved by events that merge.
+	// tolerance is the largest fraction of the expected reads that may be missing because several events led to one reconcile.
 	tolerance float64
 }
 

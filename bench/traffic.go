@@ -19,19 +19,19 @@ import (
 	"millrace/crds"
 )
 
-// traffic describes the events of a replay and the reads that they must cause. It holds no objects, which would change the cost of garbage collection.
+// traffic describes the events of a replay and the reads that they must cause. It keeps no objects, because they would affect the measured GC cost.
 type traffic struct {
 	podOf   map[types.NamespacedName]types.NamespacedName
-	digests map[string][sha256.Size]byte // of each watched event's transformed object, by resourceVersion
+	digests map[string][sha256.Size]byte // the hash of each watched event's transformed object, by resourceVersion
 	latest  map[runObject]string         // the resourceVersion of each watched object
-	reads   int                          // the reads that find an object if no events merge
+	reads   int                          // the number of successful reads if each event gets its own reconcile
 
 	unwatchedTimes []time.Duration
 	unwatchedKeys  []types.NamespacedName
 }
 
-// tick is the resolution of the timer that stands in for unwatched events. Waking the process for each would add a cost that
-// the other resource's row already counts. A run's events are further apart than this, so they do not merge.
+// tick is the resolution of the timer that stands in for unwatched events. Waking the process for each event would add a cost that the other
+// resource's benchmark already counts. One run's events are more than a tick apart, so rounding does not merge them.
 const tick = 25 * time.Millisecond
 
 // A runObject identifies a TaskRun or its pod.

@@ -91,7 +91,7 @@ func (i *Index[V]) reportFailure(o *wire.Object, err error) {
 type indexFailureLog struct {
 	unlogged       []IndexFailure // guarded by Indexer.mu
 	total          atomic.Int64
-	totalAtLastLog int64 // lets Run skip the lock if nothing has failed since
+	totalAtLastLog int64 // if total still equals this, Run has nothing to log and skips the lock
 }
 
 // logIndexFailures logs the failures that are waiting to be logged. Only Run calls it.

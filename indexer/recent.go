@@ -26,16 +26,16 @@ func newRecentReads() recentReads {
 	return recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes}
 }
 
-// scanDetector notices when a reader goes through many objects and reads each only once. Keeping
-// their decoded values would cost a copy each and save nothing, so most are then not kept.
+// scanDetector detects a scan, in which a reader goes through many objects and reads each only once. During
+// a scan, recentReads keeps few decoded values, because each would cost a copy and never be reused.
 type scanDetector struct {
-	score  int // rises when a value is evicted that was never read again, and falls when any other is evicted
+	score  int // rises when an evicted value was never reused, and falls when it was
 	misses int
 }
 
 const (
-	scanScore       = 8  // the score from which reads count as a scan
-	keepEveryInScan = 16 // during a scan, one of this many values is still kept, to notice when the scan ends
+	scanScore       = 8  // reads count as a scan while the score is at least this
+	keepEveryInScan = 16 // during a scan, every 16th value is still kept, to detect the end of the scan
 )
 
 func (d *scanDetector) recordEviction(wasReused bool) {
@@ -77,7 +77,7 @@ func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.evictLocked()
 }
 
-// get returns the kept value, or nil. keep reports whether the caller should put the value that it decodes.
+// get returns the kept value, or nil. keep reports whether the caller should store a newly decoded value by calling put.
 func (r *recentReads) get(t reflect.Type, key types.NamespacedName) (decoded any, keep bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -6,8 +6,8 @@ import (
 	"millrace/wire"
 )
 
-// objectStore behaves like a map from key to object that is sorted by key. Unlike a Go map, it stores
-// no second copy of the keys, and can be read through a snapshot. Indexer.mu guards all of it but clock.
+// objectStore behaves like a sorted map from key to object. Unlike a Go map, it stores no second copy of
+// the keys, and can be read through a snapshot. Indexer.mu guards every field except clock.
 type objectStore struct {
 	table     objectTable // the objects, by ID (objecttable.go)
 	idsByKey  keyTable    // the ID of each key (hashtable.go)

@@ -70,7 +70,7 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 
 // readInitialEvents reads up to the bookmark that ends the list, and returns its resourceVersion.
 func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream) (string, error) {
-	cancel := s.cancel // the runtime may keep a stopped timer, and s refers to the whole cache
+	cancel := s.cancel // do not capture s: the runtime may retain a stopped timer, which would keep the whole cache alive
 	deadline := startCountdown(watchListDeadline, func() { cancel(errWatchListDeadline) })
 	defer deadline.pause()
 	if err := l.reflector.initEventReader(s); err != nil {

@@ -16,14 +16,14 @@ import (
 type Decoded[T any] struct {
 	object *Object
 	value  T // never handed out, because later versions share its unchanged fields
-	// updatable is false if a DecodeJSON method produced value, so that a field may depend on other fields.
+	// updatable is false if a DecodeJSON method produced value. Such a method may derive one field from others, so a partial update is unsafe.
 	updatable bool
 }
 
 type jsonDecoder interface{ DecodeJSON(raw []byte) error }
 
-// unknownFieldDecoder marks a type whose DecodeJSON differs from ordinary decoding only if there are
-// unknown fields. The argument keeps another type from gaining the mark by embedding T.
+// unknownFieldDecoder marks a type whose DecodeJSON differs from ordinary decoding only if the JSON has unknown
+// fields. The method takes a *T so that a struct that embeds T does not satisfy the interface for its own type.
 type unknownFieldDecoder[T any] interface{ DecodesKnownFieldsNormally(self *T) }
 
 // Reusable reports whether T can be used with [NewDecoded]. Ordinary API structs can. Types with

@@ -52,8 +52,8 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 	return causes
 }
 
-// recordCauseLocked stores the cause of an add. The cause of a delay is kept apart, because
-// it counts only if the delay expires. It is ignored if an earlier schedule took precedence.
+// recordCauseLocked stores why a key was added. The cause of a delayed add is stored separately, because it
+// counts only if the delay expires. A delayed add that did not change the key's schedule records no cause.
 func (q *Queue[K]) recordCauseLocked(e *keyEntry[K], request schedule, c *Cause, rescheduled bool, now int64) {
 	if request.state == Ready {
 		q.causePool.addToList(&e.causes, c, now)

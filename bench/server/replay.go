@@ -14,7 +14,7 @@ import (
 // A Replay describes overlapping lifecycles of TaskRuns and their pods, at their recorded pace.
 type Replay struct {
 	Runs int `json:"runs"`
-	// Window is the replay's duration. Each run starts at a random time that lets it complete. Longer runs are left out.
+	// Window is the replay's duration. Each run starts at a random time, early enough to complete. Runs longer than Window are left out.
 	Window time.Duration `json:"window"`
 }
 

@@ -127,7 +127,7 @@ func (b *book) follow(page, link string) string {
 	name := path.Join(path.Dir(page), file)
 	info, err := fs.Stat(b.repository, name)
 	if file == "" || err != nil {
-		return link // an anchor, a URL, or a broken link, which the check of the built site reports
+		return link // an anchor, a URL or a broken link; the check of the built site reports broken links
 	}
 	switch extension := path.Ext(name); {
 	case path.Dir(name) == path.Dir(examples) && extension == ".yaml":
@@ -150,7 +150,7 @@ func (b *book) follow(page, link string) string {
 	}
 }
 
-// addSource stages a plain page with the text of a file, or the names in a directory. A browser would download the file itself.
+// addSource stages an HTML page that shows a file's text or lists a directory. A direct link would make the browser download the file.
 func (b *book) addSource(name string, isDir bool) {
 	var text strings.Builder
 	if isDir {

@@ -5,7 +5,7 @@ import "strings"
 // An account is a generated ServiceAccount.
 type account struct {
 	name              string // empty if the run uses the default account
-	hasGit, hasDocker bool   // its Secrets become git's files in HOME, or a Docker config
+	hasGit, hasDocker bool   // whether its Secrets produce git config files in HOME, and a Docker config
 }
 
 func (g *generator) account(c chooser) (a account) {
@@ -62,7 +62,7 @@ func (a account) addHome(c chooser, to object, workspace string, percent uint64)
 	if workspace != "" {
 		homes = append(homes, workspace, workspace+"/.home", workspace+"/.users/ci")
 	}
-	// Do not generate a missing HOME outside the workspaces that only git's files need: Tekton and Millrace differ there.
+	// With git credentials but no Docker config, do not generate a missing HOME outside the workspaces: Tekton and Millrace differ there.
 	if !a.hasGit || a.hasDocker {
 		homes = append(homes, "/tmp/home", "/tekton/home/ci", "/data/home")
 	}

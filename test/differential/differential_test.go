@@ -113,7 +113,7 @@ func TestShrinkReducesFailingYAMLToASmallValidCaseThatStillFails(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// Generating envFrom takes at most 4 random choices, including those that add its task and step. So does onError, for a total of 8.
+		// At most 8 random choices may remain: 4 to generate envFrom, including its task and step, and 4 to generate onError.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

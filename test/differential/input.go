@@ -36,14 +36,14 @@ type Options struct {
 	Claims        bool // bind a volumeClaimTemplate, let steps write to it, and annotate the run with KeepsClaims
 }
 
-// KeepsClaims is the line of an input that makes its run use PVCs. To use a registry instead, replace its value.
+// KeepsClaims is the annotation, as a line of YAML, that makes a generated run use PVCs. To use a registry instead, replace "none".
 const KeepsClaims = "millrace.dev/workspace-repository: none"
 
 // An Input is a generated test case: one TaskRun or PipelineRun, and the objects that it refers to.
 type Input struct {
 	YAML []byte
-	// HidesWorkspace is set if a container lists a workspace at the path of another of its own mounts. Releases up to
-	// 0.4.0 ran such a container without the workspace, so their success is no promise.
+	// HidesWorkspace is set if a container mounts a workspace at the same path as another of its mounts. Releases up to 0.4.0 ran
+	// such a container without the workspace, so a run that succeeded on those releases need not succeed now.
 	HidesWorkspace bool
 
 	seed    int

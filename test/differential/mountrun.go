@@ -130,7 +130,7 @@ func addSubPath(c chooser, to object) {
 	}
 }
 
-// longName sometimes extends a name to the given length, with a hyphen where a prefix makes controllers cut it.
+// longName sometimes pads a name to the given length. It puts a hyphen near where a controller truncates the name after adding a prefix.
 func longName(c chooser, name string, length int) string {
 	if !c.chance("longName", 12) {
 		return name

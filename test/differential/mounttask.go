@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// printView prints a container's user, mounts and files, and then writes a file to each mount, so that later containers
-// show which volume it was. It omits the controllers' own mounts. It also omits the mode and owner of "wd", which is the
-// name of every missing workingDir, because Tekton and Millrace differ there.
+// printView prints a container's user, mounts and files. It then writes a file to each mount, so that the output of later containers shows
+// which mounts share a volume. It omits the controllers' own mounts. Every workingDir that does not exist yet is named "wd", and the
+// script omits the mode and owner of such a directory, because Tekton and Millrace differ there.
 const printView = `set +e; exec 2>/dev/null
 echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
 mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" ` +
@@ -23,9 +23,9 @@ files ! -type d ! -name token | xargs grep -Hs ''
 mounts | while read -r dir rest; do echo "$dir" >>"$dir/from-$ME" || echo "cannot write to $dir"; done
 `
 
-// Only writable volumes are mounted at a parent path, and nothing is mounted below a leaf. A container cannot start if
-// its mount point is missing in a read-only volume, and Tekton and Millrace differ there. They
-// also differ on two spellings of one path.
+// parentPaths returns the mount paths that may have other mounts below them, unlike leafPaths. Only writable volumes are mounted
+// there, because a container cannot start if its mount point is missing in a read-only volume, and Tekton and Millrace differ there.
+// The two controllers also differ on two spellings of one path.
 func parentPaths() []string { return []string{"/data", "/workspace", "/tekton/home"} }
 func leafPaths() []string {
 	return []string{"/config", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
@@ -59,7 +59,7 @@ type declaredWorkspace struct {
 	boundWorkspace
 
 	path     string
-	isolated bool // containers may list the workspace; if none does, all mount it
+	isolated bool // only the containers that list the workspace mount it; if none lists it, all do
 }
 
 // addTask generates a task, and embeds it in the caller or refers to it.
@@ -102,7 +102,7 @@ func (t *mountTask) declareWorkspaces(c chooser, embedded bool) {
 		if c.chance("mountPath", 30) {
 			dir := pick(c, "parent", "/mnt/", "/data/", "/tekton/home/", "") + short
 			declaration["mountPath"], w.path = dir, path.Join("/", dir)
-			if !path.IsAbs(dir) && short != "src" { // a relative path starts at the root, and the view has only /src there
+			if !path.IsAbs(dir) && short != "src" { // a relative mountPath resolves from /, where printView covers /src but not the other names
 				declaration["mountPath"], w.path = "mnt/"+short, "/mnt/"+short
 			}
 		}
@@ -142,7 +142,7 @@ func (t *mountTask) addContainers(c chooser) {
 func (t *mountTask) step(c chooser, name string, earlier []object) object {
 	step := t.container(c, name, false)
 	t.account.addHome(c, step, t.sourcePath(step), 45)
-	// Do not generate a user's changes to a HOME that another user's credentials replace: Tekton and Millrace differ there.
+	// Edit a file in HOME only if all steps run as one user. If another user's credentials replace the file, Tekton and Millrace differ.
 	if t.oneUser && c.chance("editsHome", 20) {
 		appendScript(step, `echo "# $ME" >>"$HOME/.gitconfig"`)
 	}
@@ -161,7 +161,7 @@ func (t *mountTask) step(c chooser, name string, earlier []object) object {
 	return step
 }
 
-// addSidecar adds a sidecar that reports its view when the last step asks for it. That step prints the report, because
+// addSidecar adds a sidecar that runs printView when the last step signals it. The last step prints the sidecar's output, because
 // Tekton does not keep a sidecar's log.
 func (t *mountTask) addSidecar(c chooser, name string, last object) {
 	sidecar, exchange := t.container(c, name, true), object{"name": name, "mountPath": "/" + name}
@@ -191,8 +191,8 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 		alsoAt = t.shared
 	}
 	taken := t.addMounts(c, container, alsoAt)
-	// Do not generate a step that inherits a mount, and lists a workspace at the path of its own or the stepTemplate's
-	// mount: Tekton and Millrace differ there.
+	// If a step inherits any mount, do not give one of its workspaces the same path as one of its own or the stepTemplate's
+	// volumeMounts: Tekton and Millrace differ there.
 	lists := func(w declaredWorkspace) bool {
 		return w.isolated && c.at("workspaces").at(w.name[:3]).chance("listed", 65)
 	}
@@ -214,8 +214,8 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 	return container
 }
 
-// differsAt reports whether Tekton and Millrace differ if the container lists w at a path. They do if the path has a shared
-// workspace with options, or the same volume as w.
+// differsAt reports whether Tekton and Millrace differ if the container mounts w at the given path. They differ if w's volume is
+// already mounted there, or if another workspace at that path is read-only, uses a PVC or may have a subPath.
 func (t *mountTask) differsAt(container object, w declaredWorkspace, at string) bool {
 	mounts, _ := container["volumeMounts"].([]any)
 	usages, _ := container["workspaces"].([]any)

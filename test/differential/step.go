@@ -72,7 +72,7 @@ func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
 	}
-	if t.hasWorkspace && t.claims { // no step prints a hidden file, because only a PVC shows the files of parallel tasks
+	if t.hasWorkspace && t.claims { // the file is hidden so that no step prints it: parallel tasks see each other's files only on a PVC
 		script += fmt.Sprintf("touch $(workspaces.w.path)/.%s-%s 2>/dev/null || echo unwritable\n", t.name, step)
 	}
 	if t.sharedDir != "" && c.chance("share", 80) {

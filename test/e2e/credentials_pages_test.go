@@ -51,7 +51,7 @@ func TestResolverAndCredentialPagesWork(t *testing.T) {
 		loadClientImages(t)
 		shell := newPageShell(t, cli, env...)
 		shell.follow("guides/credentials.md")
-		// The node gets every image from the cluster's mirror, without a login, so the run alone does not show that the pod has one.
+		// The node pulls every image from the cluster's mirror without a login, so a successful run does not prove that the pod has a pull secret.
 		s := space{t, shell.namespace}
 		s.expectOutput(s.must("get", "pods", "-l", "tekton.dev/task=private-image", "-o", "jsonpath={.items[*].spec.imagePullSecrets[*].name}"),
 			"registry-login")

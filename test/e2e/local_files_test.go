@@ -33,14 +33,14 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 		`git init -q; git remote add origin https://git.example.com/a.git; echo .env >.gitignore
 		mkdir svc; echo MINE | tee .env svc/.env svc/main.c both edited deleted`)
 	shell := pageShell{t: s.t, dir: filepath.Join(dir, "src"), bin: filepath.Dir(cli)}
-	// The edits follow the upload, and the download's pod has yet to start.
+	// Edit the local files after the upload has completed, and before the pod for the download starts.
 	out := s.expectExit(shell.command(`millrace run -n `+s.ns+` -f ../run.yaml -w source=. --out source:.=. 2>&1 | tee ci.log |
 		while IFS= read -r line; do echo "$line"; case $line in Uploaded*) echo EDIT | tee both >edited; rm deleted; esac; done`), 0)
 	s.expectParts(out, "./deleted ./edited ./svc/main.c\n", "Left out .git, because", "Replaced .env; a copy", "warning: did not replace both,")
 	s.expectOutput(shell.run(`git remote; git add .; git ls-files | xargs; cat .env both edited .millrace-backup/*/{replaced/.env,downloaded/both} | xargs`),
 		"origin\n.gitignore both ci.log edited svc/main.c\nCI EDIT EDIT MINE CI")
 	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml
-		millrace run -f . -w source=. --dry-run`) // -f finds only one run
+		millrace run -f . -w source=. --dry-run`) // -f must ignore the second run, which is in .millrace-backup
 	s.expectOutput(s.expectExit(shell.command("cat ci.log"), 0), strings.ReplaceAll(out, s.ns, "NS"))
 }
 

@@ -97,7 +97,7 @@ func (s space) uploadsDoNotPileUp(cli string) {
 	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 
-	// The next upload takes the place of a successful run's, but not of a failed run's.
+	// A new upload frees the PVC of an earlier run that succeeded, but not the PVC of one that failed.
 	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused",
 		"script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
 	dir, command := s.project(cli, input, "touch a")
@@ -126,7 +126,7 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
 
-	// Only the cluster can evaluate this expression. One that params decide is rejected before the run.
+	// Only the cluster can evaluate this when expression. If params alone made it false, the command would fail before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
 		tasks: [{name: deploy, when: [{input: $(context.pipelineRun.name), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
 	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")

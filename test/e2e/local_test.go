@@ -29,7 +29,7 @@ func TestLocalAccess(t *testing.T) {
 	}
 }
 
-// project returns a function that prepares millrace run in a new directory, which has run.yaml and what script creates.
+// project creates a directory with run.yaml and src, and runs script in src. The returned function builds a millrace run command for that directory.
 func (s space) project(cli, yaml, script string) (dir string, command func(args ...string) *exec.Cmd) {
 	dir = s.t.TempDir()
 	setup := exec.CommandContext(s.t.Context(), "bash", "-ec", "cat >run.yaml; mkdir src; cd src; "+script)
@@ -103,7 +103,7 @@ spec:
 			s.t.Errorf("%s has %q (%v), want %q", name, got, err, want)
 		}
 	}
-	// The run and its three children are marked, and no helper remains.
+	// The PipelineRun and its three TaskRuns have the local-source annotation and chains.tekton.dev/signed=failed. No helper TaskRun remains.
 	s.expectOutput(s.must("get", "pipelineruns,taskruns", "-o", marks), strings.Repeat("source=failed ", 4))
 	s.expectOutput(s.must("get", "pvc", "-o", "jsonpath={.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The test follows the pages that need only a cluster. Pages that need a server have their own tests.
+// The test runs the commands of the manual's pages that need only a cluster. Pages that also need a server have their own tests.
 func TestManualPagesWork(t *testing.T) {
 	t.Parallel()
 	cli := program(t)

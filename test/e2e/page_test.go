@@ -107,13 +107,13 @@ func (s pageShell) run(script string) string {
 }
 
 var (
-	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // the second is a line of client-go's log
+	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // [EW]\d{4} starts an error or warning in client-go's log
 	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
 )
 
-// expectNoWarning checks all output, including what a transcript leaves out. A slow machine justifies two reports: that the
-// controller has not answered, and any wait that is longer than routine.
-// A line that the page shows is expected.
+// expectNoWarning fails the test if a command printed a warning or an "is waiting" line that the page does not show. To tolerate a
+// slow machine, it allows the line that says that no controller has reported a status. It also allows every "is waiting" line if
+// the command took at least logs.RoutineWait.
 func (s pageShell) expectNoWarning(command, output, shown string, took time.Duration) {
 	s.t.Helper()
 	stray := warningLine.FindAllString(output, -1)

@@ -13,7 +13,7 @@ import (
 // testCommandAndUsers runs the subtests of this file.
 func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
 	t.Helper()
-	// This subtest changes the cluster's default, so it runs alone.
+	// This subtest changes the cluster's default workspace repository, so it must not run in parallel with the others.
 	t.Run("Repository", func(t *testing.T) { newRegistrySpace(newSpace(t), registry).commandObeysTheDefinitionsRepository(cli) })
 	for name, test := range map[string]func(registrySpace, string){
 		"OutOfSeveralUsers": registrySpace.downloadReadsEveryUsersFiles, "OutWithoutRoot": registrySpace.downloadNeedsNoRoot,
@@ -27,7 +27,7 @@ func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
 	}
 }
 
-// createPipeline creates a Pipeline with the workspace "w". Each task is the result of fileTask.
+// createPipeline creates a Pipeline with the workspace "w". Build tasks by concatenating calls of fileTask.
 func (s registrySpace) createPipeline(name, repository, tasks string) {
 	annotation := ""
 	if repository != "" {
@@ -37,7 +37,7 @@ func (s registrySpace) createPipeline(name, repository, tasks string) {
 		name, annotation, tasks))
 }
 
-// runThatRefers returns a run whose workspace "w" has a template.
+// runThatRefers returns the YAML of a run with ref in its spec. The run binds the workspace "w" to a volumeClaimTemplate.
 func runThatRefers(kind, ref string) string {
 	return fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: %s, metadata: {generateName: r-}, spec: {%s,
   workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]}}`, kind, ref)
@@ -55,7 +55,7 @@ func (s registrySpace) download(cli, run string, exitCode int, args ...string) (
 	return output, string(content)
 }
 
-// runsAs gives the steps of tasks from fileTask a security context.
+// runsAs adds a securityContext to every step in tasks, which is YAML from fileTask.
 func runsAs(context, tasks string) string {
 	return strings.ReplaceAll(tasks, "image: busybox,", "image: busybox, securityContext: {"+context+"},")
 }

@@ -26,7 +26,7 @@ func registryOutcomes(t *testing.T, registry testRegistry, cli string) {
 	}
 }
 
-// hangs follows a script that has written its files. See untilHangs.
+// hangs is a script suffix that logs "hangs" and then blocks. untilHangs waits for that log line.
 const hangs = "; echo hangs >&2; sleep 600 & wait"
 
 func (s registrySpace) untilHangs(taskRun string) {
@@ -37,14 +37,14 @@ func (s registrySpace) untilHangs(taskRun string) {
 	})
 }
 
-// withSecondStep adds a step to the result of fileTask.
+// withSecondStep adds a step with the given fields to task, which is YAML from fileTask.
 func withSecondStep(task, fields string) string {
 	return strings.TrimSuffix(task, "]}},") + ", {name: second, image: busybox, " + fields + "}]}},"
 }
 
 func (s registrySpace) stoppedAttemptsSaveTheirFiles(string) {
 	const ignored, skipped = "onError: continue", "command: [touch, /workspace/w/skipped]"
-	// The second step ends as soon as the pod is stopped, and the push must still wait for the first.
+	// When the pod is stopped, the second step exits at once but the first takes 2 s. The workspace push must wait for the first step.
 	slowToStop := func(file string) string { return fmt.Sprintf("trap 'sleep 2; touch %s; exit 1' TERM", file) + hangs }
 	outOfMemory := strings.Replace(fileTask("oom", ignored, "touch oom; tail /dev/zero"), "image: busybox,",
 		"image: busybox, computeResources: {limits: {memory: 32Mi}},", 1)

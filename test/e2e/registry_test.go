@@ -25,7 +25,7 @@ func newRegistrySpace(s space, registry testRegistry) registrySpace {
 	return registrySpace{s, registry}
 }
 
-// pipelineRun returns a run with the workspace "w". Each task is the result of fileTask.
+// pipelineRun returns the YAML of a PipelineRun with the workspace "w". Build tasks and finally by concatenating calls of fileTask.
 func (s registrySpace) pipelineRun(name, annotations, tasks, finally string) string {
 	return fmt.Sprintf(`
 apiVersion: tekton.dev/v1
@@ -80,7 +80,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 	})
 	t.Run("RequireTLS", func(t *testing.T) {
 		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
-		// The manual's example runs with that setting, because the registry's private address would otherwise cause a warning.
+		// Run the manual's example while TLS is required. Otherwise the registry's private address would cause a warning.
 		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
 		newPageShell(t, cli, env...).follow("use/registry-workspaces.md")
 	})
@@ -162,7 +162,7 @@ func (s registrySpace) failedPushFailsTheTask(string) {
 func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	run := s.pipelineRun("r", "", fileTask("a", "", "echo a >>dir/file; touch new")+fileTask("b", "runAfter: [a]", "echo b >>dir/file; rm new"), "")
-	run = regexp.MustCompile(`(?m)^metadata: .*`).ReplaceAllString(run, "metadata: {generateName: r-}") // so it uses the cluster's default
+	run = regexp.MustCompile(`(?m)^metadata: .*`).ReplaceAllString(run, "metadata: {generateName: r-}") // drop the repository annotation
 	eventually(s.t, "the default repository to apply", func() bool {
 		out, _ := s.try(run, "create", "-f", "-", "--dry-run=server", "-o", "jsonpath={.metadata.annotations}")
 		return strings.Contains(out, s.host+"/default/"+s.ns)
@@ -185,11 +185,11 @@ func (s registrySpace) plainHTTPWorksWithWarnings() {
 		s.t.Fatalf("got %q (%v), want a warning", out, err)
 	}
 	s.completes("pipelinerun/r", "", "Succeeded")
-	s.wantOut("r-b", "a\n1") // steps can read the login
+	s.wantOut("r-b", "a\n1") // the 1 shows that steps can read the registry credentials
 	if log := s.must("logs", "r-b-pod", "-c", "workspace-pull"); !strings.Contains(log, "warning: "+s.host+" is reached over plain HTTP") {
 		s.t.Errorf("the log lacks the warning: %q", log)
 	}
-	// config-registry-cert holds the public roots, the CA and its key.
+	// config-registry-cert holds the public root certificates, the test CA and the CA's private key. Only the test CA may reach the pod.
 	if pod := s.must("get", "pod", "r-b-pod", "-o", "jsonpath={.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
 		s.t.Errorf("want only the CA in %.5000s", pod)
 	}
@@ -207,7 +207,7 @@ func (s registrySpace) settingRequiresTLS() {
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
 }
 
-// The kubelet applies fsGroup to a local volume that no other pod has mounted. It ignores the default StorageClass's volumes.
+// The kubelet applies fsGroup to a local volume that no other pod has mounted, but not to the volumes of the default StorageClass.
 func (s registrySpace) fsGroupActsAsOnAPVC(string) {
 	const write = "mkdir -m 700 dir; touch dir/file; chmod 600 dir/file; chown -R 1000:3000 dir"
 	const show = "echo text >>dir/file; stat -c '%a %u %g' dir dir/file | xargs"

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, which the shell command UPGRADE replaces.
+// TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, and then upgrades Millrace with the shell command in $UPGRADE.
 func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("UPGRADE") == "" {
 		t.Skip("run make e2e-install")

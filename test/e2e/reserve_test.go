@@ -26,7 +26,7 @@ func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
 	if allocatable.Value() <= free {
 		t.Fatalf("the node has %s of memory, but the test needs more than 5.5Gi", &allocatable)
 	}
-	// The filler leaves 5.5 GiB, whatever the size of the machine.
+	// The run "filler" requests all but 5.5 GiB of the node's memory, whatever the size of the machine.
 	s.createReservingRun("filler", node, false, 1, allocatable.Value()-free, "sleep 3600")
 	s.untilReason("filler", "Running")
 	const others = "--selector=tekton.dev/taskRun!=filler"
@@ -50,7 +50,7 @@ func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
 		eventually(t, "the pods to be deleted", func() bool { return s.must("get", "pods", others, "-o", "name") == "" })
 	}
 
-	// The kernel first kills the step with the highest score. The cluster cannot give a container a lower one than this process has.
+	// The OOM killer picks the step with the highest score first. The cluster cannot give a container a lower oom_score_adj than this process has.
 	s.createReservingRun("scores", node, true, 2, 5*gib, "cat /proc/self/oom_score_adj >>$(results.out.path)")
 	s.completes("taskrun/scores", "", "Succeeded")
 	own, err := os.ReadFile("/proc/self/oom_score_adj")

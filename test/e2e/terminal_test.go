@@ -64,7 +64,7 @@ func (term *terminal) Write(p []byte) (int, error) {
 	return term.output.Write(p)
 }
 
-// invisible matches the progress bar, which is erased again, escape sequences and carriage returns.
+// invisible matches output that does not stay on the screen: the progress bar, escape sequences and carriage returns.
 var invisible = regexp.MustCompile(`\rUploading [^\r]*|\x1b\[[0-9;?]*[A-Za-z]|\r`)
 
 // screen returns the text that the user has seen.

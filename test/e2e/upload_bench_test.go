@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// BenchmarkUpload times millrace run with 10,000 files of 100 MB in total, until its first step prints. It alternates with
-// the same job by hand: create a PVC and a pod, run tar | kubectl exec, and start a bare pod. Half of each file is random.
+// BenchmarkUpload times millrace run until its first step prints. It uploads 10,000 files of 100 MB in total, and half of each file is random.
+// For comparison, it also times the manual method: create a PVC and a pod, run tar | kubectl exec, and start a bare pod.
 func BenchmarkUpload(b *testing.B) {
 	const ns, rounds = "bench-upload", 5
 	dir := b.TempDir()
@@ -81,7 +81,7 @@ func BenchmarkUpload(b *testing.B) {
 
 func timeUntilFirstStep(b *testing.B, dir, ns string) (elapsed time.Duration, peakMiB float64) {
 	b.Helper()
-	// The peak is read from /proc, because that of wait4 includes the memory of the parent process.
+	// Read the peak RSS from /proc, because the value that wait4 reports includes the memory of the parent process.
 	cmd := exec.CommandContext(b.Context(), "bash", "-c", `./millrace run -f task.yaml -w source=./src -n `+ns+` & p=$!
 		while peak=$(grep -s VmHWM /proc/$p/status); do last=$peak; sleep 0.2; done; wait $p && echo $last`)
 	cmd.Dir = dir

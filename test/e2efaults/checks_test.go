@@ -160,7 +160,7 @@ func (s *testEnv) checkRequestRate(from time.Time, perSecond, burst int) {
 	}
 }
 
-// checkBackoff fails if the controller retried a request that got HTTP 403 too often to have used exponential backoff.
+// checkBackoff fails if any one request got HTTP 403 more times than exponential backoff allows.
 func (s *testEnv) checkBackoff(from time.Time) {
 	s.t.Helper()
 	const limit = 18

@@ -11,7 +11,7 @@ import (
 	"millrace/test/faultproxy"
 )
 
-// refused makes the API server unreachable for a minute. The controller loses its Lease and cannot start again until then.
+// refused makes the API server unreachable for a minute. The controller loses its Lease, and cannot start again until the outage ends.
 func refused(s *testEnv) {
 	s.allowedExits = manyExits
 	s.start()

@@ -82,7 +82,7 @@ func (s *testEnv) copyRBAC() {
 	s.createObjects(rename.Replace(string(shipped)))
 }
 
-// account returns the name of the scenario's copy of the controller's ServiceAccount and of its ClusterRole for runs.
+// account returns the name that the scenario's copies of the controller's ServiceAccount and ClusterRole for runs both have.
 func (s *testEnv) account() string { return s.ns + "-controller" }
 
 // createObjects creates the objects of a manifest, and deletes them when the scenario ends.

@@ -35,7 +35,7 @@ type policyWebhook struct {
 	hangs       atomic.Bool
 }
 
-// startWebhook starts and registers a webhook that reviews the requests of a rule. It allows them at first.
+// startWebhook starts and registers a webhook for the requests that match an admission rule. Initially, the webhook allows every request.
 func (s *testEnv) startWebhook(rule string) *policyWebhook {
 	s.t.Helper()
 	ca, err := faultproxy.NewCA()
@@ -99,8 +99,8 @@ func (w *policyWebhook) review(response http.ResponseWriter, request *http.Reque
 
 // listen serves the webhook at an address in the node's network namespace, where the API server can reach it.
 //
-// It returns the OS thread to its original namespace, because the thread must stay alive. If it exited, Pdeathsig would
-// kill the controller processes that were started from it.
+// Afterwards it moves the OS thread back to its original network namespace, so that the thread can stay alive. If the thread
+// exited, Pdeathsig would kill the controller processes that the thread had started.
 func (w *policyWebhook) listen(address string) {
 	s := w.env
 	pid, err := s.cluster.Process("node")

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// sigtermAtWrite sends SIGTERM while the controller creates a pod. It must exit with code 0, and release its Lease so that
-// the next leader need not wait for it to expire.
+// sigtermAtWrite sends SIGTERM while the controller creates a pod. The controller must exit with code 0 and release its Lease, so that
+// the next leader need not wait for the Lease to expire.
 func sigtermAtWrite(s *testEnv) {
 	s.start()
 	leader := s.current()
 	s.stayDown.Store(true) // a restarted controller would acquire the Lease again
 	s.proxy.BeforeResponse(s.podCreation(), func() {
 		leader.terminated.Store(true)
-		_ = leader.cmd.Process.Signal(syscall.SIGTERM) // awaitExit detects a failure
+		_ = leader.cmd.Process.Signal(syscall.SIGTERM) // if this fails, awaitExit fails the test
 	})
 	s.create("a", quick)
 	if code := s.awaitExit(leader); code != 0 {

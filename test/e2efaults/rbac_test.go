@@ -14,7 +14,7 @@ import (
 	"millrace/crds"
 )
 
-// withoutPermission revokes a permission during a run. The controller must back off, and recover once it is restored.
+// withoutPermission revokes a permission during a run. The controller must back off, and recover once the permission is restored.
 func withoutPermission(resource string, verbs ...string) func(*testEnv) {
 	return func(s *testEnv) {
 		s.start()

@@ -94,7 +94,7 @@ func (p *Proxy) currentCertificate(*tls.ClientHelloInfo) (*tls.Certificate, erro
 	return p.certificate, nil
 }
 
-// BeforeResponse calls hook once: when the server has responded to the next such request, and before the client receives
+// BeforeResponse calls hook once, for the next request that equals r, after the server responds and before the client receives
 // the response. With [Proxy.Reset] as the hook, the client cannot know that its write was applied.
 func (p *Proxy) BeforeResponse(r Request, hook func()) {
 	p.mu.Lock()
@@ -133,7 +133,7 @@ func (p *Proxy) forward(w http.ResponseWriter, r *http.Request) {
 		},
 		ErrorHandler: func(http.ResponseWriter, *http.Request, error) {
 			if r.Context().Err() == nil {
-				p.Reset() // the API server is down, so a client without the proxy would lose its connections
+				p.Reset() // the API server is down, so drop the connections as the server itself would
 			}
 			panic(http.ErrAbortHandler)
 		},

@@ -158,7 +158,7 @@ func TestUnavailableServerBreaksTheConnection(t *testing.T) {
 	}
 }
 
-// Guarantee 2: refused connections recover at the same address, which no other socket can take meanwhile.
+// Guarantee 2: after refusing connections, the proxy accepts them again at the same address. No other socket can take the port meanwhile.
 func TestPortStaysReservedWhileConnectionsAreRefused(t *testing.T) {
 	f := newFixture(t)
 	address, err := net.ResolveTCPAddr("tcp", strings.TrimPrefix(f.URL, "https://"))

@@ -50,7 +50,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	if *ours == "" {
 		return errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
 	}
-	// This order avoids using one cluster twice in a row.
+	// Sides are measured in the order below, which avoids using one cluster twice in a row.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
 		if each.kubeconfig == "" {
@@ -118,8 +118,8 @@ func (c *comparison) runAll(ctx context.Context, selected []workload) (measured 
 	return measured, nil
 }
 
-// groups returns the sides of a workload. The sides of a group take turns, and the groups run at the same time.
-// A timed workload has one group, and another workload has one for each cluster.
+// groups splits a workload's sides into groups that run concurrently. Within a group, the sides take turns.
+// A timed workload has a single group. Any other workload has one group per cluster.
 func (c *comparison) groups(w workload) [][]benchmark.Side {
 	groups := make([][]benchmark.Side, len(c.sides))
 	for i, s := range c.sides {

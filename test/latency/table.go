@@ -58,7 +58,7 @@ func (r row) cell(result benchmark.Result) string {
 	return fmt.Sprintf(r.format, result.Median(r.value))
 }
 
-// targets compares prestart with the earlier release, or with this checkout if the release was left out.
+// targets returns the performance goals. The baseline for prestart is the earlier release if it was measured, and otherwise this checkout.
 func targets(results benchmark.Results) []benchmark.Target {
 	baseline := current
 	if slices.ContainsFunc(results, func(r benchmark.Result) bool { return r.Side == released }) {

@@ -72,8 +72,8 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	}
 }
 
-// Admission warns about any annotation that package validation does not name. So that package names every annotation that
-// users set, even one that was declared in the wrong group.
+// Admission warns about any annotation that crds/validation does not mention, so that package must mention every annotation that users set.
+// Comparing it with crds/keys.go therefore finds annotations that are declared in the wrong group.
 func TestEveryValidatedAnnotationIsDocumented(t *testing.T) {
 	var validation strings.Builder
 	for name, text := range productCode(t) {

@@ -49,7 +49,7 @@ func TestCommandsInDocsExist(t *testing.T) {
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++
 				if example := "examples/" + m[1]; strings.Contains(text, "```yaml "+example+"\n") {
-					m[1] = example // the reader has saved it from this page
+					m[1] = example // the page shows this example, and the reader saves it under its base name
 				}
 				checkPathExists(t, name, m[1])
 			}

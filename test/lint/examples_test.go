@@ -40,7 +40,7 @@ func TestPagesShowWholeExamples(t *testing.T) {
 	}
 }
 
-// make acceptance runs an example unless a comment names its page. A test must then follow that page.
+// make acceptance runs every example, except one whose "# page:" comment names a page. A test in test/e2e must run that page's commands instead.
 func TestEveryExampleIsRunAndListed(t *testing.T) {
 	pages := sources(t, ".md")
 	var clusterTests strings.Builder

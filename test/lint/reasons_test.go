@@ -124,7 +124,7 @@ func fixedText(n ast.Node, pkg string, constants map[string]string) string {
 	return text
 }
 
-// In a quoted message, … stands for text that varies. The words between two of them must occur in one string of the product.
+// In a quoted message, … stands for text that varies. Each fixed part of the message must occur within one string in the product's source.
 func TestMessagesInReasonsPageOccurInTheSource(t *testing.T) {
 	files, constants := parsedProduct(t)
 	var source strings.Builder

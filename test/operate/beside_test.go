@@ -12,7 +12,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// standIn has the names of Tekton's controllers and the permissions of its ServiceAccount, but reconciles nothing.
+// standIn is a script that installs a fake Tekton. The fake has Tekton's Deployment names and RBAC for its ServiceAccount, but reconciles nothing.
 const standIn = `kubectl apply -k ../../crds
 kubectl wait --for=condition=Established crds --all
 kubectl create namespace tekton-pipelines
@@ -26,7 +26,7 @@ func (b besideTest) create(ns, flags, text string) commandResult {
 	return shell(b.t, b.dir, fmt.Sprintf("kubectl -n %s create %s -f - <<'END'\n%s\nEND", ns, flags, text))
 }
 
-// start creates a PipelineRun, and returns the engine that it got.
+// start creates a PipelineRun, and returns the value of its millrace.dev/engine label.
 func (b besideTest) start(ns, name, metadata, spec string) string {
 	b.t.Helper()
 	text := strings.NewReplacer("{name: NAME}", "{name: "+name+", "+metadata+"}", "NAME", name).Replace(b.teams[0].pipelineRun) + spec
@@ -99,7 +99,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 
 	b.follow(controllerSection)
 	b.start("team-b", "barrier", "", "  managedBy: millrace.dev/controller\n")
-	b.succeeds("team-b", "barrier") // the new pod leads, and has seen the older runs
+	b.succeeds("team-b", "barrier") // proves that the new controller pod is the leader and has seen the older runs
 	b.untouched("team-a", "before")
 	b.untouched("team-b", "other")
 	b.follow(controllerSection)
@@ -124,7 +124,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	}
 }
 
-// checkTektonsWrites tries what Tekton does when it reconciles one of Millrace's runs, and one of its own.
+// checkTektonsWrites impersonates Tekton, and dry-runs the writes that Tekton makes when it reconciles a Millrace run or a run of its own.
 func (b besideTest) checkTektonsWrites() {
 	b.t.Helper()
 	const as = "--dry-run=server --as=" + tekton
@@ -151,7 +151,7 @@ func (b besideTest) checkTektonsWrites() {
 			"{apiVersion: resolution.tekton.dev/v1beta1, kind: ResolutionRequest, " + owned + ", spec: {}}",
 			"{apiVersion: v1, kind: Event, metadata: {name: x}, involvedObject: " + owner + ", namespace: team-a}}",
 		} {
-			// The webhook allows a request that it does not answer in time, as on a busy machine.
+			// Retry, because the API server admits a request if the webhook times out, which can happen on a busy machine.
 			testcluster.Eventually(b.t, time.Minute, fmt.Sprintf("rejected to be %t for %s", rejected, text), func() bool {
 				r := b.create("team-a", as, text)
 				return rejected && strings.Contains(r.stderr, "Millrace runs the PipelineRun labelled") || !rejected && r.err == nil

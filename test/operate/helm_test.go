@@ -17,7 +17,7 @@ import (
 
 const helmPage = "docs/operate/helm.md"
 
-// heldRun has two tasks, which append their names to a ledger on the node. The first then waits for the file NAME.go.
+// heldRun has two tasks, which append their names to a file on the node. The first task then waits until the file NAME.go exists.
 const heldRun = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -146,7 +146,7 @@ func (h *helmTest) leaveFullMode() {
 
 func (h *helmTest) besideTekton() {
 	const section, kubectl = "Beside Tekton", "kubectl -n openshift-pipelines "
-	// Tekton's webhook would convert. The stand-in has none.
+	// Remove conversion from the CRDs, because the stand-in for Tekton has no conversion webhook.
 	h.new.run("kubectl apply -f .build/manifests/crds.yaml\nkubectl create namespace NAMESPACE\n" +
 		"kubectl label crds --all --overwrite app.kubernetes.io/part-of=tekton-pipelines\n" +
 		`kubectl patch crd {task,pipeline}{,run}s.tekton.dev --type=merge -p '{"spec":{"conversion":null}}'`)
@@ -261,7 +261,7 @@ func (h *helmTest) checkCRDsKept() {
 	}
 }
 
-// protect checks that a Helm command rejects objects without the keep policy, and runs the fix that it prints.
+// protect checks that a Helm command fails because objects lack the keep policy. It then runs the kubectl command that the error suggests.
 func (h *helmTest) protect(line string) {
 	h.t.Helper()
 	h.new.run(regexp.MustCompile(`kubectl .*=keep`).FindString(h.wantFailure(line, "Protect them")))

@@ -13,8 +13,8 @@ import (
 	"millrace/crds"
 )
 
-// BenchmarkTektonCPU alternates between Tekton running pipelines and Tekton watching Millrace run the same ones. It reports
-// the ratios of the CPU times, for tasks that take a second and for tasks that take half a minute.
+// BenchmarkTektonCPU compares Tekton's CPU time when Tekton runs pipelines with its CPU time when Millrace runs the same pipelines.
+// It reports the ratios for tasks that take a second and for tasks that take half a minute.
 func BenchmarkTektonCPU(b *testing.B) {
 	for _, seconds := range []int{1, 30} {
 		b.Run(fmt.Sprint(seconds, "s"), func(b *testing.B) {
@@ -35,7 +35,7 @@ func BenchmarkTektonCPU(b *testing.B) {
 	}
 }
 
-// runPipelines runs five pipelines in a new namespace, and waits for Tekton's last attempts.
+// runPipelines runs five pipelines in a new namespace. It then waits 30 s, so that Tekton's remaining retries are measured too.
 func runPipelines(b *testing.B, engine string, seconds int) {
 	b.Helper()
 	texts := templatesWithPVC()

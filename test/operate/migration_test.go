@@ -22,7 +22,7 @@ const (
 	returnSection, removeSection                    = "Return to Tekton", "Remove Millrace"
 )
 
-// The runs of the migration tests pass their word through a PVC, because the engines name PVCs differently.
+// templatesWithPVC returns runs whose tasks pass a value through a PVC. The migration tests need this because Tekton and Millrace name PVCs differently.
 func templatesWithPVC() templates {
 	const claim = "  workspaces: [{name: files, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}]\n"
 	task := strings.NewReplacer(
@@ -39,7 +39,7 @@ func templatesWithPVC() templates {
 	return templates{task: task, taskRun: taskRunYAML + claim, pipelineRun: pipelineRun + claim, pipelineEvery: 2}
 }
 
-// A migration follows the migration page, with runs in flight in team-a and team-b.
+// A migration runs the commands of the manual's migration page, with runs in flight in the namespaces team-a and team-b.
 type migration struct {
 	docRunner
 
@@ -156,7 +156,7 @@ func (m *migration) checkOneWriterAtATime(w *workload) {
 func (w *workload) nextPipelineRun() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	next := len(w.all) + 2 // the workload may be creating the run before that one
+	next := len(w.all) + 2 // skip one run, which the workload may be creating right now
 	return fmt.Sprintf("p-%d", next+(w.pipelineEvery-next%w.pipelineEvery)%w.pipelineEvery)
 }
 

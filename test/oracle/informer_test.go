@@ -209,7 +209,7 @@ func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *
 	t.Errorf("%s\nScript:\n%v", mismatch, s)
 }
 
-// checkSeeds checks the scripts that the first seeds generate, and that they trigger every kind of server response.
+// checkSeeds runs the script of each seed from 0 to seeds-1. Together, the scripts must trigger every kind of server response.
 func checkSeeds(t *testing.T, seeds uint64, generate func(seed uint64) script, compare func(*informerPair) string) {
 	t.Helper()
 	r := newCoverage()

@@ -181,7 +181,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	case "410 on a page":
 		testserver.WriteError(w, apierrors.NewResourceExpired("The provided continue parameter is too old"))
 		return
-	case "a list": // The latest state satisfies any such list, and unlike the watch cache's it comes in pages.
+	case "a list": // Serve the latest state: it satisfies any such list, and is paginated, unlike a list from the watch cache.
 		query := r.URL.Query()
 		query.Del("resourceVersion")
 		query.Del("resourceVersionMatch")
@@ -245,7 +245,7 @@ func (s *server) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	defer s.mu.Unlock()
 	if e.Initial && e.Type == "BOOKMARK" && s.early {
 		s.responses["no end of a watch-list"]++
-		// client-go retries at once, so a delay for each object keeps it from decoding a large list hundreds of times.
+		// client-go retries a truncated list at once. Delay the close by 2 ms per object, or client-go would decode a large list hundreds of times.
 		verdict.End, verdict.Delay = apiserver.Close, time.Duration(e.N)*2*time.Millisecond
 	}
 	if e.Initial || e.Type == "BOOKMARK" {

@@ -22,7 +22,7 @@ var (
 	casesFile = flag.String("cases", committedCases, "the JSON file for TestAdmissionGivesEachCaseItsVerdict")
 )
 
-// TestFilesEndAsTheyExpect is make acceptance. It needs no recorded outcomes, because each file states its own.
+// TestFilesEndAsTheyExpect implements "make acceptance". It needs no recorded outcomes, because each file states its expected outcome.
 func TestFilesEndAsTheyExpect(t *testing.T) {
 	if *fileDir == "" {
 		t.Fatal("DIR is empty; set it to a folder of YAML files")
@@ -80,8 +80,8 @@ func checkExpectation(t *testing.T, client cluster, text []byte) {
 	}
 }
 
-// TestAdmissionGivesEachCaseItsVerdict is make acceptance WHAT=validation. It sends each case as
-// kubectl create --dry-run=server --validate=ignore does.
+// TestAdmissionGivesEachCaseItsVerdict implements "make acceptance WHAT=validation". It submits each case in the same way as
+// "kubectl create --dry-run=server --validate=ignore".
 func TestAdmissionGivesEachCaseItsVerdict(t *testing.T) {
 	cases, client := loadCases(t, *casesFile), connect(t, "")
 	namespace := client.Namespace(t, metav1.ObjectMeta{GenerateName: "acceptance-"})

@@ -39,7 +39,7 @@ func TestDifferential(t *testing.T) {
 	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", Claims: *repository != ""}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
-	// With the trial overlay, one cluster can therefore be both sides.
+	// This label assigns the namespace's runs to Millrace, so one cluster with the trial overlay can serve as both sides.
 	sides[1].namespaceLabels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
 	for _, side := range sides {
 		setFeatureFlags(t, side, options.Profile.FeatureFlags())

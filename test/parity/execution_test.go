@@ -48,7 +48,7 @@ type cluster struct {
 
 	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
 	cli             string        // if set, the millrace binary that starts the run, instead of creating the Tekton objects
-	customRuns      bool          // treat CustomRuns as runs, which the recorded outcomes do not
+	customRuns      bool          // list CustomRuns among the runs; the recorded outcomes omit them
 	firstPoll       time.Duration // the first interval between two lists of a file's runs
 	namespaceLabels map[string]string
 }

@@ -75,7 +75,7 @@ func (e expectation) met(s testcluster.RunStatus) bool {
 	return c.Type != "" && c.Status == e.status && (e.reason == "" || e.reason == c.Reason) && strings.Contains(c.Message, e.message)
 }
 
-// decided reports whether it is known if the run meets the expectation.
+// decided reports whether the test can stop waiting, because the run meets the expectation or has completed.
 func (e expectation) decided(s testcluster.RunStatus) bool { return e.met(s) || s.Done() }
 
 func TestExpectedOutcomeIsReadFromYAMLCommentAndDefaultsToSuccess(t *testing.T) {

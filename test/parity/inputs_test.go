@@ -92,7 +92,7 @@ func listedFiles(t *testing.T, list string) (files []string) {
 
 var pageComment = regexp.MustCompile(`(?m)^# page: \S+\.md$`)
 
-// runnableFiles returns the YAML files below a folder. It skips subfolders with Go source, and files that need the commands of a page.
+// runnableFiles returns the YAML files below a folder. It skips subfolders with Go source, and files that have a "# page:" comment.
 func runnableFiles(t *testing.T, dir fs.FS) (files []string) {
 	t.Helper()
 	check(t, fs.WalkDir(dir, ".", func(path string, entry fs.DirEntry, err error) error {

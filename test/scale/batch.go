@@ -39,7 +39,7 @@ func (b batch) resource() string {
 
 func (b batch) runName(i int) string { return fmt.Sprintf("%s-%05d", b.name, i) }
 
-// template returns the JSON of the batch's runs, with the name NAME. Each TaskRun has the recorded run's Task.
+// template returns the JSON of one run of the batch, with NAME as a placeholder for its name. Every task uses the spec from recordedTaskRun.
 func (b batch) template() (string, error) {
 	var recorded struct {
 		Spec map[string]any `json:"spec"`

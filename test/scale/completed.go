@@ -104,7 +104,7 @@ func (s benchEnv) awaitReconciled(ctx context.Context, c *controller, n int) err
 // measureIdle measures the controller's memory after the cached objects have been compressed and the freed memory returned to the OS.
 func (s benchEnv) measureIdle(ctx context.Context, c *controller, m benchmark.Sample) error {
 	const (
-		// quiet is how long the RSS must not drop by 1 MiB. It is longer than the interval at which the controller compresses cached objects.
+		// quiet is how long the RSS must go without dropping by 1 MiB. It exceeds the interval at which the controller compresses cached objects.
 		quiet = 70 * time.Second
 		// scrapeInterval is long, because each scrape allocates memory in the controller.
 		scrapeInterval = 15 * time.Second

@@ -33,7 +33,7 @@ func newCopier() copier {
 	distinct := func(pattern string) []string {
 		return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(pattern).FindAllString(both, -1))))
 	}
-	// Image digests stay, because real runs of one Task share them.
+	// Image digests are not randomized, because real runs of one Task share them.
 	hexes := slices.DeleteFunc(distinct(`\b[0-9a-f]{40,64}\b`), func(hex string) bool { return strings.Contains(both, "@sha256:"+hex) })
 	return copier{hexes, distinct(`\b2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z`)}
 }

@@ -103,8 +103,8 @@ func (s benchEnv) awaitCompleted(ctx context.Context, c *controller, b batch) er
 		if done >= b.taskRuns() && (!b.pipelines || int(m.Sum("tekton_pipelines_controller_pipelinerun_total")) >= b.runs) {
 			return true, nil
 		}
-		// Scraping metrics costs the controller more than executing a run, so scrape often only when few runs remain.
-		// The pause outlasts the remaining runs, and so lowers the measured rate, only if over 250 complete per second.
+		// A scrape costs the controller more than executing a run, so pause for 4 ms per remaining TaskRun. Such a pause
+		// lowers the measured rate only if more than 250 TaskRuns complete per second.
 		return false, testcluster.Sleep(ctx, min(5*time.Second, time.Duration(b.taskRuns()-done)*4*time.Millisecond))
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// A restart is a way to replace the controller: with a new process, as with one replica, or with a standby whose caches have synced.
+// A restart is a way to replace the controller. The successor is either a new process or a standby whose caches have synced.
 type restart struct {
 	name    string
 	signal  syscall.Signal

@@ -12,15 +12,15 @@ import (
 // These constants name the scenarios, which -only selects. Each is a column of the results table.
 const (
 	few       = "taskruns-few"
-	floor     = "floor"    // bare pods, which take turns with few
-	baseline  = "baseline" // few with the controller of -baseline
+	floor     = "floor"    // bare pods; its rounds alternate with those of taskruns-few
+	baseline  = "baseline" // like taskruns-few, but with the controller binary that -baseline names
 	many      = "taskruns-many"
 	pipelines = "pipelineruns"
 	completed = "completed"
 )
 
-// workloads returns all scenarios in the order in which they run. Those that take turns are sides of one workload.
-// The scenario completed is last, because it leaves its runs in the cluster.
+// workloads returns all scenarios in the order in which they run. Scenarios whose rounds alternate are sides of one workload.
+// The "completed" scenario is last, because it leaves its runs in the cluster.
 func (s benchEnv) workloads() []benchmark.Workload {
 	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)
 	finished := max(200, cmp.Or(s.runs, 50_000)) // with too few runs, the wait for a compressed cache would never end
@@ -43,7 +43,7 @@ func (s benchEnv) workloads() []benchmark.Workload {
 	}
 }
 
-// scenario returns a side that passes size to measure.
+// scenario returns a benchmark side whose every round calls measure with size.
 func scenario[T any](name, title string, measure func(context.Context, T) (benchmark.Sample, error), size T) benchmark.Side {
 	return benchmark.Side{Name: name, Title: title, Measure: func(ctx context.Context, _ int) (benchmark.Sample, error) { return measure(ctx, size) }}
 }

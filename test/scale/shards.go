@@ -143,7 +143,7 @@ func (b *shardingBenchmark) killOne(ctx context.Context, victim *controller) err
 	return nil
 }
 
-// runEverywhere creates one TaskRun in each namespace, and calls succeeded when all have succeeded. It then
+// runEverywhere creates one TaskRun in each namespace, waits until all have succeeded, and calls the callback. It then
 // deletes the runs, so that every measurement starts with the same objects.
 func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, succeeded func() error) (err error) {
 	runs := batch{name: fmt.Sprintf("%s-%d", prefix, time.Now().Unix()), runs: len(b.where)}

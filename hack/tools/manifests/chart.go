@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// chartSource holds the chart's values and templates, and no Kubernetes object of the manifests.
+	// chartSource holds the chart's values and templates. The Kubernetes objects come from the rendered manifests instead.
 	chartSource = "../../chart"
-	// defaultNamespace is the namespace in the manifests. The chart's templates replace namespacePlaceholder with the release's.
+	// defaultNamespace is the namespace in the manifests. The chart's templates replace namespacePlaceholder with the release's namespace.
 	defaultNamespace, namespacePlaceholder = "tekton-pipelines", "@NAMESPACE@"
 )
 
@@ -57,7 +57,7 @@ func writeChart(dir string, rendered map[string][]byte, version string) error {
 	return nil
 }
 
-// chartObjects returns the objects of crds, monitoring and each variant MODE[+ha][+pruning].
+// chartObjects groups the chart's objects by file name: "crds", "monitoring", and one name for each variant, MODE[+ha][+pruning].
 // Helm stores the whole chart in a Secret of at most 1 MiB, so the variants omit the CRDs.
 func chartObjects(rendered map[string][]byte, version string) (map[string][]object, error) {
 	files := map[string][]object{}
@@ -126,8 +126,8 @@ func copyAsComponent(to, from string) error {
 	return writeYAML(file, k)
 }
 
-// forHelm drops the release's own Namespace, which must exist before Helm can store the release in it. It marks the objects
-// whose deletion would delete runs or settings, and inserts namespacePlaceholder.
+// forHelm adapts objects for the chart. It drops the release's own Namespace, which must exist before Helm can store the release in it.
+// It protects CRDs and other Namespaces from deletion, which would take runs or settings with them. It also inserts namespacePlaceholder.
 func forHelm(objects []object) (kept []any) {
 	for _, o := range objects {
 		metadata, _ := o["metadata"].(object)

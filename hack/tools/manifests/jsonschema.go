@@ -54,7 +54,7 @@ func editorSchemas() (map[string]jsonSchema, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Every pipelineSpec refers to this schema. The CRDs omit the fields of a nested pipeline, and many descriptions in a PipelineRun.
+	// Every pipelineSpec field refers to this shared schema, because the CRDs omit a nested pipeline's fields and many of a PipelineRun's descriptions.
 	pipelineSpec := convert(definitions["Pipeline"].Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], true)
 	shared := jsonSchema{"pipelineSpec": nullable(pipelineSpec)}
 
@@ -64,7 +64,7 @@ func editorSchemas() (map[string]jsonSchema, error) {
 	cases = append(cases, when("apiVersion", jsonSchema{"enum": []string{"tekton.dev/v1", "tekton.dev/v1beta1"}}, knownKind))
 	for _, kind := range kinds {
 		schema := kindSchema(definitions[kind], annotations[kind])
-		// Other projects have kinds with the same names.
+		// Also match the API group, because other projects have kinds with the same names.
 		inGroup := when("apiVersion", jsonSchema{"pattern": `^([a-z]+\.)?tekton\.dev(/|$)`}, schema)
 		cases = append(cases, when("kind", jsonSchema{"const": kind}, inGroup))
 		file := document(kind, schema)
@@ -104,7 +104,7 @@ func document(title string, schema jsonSchema) jsonSchema {
 	return file
 }
 
-// when applies the schema then to an object whose field matches condition.
+// when returns an if/then schema: an object whose field matches condition must also match the schema in the last argument.
 func when(field string, condition, then jsonSchema) jsonSchema {
 	return jsonSchema{"if": jsonSchema{"type": "object", "required": []string{field}, "properties": jsonSchema{field: condition}}, "then": then}
 }
@@ -223,7 +223,7 @@ func nullable(schema jsonSchema) jsonSchema {
 	return schema
 }
 
-// objectMeta returns the schema of metadata, which a CRD does not spell out. annotations are offered for completion.
+// objectMeta returns the schema of metadata, which a CRD does not spell out. Editors offer the given annotations as completions.
 func objectMeta(annotations jsonSchema) jsonSchema {
 	text := func(description string) jsonSchema {
 		return nullable(jsonSchema{"type": "string", "description": description})

@@ -34,7 +34,7 @@ func writeValuesSchema(chart string) error {
 		}
 		definitions[d.name] = object{"type": "object", "additionalProperties": false, "properties": properties}
 	}
-	schema["definitions"] = definitions // the source's definitions are YAML anchors, which are now expanded
+	schema["definitions"] = definitions // the replaced definitions only held YAML anchors, which are already expanded
 	text, err := json.MarshalIndent(schema, "", "  ")
 	if err != nil {
 		return err

@@ -40,7 +40,7 @@ func Main(run func(ctx context.Context, args []string) error) {
 type Options struct {
 	Only        *regexp.Regexp
 	Rounds      int
-	ResultsFile string // its value before Parse is the flag's default
+	ResultsFile string // set by -results; a value assigned before Parse becomes the flag's default
 	Page        string
 }
 

@@ -15,7 +15,7 @@ import (
 // A Section is the part of a Markdown page that a benchmark writes, between two marker comments.
 type Section struct {
 	Variant string // selects the benchmark in make bench WHAT=…
-	// Render returns the new text for all stored results. Its second argument is the current text.
+	// Render returns the section's new text, given all stored results and the section's current text.
 	Render func(stored Results, current string) string
 }
 
@@ -24,9 +24,9 @@ func (s Section) Markers() (begin, end string) {
 	return "<!-- written by `make bench WHAT=" + s.Variant + "`, do not edit -->\n\n", "<!-- end of the " + s.Variant + " results -->"
 }
 
-// Save merges results into the file of -results, and writes the section in the file of -write-docs. It skips a flag that is not set.
+// Save merges results into o.ResultsFile, and updates the section in o.Page if that is set. It does nothing without o.ResultsFile.
 //
-// A workload's results replace those of all its sides, so that the two values of a ratio always come from the same run.
+// New results for a workload replace the stored results of all its sides, so that the two values of a ratio always come from the same run.
 func (o Options) Save(measured Results, section Section) error {
 	if o.ResultsFile == "" || len(measured) == 0 {
 		return nil
@@ -44,7 +44,7 @@ func (o Options) Save(measured Results, section Section) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	// An entry without samples is in another format.
+	// Drop the entries that the new results replace, and the entries without samples, which are in another format.
 	stored = slices.DeleteFunc(stored, func(old Result) bool {
 		return len(old.Samples) == 0 || slices.ContainsFunc(measured, func(r Result) bool { return r.Cluster == old.Cluster && r.Workload == old.Workload })
 	})

@@ -56,7 +56,7 @@ func Stream(tb testing.TB, entries string) []byte {
 	return compressor.EncodeAll(raw.Bytes(), nil)
 }
 
-// Escapes returns entries for Stream that try to change something outside the directory that Confined passes on.
+// Escapes returns inputs for [Stream] that try to change files outside the extraction directory. Use them with [Confined].
 func Escapes() []string {
 	return []string{
 		"../outside/file", "-../outside/file", "-..", "-.", ".", "./", "../", "a/;a/../../outside/file", "hard = ../outside/file",

@@ -11,8 +11,8 @@ import (
 // A Process is the PID of a process on this machine.
 type Process int
 
-// Process returns a running component of a devcluster: "etcd", "kube-apiserver", "node" or another name in its folder pid.
-// The cluster's kubeconfig must be the file in the devcluster's state directory.
+// Process returns the PID of a devcluster's running component, such as "etcd", "kube-apiserver" or "node". It reads the file pid/COMPONENT
+// next to the kubeconfig, so the kubeconfig must be the one in the devcluster's state directory.
 func (c *Cluster) Process(component string) (Process, error) {
 	text, err := os.ReadFile(filepath.Join(filepath.Dir(c.Kubeconfig), "pid", component))
 	if err != nil {

@@ -19,7 +19,7 @@ type Run struct {
 	Status RunStatus
 }
 
-// A RunStatus leaves out the embedded spec, which is large and slow to decode.
+// A RunStatus is the status of a run without the embedded spec, which is large and slow to decode.
 type RunStatus struct {
 	Conditions    []Condition
 	PodName       string
@@ -44,7 +44,7 @@ func (c Condition) String() string {
 	return fmt.Sprintf("%s=%s %s: %s", c.Type, c.Status, c.Reason, c.Message)
 }
 
-// Succeeded returns the condition of that type. If there is none yet, only Status is set, to Unknown.
+// Succeeded returns the run's Succeeded condition. If there is none yet, it returns a Condition with only the Status "Unknown".
 func (s RunStatus) Succeeded() Condition {
 	for _, c := range s.Conditions {
 		if c.Type == "Succeeded" {

@@ -10,7 +10,7 @@ import (
 // PollInterval is the pause between two checks of a condition.
 const PollInterval = 100 * time.Millisecond
 
-// Poll calls done until it returns true or an error, or until ctx is cancelled. In an error, what follows the words "waiting for".
+// Poll calls done until it returns true or an error, or until ctx is cancelled. After a cancellation, the error starts with "waiting for "+what.
 func Poll(ctx context.Context, what string, done func() (bool, error)) error {
 	for {
 		if ok, err := done(); ok || err != nil {

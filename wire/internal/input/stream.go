@@ -18,7 +18,7 @@ const (
 	// smallValuesBeforeShrink is the number of consecutive small values after which a large buffer
 	// shrinks. The delay keeps a stream of large objects from allocating for each one.
 	smallValuesBeforeShrink = 32
-	// maxBookmarkSize tells a bookmark from an event with a whole object.
+	// maxBookmarkSize is the size in bytes up to which an event is assumed to be a bookmark instead of a whole object.
 	maxBookmarkSize = 512
 )
 
@@ -81,7 +81,7 @@ func (s *bufferedReader) maybeShrink(length int, unread []byte) []byte {
 	if length > InitialSize/2 {
 		s.consecutiveSmallValues = 0
 	}
-	paused := length <= maxBookmarkSize && len(unread) <= 1 // a newline follows a JSON event
+	paused := length <= maxBookmarkSize && len(unread) <= 1 // the one unread byte may be the newline after a JSON event
 	if s.consecutiveSmallValues < smallValuesBeforeShrink && !paused || len(unread) > InitialSize/2 {
 		return unread
 	}

@@ -1,7 +1,7 @@
 package protoscan
 
-// SplitFields stores each field of a message, with its tags, at its number in fields. It returns
-// false if the message is malformed, a number is too large, or the fields are not in ascending order.
+// SplitFields sets fields[n] to the encoded bytes of field number n, including its tags. It returns false if the
+// message is malformed, a number does not fit in fields, or the numbers are not in ascending order.
 func SplitFields(message []byte, fields [][]byte) bool {
 	w := newMessageReader(message)
 	for last := int32(0); ; {

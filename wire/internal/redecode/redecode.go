@@ -1,8 +1,8 @@
 // Package redecode updates a decoded struct to a new version of its encoding. It compares the two
 // encodings field by field, and decodes only the fields that differ.
 //
-// It replaces such a field instead of writing through its pointers, so a shallow copy of the old
-// struct can be updated while the old struct is in use.
+// A changed field gets a new value, and the memory that its old value points to is never modified. So a
+// shallow copy of the old struct can be updated while the old struct is in use.
 package redecode
 
 import (
@@ -14,8 +14,8 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// JSON updates v, which was decoded from before, to the value of after. Both are valid JSON. If
-// strict is set, an unknown field in a changed part is a failure. After a failure, v is undefined.
+// JSON updates v from one valid JSON document, before, to another, after. v must hold the decoded value of before. JSON reports
+// whether it succeeded; if not, v is undefined. If strict is set, an unknown field in a changed part is a failure.
 func JSON(v reflect.Value, before, after []byte, strict bool) bool {
 	s := schemasOf(v.Type()).json
 	return s != nil && s.updateJSON(v, before, after, strict)
