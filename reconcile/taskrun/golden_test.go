@@ -188,7 +188,7 @@ func (s *story) reject(kind string, response *metav1.Status) {
 
 func (s *story) reconcile(at, say string) {
 	fmt.Fprintf(&s.out, "%s after its creation: %s\n", at, say)
-	clear(s.Gate) // the caches are never stale
+	clear(s.Gate) // this test's caches show each write at once, so no reconcile has to wait for them
 	key := runKey(s.run())
 	s.recordPlan(key)
 	s.Requests = nil

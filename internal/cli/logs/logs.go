@@ -64,8 +64,8 @@ type Config struct {
 	ExitStatus bool
 	// Progress receives the condition of a run that keeps Follow waiting. Optional.
 	Progress io.Writer
-	// Explain may replace the report on a TaskRun whose pod has no node. It is called every few seconds, and returns ""
-	// to leave the report as it is. An error stops Print. Optional.
+	// Explain is called every few seconds for a TaskRun whose pod has no node. It returns a text for Progress to receive
+	// in place of the run's condition, or "" to keep the condition. An error stops Print. Optional.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
 	// Follow streams the logs until the run completes.
 	Follow bool

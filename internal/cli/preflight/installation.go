@@ -138,7 +138,7 @@ func (c *checker) checkNamespaceLabels(ctx context.Context) {
 	})
 }
 
-// sharesCluster reports whether the cluster is at step 1 or 2.
+// sharesCluster reports whether Millrace is installed beside Tekton, as in steps 1 and 2 of the migration.
 func (c *checker) sharesCluster() bool { return (step1 | step2).has(c.report.current) }
 
 func (c *checker) checkTekton(ctx context.Context) {

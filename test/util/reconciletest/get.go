@@ -52,7 +52,7 @@ func (c *Cluster) doGet(command transcript.Command) error {
 	return nil
 }
 
-// printFields prints a line for each path. It leaves out the object's name, or the path, if the command has only one.
+// printFields prints a line for each path. The line names the object unless oneName is set, and the path if there are several.
 func (c *Cluster) printFields(raw []byte, paths []string, oneName bool) error {
 	object := decode(raw)
 	for _, path := range paths {

@@ -168,7 +168,8 @@ func WorkspaceFailure(d *DAG) (first string) {
 				d.neededResults[r.Name] = true
 			}
 			record, _ := registryworkspaces.RecordIn(results)
-			// If this run is cancelled too, only its parent knows whether the cause was a timeout.
+			// A child of a cancelled PipelineRun does not count as interrupted. That PipelineRun may be a nested one, which its
+			// own parent cancelled because of a timeout.
 			interrupted := r.Child.wasCancelled() && !r.Child.TimedOut && !d.Scope.Run.IsCancelled()
 			first = cmp.Or(first, record.DescribeFailure(t.Name, interrupted))
 		}
