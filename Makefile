@@ -119,13 +119,14 @@ verify: ### test all: add make lint and the slow suites: race detector, simulati
 lint: ## run the static checks
 	$(VARIANT)
 
-lint-all: lint-go ### lint all: every variant below, and golangci-lint on the other modules
+lint-all: lint-go lint-modules lint-docs interfaces apidiff rules lint-workflows ### lint all: every variant below, and golangci-lint on the other modules
+
+lint-modules: $(BUILD)/bin/golangci-lint
 	cd hack/tools/crdgen && $(LINT)
 	cd hack/tools/manifests && $(LINT)
 	cd internal/image && $(LINT)
 	cd bench && $(LINT)
 	cd devcluster && $(LINT)
-	$(MAKE) lint-docs interfaces apidiff rules lint-workflows
 
 lint-go: $(BUILD)/bin/golangci-lint ### lint go: run golangci-lint on the main module
 	$(LINT) --build-tags e2e
@@ -163,9 +164,15 @@ lint-workflows: $(BUILD)/bin/actionlint ### lint workflows: validate the GitHub 
 unit: ## run the unit tests and a few simulations
 	$(VARIANT)
 
-unit-all: ### unit all: test every module, with the race detector on the concurrent packages
+unit-all: unit-main unit-race unit-modules ### unit all: test every module, with the race detector on the concurrent packages
+
+unit-main:
 	$(GO) test -timeout 1h -skip '$(SLOWEST)' $$($(GO) list ./... | grep -vE '^millrace/($(CONCURRENT))$$')
+
+unit-race:
 	CGO_ENABLED=1 $(GO) test -race -timeout 1h $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
+
+unit-modules:
 	$(GO) -C hack/tools/crdgen test ./...
 	$(GO) -C hack/tools/manifests test ./...
 	$(GO) -C internal/image test ./...

@@ -23,8 +23,10 @@ func TestMain(m *testing.M) {
 	if binDir, err = os.MkdirTemp("", "millrace-e2e"); err != nil {
 		log.Fatal(err)
 	}
-	defer os.RemoveAll(binDir)
 	m.Run()
+	if err := os.RemoveAll(binDir); err != nil {
+		log.Fatal(err)
+	}
 }
 
 var buildProgram = sync.OnceValues(func() ([]byte, error) {

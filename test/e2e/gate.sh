@@ -115,9 +115,7 @@ without_cluster() {
     return
   fi
   part "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures
-  part "unit tests" make unit
-  part "RBAC and shard simulations" make rbac sim-shards
-  part "lint" make lint
+  part "unit tests" make --keep-going unit
 }
 
 # The recorded outcomes come last, because they keep the machine busy and leave their namespaces behind.
@@ -135,12 +133,15 @@ on_main_cluster() {
   [ -z "${PARITY_DIR:-}$extra" ] || part "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra" KEEP_NAMESPACES=1
 }
 
-# These suites need other nodes or another installation, so each starts a cluster.
+# The first three suites need other nodes or another installation, so each starts a cluster. The last two parts need
+# none. They are here so that the three lanes take about equally long.
 on_other_clusters() {
   unset NAME PORT KUBECONFIG KEEP
   part "three kubelets" make e2e-lost-nodes SHORT="$([ -n "${FULL:-}" ] || echo 1)"
   part "kwok nodes" make e2e-nodes
   part "beside Tekton" make e2e-beside
+  part "RBAC and shard simulations" make --keep-going rbac sim-shards
+  part "lint" make --keep-going lint
 }
 
 if [ "${1:-}" = e2e ]; then

@@ -69,7 +69,8 @@ stop_lanes() {
   done
 }
 
-# failures_in LOG prints the first lines of each failed Go test. If there is none, it prints the end of the log.
+# failures_in LOG prints the first lines of each failed Go test. If there is none, it prints the lines before each
+# error of make, or else the end of the log.
 failures_in() {
   awk -v most=15 '
     NR == FNR { if ($1 == "---" && $2 == "FAIL:") failed[$3] = 1; next }
@@ -78,7 +79,7 @@ failures_in() {
     /^(FAIL\t|panic: )/ { print }
     /^(ok|FAIL|PASS)/ { test = "" }
     test in failed && lines[test]++ < most { print substr($0, 1, 400) }
-  ' "$1" "$1" | grep . || tail -n 30 "$1"
+  ' "$1" "$1" | grep . || grep -B 20 '^make.*: \*\*\* ' "$1" || tail -n 30 "$1"
 }
 
 # report_parts STATUS prints each part's start and duration, and then every failure. STATUS is the gate's exit status.
