@@ -140,11 +140,13 @@ interfaces: ### lint interfaces: compare flags, config keys, routes and metrics 
 # Releases had fields of these three internal types, which no other module could name. The types are now public.
 MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
 MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simulation/apiserver\.Server) to \*millrace/test/\1$$,d
+# No module could import these two programs. The make targets that ran them still work.
+MERGED_PROGRAMS := \,^- package millrace/test/(acceptance|latency/pipeline): removed$$,d
 
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
 	@for release in $(RELEASED); do \
-		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC)'); \
+		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
 		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
 	done
 

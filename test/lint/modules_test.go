@@ -29,14 +29,20 @@ func modules(t *testing.T) map[string]module {
 	return found
 }
 
-// recipe returns the commands of a Makefile target.
+// recipe returns the commands of a Makefile target, and those of the targets that it depends on.
 func recipe(t *testing.T, makefile, target string) string {
 	t.Helper()
-	m := regexp.MustCompile(`(?m)^` + target + `:.*\n((?:\t.*\n)+)`).FindStringSubmatch(makefile)
+	m := regexp.MustCompile(`(?m)^` + target + `:([^#\n]*).*\n((?:\t.*\n)*)`).FindStringSubmatch(makefile)
 	if m == nil {
 		t.Fatalf("the Makefile has no recipe for %s", target)
 	}
-	return m[1]
+	commands := []string{m[2]}
+	for prerequisite := range strings.FieldsSeq(m[1]) {
+		if !strings.Contains(prerequisite, "$") { // the others are files
+			commands = append(commands, recipe(t, makefile, prerequisite))
+		}
+	}
+	return strings.Join(commands, "")
 }
 
 // entered returns the root directory and every directory that a recipe changes into.
