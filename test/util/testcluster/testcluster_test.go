@@ -54,7 +54,7 @@ func TestProcessIsFoundOnlyIfItsStartTimeMatches(t *testing.T) {
 	self, state := Process(os.Getpid()), t.TempDir()
 	stat, err := self.stat()
 	if err != nil {
-		t.Skipf("this system has no /proc: %v", err)
+		t.Fatalf("read this process from /proc: %v", err)
 	}
 	if err := os.Mkdir(filepath.Join(state, "pid"), 0o755); err != nil {
 		t.Fatal(err)
