@@ -25,7 +25,7 @@ type metric struct {
 	peerOf string
 }
 
-// noTarget is the target of a ratio that is only reported.
+// noTarget marks a metric whose ratio of Millrace to client-go is reported, but not checked against a limit.
 const noTarget = 0
 
 // An experiment measures one or more metrics for both Millrace and client-go.

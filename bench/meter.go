@@ -18,7 +18,7 @@ func cpu() time.Duration {
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
 
-// freeMemory collects garbage and returns it to the OS, so that one measurement does not affect the next.
+// freeMemory runs the garbage collector and returns the freed memory to the OS, so that one measurement does not affect the next.
 func freeMemory() {
 	runtime.GC()
 	debug.FreeOSMemory()

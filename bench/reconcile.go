@@ -15,16 +15,18 @@ import (
 	"millrace/wire"
 )
 
-// A replay measures the CPU time per watch event, from reading the socket until a worker has read the cached objects. As in the
-// TaskRun controller, each event of a TaskRun or its pod enqueues the run, and each reconcile reads both.
+// A replay is a benchmark that measures the CPU time per watch event, from reading the socket until a worker has read the cached objects.
+// As in the TaskRun controller, each event of a TaskRun or its pod enqueues the TaskRun, and each reconcile reads both objects.
 //
-// To measure only TaskRuns or only pods, the replay neither watches nor reads the other resource. A timer enqueues the run in place of its events.
+// A replay can also measure only TaskRuns or only pods. It then neither watches nor reads the other resource.
+// A timer enqueues the TaskRun whenever the unwatched resource would have had an event.
 type replay struct {
 	spec    server.Spec
 	watched []server.Resource
-	// sampleEvery is n if every nth object read is saved. After the measurement, the saved objects are compared with those that the server sent.
+	// sampleEvery is the sampling interval: the worker saves one in every sampleEvery objects that it reads from the cache.
+	// After the measurement, the saved objects are compared with those that the server sent.
 	sampleEvery int
-	// tolerance is the largest fraction of the expected reads that may be missing because several events led to one reconcile.
+	// tolerance is the fraction by which the number of cache reads may differ from the expected number. Reads go missing when the queue merges events.
 	tolerance float64
 }
 
@@ -44,7 +46,7 @@ func (r replay) experiment(name string, target float64) experiment {
 	return experiment{
 		name: "reconcile-cpu-" + name,
 		metrics: []metric{
-			// The median is reported because background load can also lower this time, by batching wake-ups.
+			// Report the median, not the minimum. On a busy machine, one wake-up can handle several events, which lowers the CPU time per event.
 			{id: "reconcile-cpu-" + name, unit: "µs/event", target: target},
 			{id: "reconcile-reads-" + name, unit: "reads/event"},
 		},
@@ -107,20 +109,20 @@ func (r replay) measure(ctx context.Context, who side, t *traffic, servers []*se
 	return []float64{float64(took) / float64(time.Microsecond) / events, float64(w.reads) / events}, nil
 }
 
-// A worker reads the objects of one round of a replay.
+// A worker stands in for a reconciler during one benchmark round. It reads the cached objects of each queued key.
 type worker struct {
 	replay
 	controller controller
 	traffic    *traffic
 
-	unread  map[string]bool // the final resourceVersions that have not been read
+	unread  map[string]bool // the last resourceVersion of each object, until the worker has read that version
 	done    chan struct{}   // closed when unread is empty
 	reads   int             // reads that found an object
 	samples []metav1.Object
 	err     error
 }
 
-// play starts the events, and waits until the worker has read the final version of every object.
+// play tells the servers to send their watch events, and waits until the worker has read the final version of every object.
 func (w *worker) play(ctx context.Context, servers []*server.Server) error {
 	for _, s := range servers {
 		if err := s.Begin(ctx); err != nil {

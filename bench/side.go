@@ -62,7 +62,7 @@ func (s side) synced(ctx context.Context, on *server.Server) (informer, error) {
 	return c, nil
 }
 
-// controller is the common interface of the two sides' TaskRun controllers. The caller owns each object that it reads.
+// controller is the common interface of the TaskRun controllers built on Millrace and on client-go. The caller may modify any returned object.
 type controller interface {
 	Watch(ctx context.Context, s *server.Server) error
 	Enqueue(key types.NamespacedName)

@@ -18,7 +18,7 @@ type row struct {
 // A value summarizes the samples of one side.
 type value struct {
 	number float64
-	spread float64 // the range of the samples, relative to number
+	spread float64 // the highest sample minus the lowest, divided by number
 }
 
 func (v value) String() string {
@@ -86,7 +86,8 @@ func verdicts(rows []row) benchmark.Table {
 	return benchmark.Verdicts(targets)
 }
 
-// section writes the given rows into README.md. It takes the other rows from the page, because results.json is not committed.
+// section returns the README.md section that shows the given rows. Rows that were not measured this time are copied from
+// the current README.md, because results.json is not committed.
 func section(rows []row) benchmark.Section {
 	return benchmark.Section{Variant: "informer", Render: func(_ benchmark.Results, current string) string {
 		byID := map[string][]string{}

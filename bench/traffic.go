@@ -19,10 +19,11 @@ import (
 	"millrace/crds"
 )
 
-// traffic describes the events of a replay and the reads that they must cause. It keeps no objects, because they would affect the measured GC cost.
+// traffic summarizes the watch events that the benchmark replays, and the cache reads that those events must cause.
+// It stores hashes instead of objects, because extra live objects would affect the measured GC cost.
 type traffic struct {
 	podOf   map[types.NamespacedName]types.NamespacedName
-	digests map[string][sha256.Size]byte // the hash of each watched event's transformed object, by resourceVersion
+	digests map[string][sha256.Size]byte // the hash of each watched object after the informer's transform, by resourceVersion
 	latest  map[runObject]string         // the resourceVersion of each watched object
 	reads   int                          // the number of successful reads if each event gets its own reconcile
 
@@ -30,8 +31,8 @@ type traffic struct {
 	unwatchedKeys  []types.NamespacedName
 }
 
-// tick is the resolution of the timer that stands in for unwatched events. Waking the process for each event would add a cost that the other
-// resource's benchmark already counts. One run's events are more than a tick apart, so rounding does not merge them.
+// tick is the resolution of the timer that enqueues runs in place of an unwatched resource's events. Waking the process for each such event would add a cost
+// that belongs to that resource's own benchmark. One run's events are more than a tick apart, so rounding does not merge them.
 const tick = 25 * time.Millisecond
 
 // A runObject identifies a TaskRun or its pod.
@@ -66,7 +67,7 @@ func (t *traffic) add(e server.Event, watched []server.Resource) error {
 		t.podOf[run] = pod
 	}
 	if slices.Contains(watched, e.Resource) {
-		_, _ = peer.Transform(o) // modifies o and never fails
+		_, _ = peer.Transform(o) // Transform modifies o in place and never fails
 		t.latest[runObject{run, e.Resource}] = o.GetResourceVersion()
 		t.digests[o.GetResourceVersion()], err = digest(o)
 	} else {
@@ -123,7 +124,8 @@ func (t *traffic) checkValues(read []metav1.Object) error {
 	return nil
 }
 
-// checkReads returns an error if so many events merged that the two sides are not comparable.
+// checkReads returns an error if the number of cache reads is too far from the expected number. That happens when the
+// queue merges many events, and it makes the comparison with client-go unfair.
 func (t *traffic) checkReads(reads int, tolerance float64) error {
 	if math.Abs(float64(reads-t.reads)) > tolerance*float64(t.reads) {
 		return fmt.Errorf("the worker read %d objects, want %d ±%.0f%%; events merge if the machine is busy", reads, t.reads, 100*tolerance)

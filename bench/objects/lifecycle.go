@@ -16,7 +16,7 @@ type Write struct {
 	// At is the time since the run's creation.
 	At  time.Duration
 	Pod bool
-	// State is the argument for AppendPod if Pod is true, and otherwise for AppendRun.
+	// State selects the recorded version of the object. Pass it to AppendPod if Pod is true, and to AppendRun otherwise.
 	State int
 
 	version uint64 // the recorded resourceVersion
@@ -50,7 +50,7 @@ func newWrite(o metav1.Object, encoded []byte, pod bool, state int) Write {
 	return w
 }
 
-// paced sorts the writes and sets their times.
+// paced sorts the writes by resourceVersion and sets each write's At field. Writes from the same second are spread evenly across that second.
 func paced(writes []Write) []Write {
 	slices.SortStableFunc(writes, func(a, b Write) int { return cmp.Compare(a.version, b.version) })
 	for rest := writes; len(rest) > 0; {

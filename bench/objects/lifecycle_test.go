@@ -8,7 +8,7 @@ import (
 
 func TestWritesKeepTheirOrderAndSpreadAcrossTheirSecond(t *testing.T) {
 	var got []string
-	// Version 12 adds no timestamp, so it belongs to the second of the write before it.
+	// Version 12 has an older timestamp than version 11, so paced must place both writes in version 11's second.
 	for _, w := range paced([]Write{{version: 9, second: 50}, {version: 12, second: 50}, {version: 11, second: 53}, {version: 20, second: 54}}) {
 		got = append(got, fmt.Sprint(w.version, " at ", w.At))
 	}

@@ -109,7 +109,7 @@ func (v value) replacement(r runRand) string {
 	}
 }
 
-// oneOf returns a random source that yields one of only 16 replacements for a string, so that generated runs share images and nodes.
+// oneOf returns a random source with one of only 16 seeds for the given text. This makes generated runs share image and node names.
 func oneOf(text string, r runRand) runRand {
 	var sum uint64
 	for _, c := range []byte(text) {
@@ -119,7 +119,8 @@ func oneOf(text string, r runRand) runRand {
 	return r
 }
 
-// base returns a random replacement for a name prefix. The result is constant per run, so metadata.name still starts with generateName.
+// base returns a random replacement for a name prefix. Within one generated run, a prefix always gets the same
+// replacement, so that metadata.name still starts with generateName.
 func (r runRand) base(text string) string {
 	r.Rand = rand.New(rand.NewPCG(r.name, uint64(len(text))))
 	return word(text, r)

@@ -64,6 +64,6 @@ func (c *Controller) TaskRuns() ([]crds.TaskRun, error) { return c.runs.List("")
 // Stop stops the informer pipelines.
 func (c *Controller) Stop() {
 	for _, chain := range c.chains {
-		_ = chain.Stop() // a pipeline that failed has already caused a wait to time out
+		_ = chain.Stop() // ignore the error: a failed informer has already made the benchmark time out
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-// A Replay describes overlapping lifecycles of TaskRuns and their pods, at their recorded pace.
+// A Replay configures a stream of watch events that replays the recorded lifecycles of many concurrent TaskRuns and their pods in real time.
 type Replay struct {
 	Runs int `json:"runs"`
 	// Window is the replay's duration. Each run starts at a random time, early enough to complete. Runs longer than Window are left out.
@@ -41,7 +41,7 @@ func (e Event) frame(f wire.Format) []byte {
 	return appendEvent(nil, f, "MODIFIED", e.Object(f))
 }
 
-// Schedule returns the replay's events for both TaskRuns and pods, in order. A server sends only those of its own resource.
+// Schedule returns the replay's watch events for both TaskRuns and pods, sorted by time. Each server sends only the events of its own resource.
 func (s Spec) Schedule() ([]Event, error) {
 	m, err := objects.New(s.Seed, objects.Measured)
 	if err != nil {
@@ -49,7 +49,7 @@ func (s Spec) Schedule() ([]Event, error) {
 	}
 	var events []Event
 	random := rand.New(rand.NewPCG(s.Seed, 0))
-	for i, runs := s.Objects, 0; runs < s.Replay.Runs; i++ { // lower indexes belong to the initial list
+	for i, runs := s.Objects, 0; runs < s.Replay.Runs; i++ { // the initial list already uses the runs numbered below s.Objects
 		run := m.WithPod(i)
 		writes := run.Lifecycle()
 		slack := s.Replay.Window - writes[len(writes)-1].At

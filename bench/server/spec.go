@@ -26,7 +26,7 @@ type Spec struct {
 	Objects int `json:"objects"`
 	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
-	// Replay is an alternative to Events: Begin sends the lifecycles of new runs.
+	// Replay, if set instead of Events, makes Server.Begin send the watch events of new runs, from creation to completion.
 	Replay Replay `json:"replay"`
 	// Least and Most, if set, are the minimum and maximum JSON size in bytes of the completed runs to serve.
 	// With these limits, the server also serves the runs reserved for compression training, and the minimum applies to watch events too.

@@ -29,8 +29,8 @@ func referenceDecode[T any](o *wire.Object) (value T, err error) {
 	return value, err
 }
 
-// checkDecoded compares a full decode of each version, and an update from the previous version, with
-// referenceDecode. It returns the number of updates that succeeded.
+// checkDecoded decodes each version of an object in two ways: from scratch, and incrementally from the previous version.
+// Both results must match referenceDecode. It returns the number of incremental decodes that succeeded.
 func checkDecoded[T any](t *testing.T, versions ...*wire.Object) (updates int) {
 	t.Helper()
 	check := func(what string, d *wire.Decoded[T]) {

@@ -13,26 +13,24 @@ const (
 	// a deletion followed by an add.
 	recreateIsNotUpdate exception = "a recreated object is not an update"
 
-	// The two informers relist at different times: backoff is jittered, and after most errors client-go relists
-	// while Millrace resumes the watch. One informer may therefore receive a watch event for a change that the
-	// other infers from a list. The informer that lists misses final states and short-lived objects, and reports a
-	// created and then updated object as added.
+	// The two informers relist at different times: backoff is jittered, and after most errors client-go relists while Millrace resumes the watch.
+	// One informer may therefore receive a watch event for a change that the other infers from a list. The informer that relists misses
+	// short-lived objects and the final state of deleted objects. If an object was created and then updated, that informer reports only an add.
 	differentRelistTimes exception = "one informer watched a change that the other listed"
 
 	// While the consumer is busy, Millrace merges an object's pending deltas. If the object is deleted several
 	// times, Millrace reports the first deletion and counts the rest. client-go queues every event.
 	mergedWhileWaiting exception = "pending deltas are merged"
 
-	// client-go drops an event if the transform fails. If the metadata is malformed, its dynamic informer caches
-	// the object anyway and its typed informer relists. In both cases Millrace keeps the previous version and
-	// refetches only that object.
+	// If the transform fails, client-go drops the event. If an object's metadata is malformed, client-go's dynamic informer caches the object anyway,
+	// and its typed informer relists. After either failure, Millrace keeps the previous version and refetches only that object.
 	rejectedIsRefetched exception = "a rejected object is refetched"
 
 	// client-go clears kind and apiVersion when it decodes into a Go type. Millrace keeps both fields.
 	keepsTypeMeta exception = "typed objects keep kind and apiVersion"
 )
 
-// delivery describes how the servers delivered an object's last change.
+// delivery describes how an object's last change reached Millrace's informer and client-go's informer.
 type delivery struct {
 	ours, theirs bool   // whether Millrace (ours) and client-go (theirs) received the change as a watch event
 	rejected     string // the object's last resourceVersion, if the test made that version fail to decode or transform
@@ -57,7 +55,7 @@ func matchException(ours, theirs handlerEvent, watched delivery) (exception, boo
 // observedDeletion reports whether the event is a deletion with a known final state.
 func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isListEquivalentOf reports whether an informer that missed the given watch event would produce event t when it relists.
+// isListEquivalentOf reports whether t is the event that an informer would emit after missing the watch event "seen" and then relisting.
 func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
 	case seen.observedDeletion():

@@ -22,7 +22,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// faqCluster is a model API server with a client-go clientset. The TestFAQ tests use it to check the client-go claims of docs/learn/faq.md.
+// faqCluster is a simulated API server with a client-go clientset. The TestFAQ tests use it to check what docs/learn/faq.md says about client-go.
 type faqCluster struct {
 	*apiserver.Server
 
@@ -46,7 +46,7 @@ func startCluster(t *testing.T, config apiserver.Config) (context.Context, *faqC
 	t.Cleanup(func() {
 		must(t, <-stopped)
 		transport.CloseIdleConnections()
-		elapse(2 * time.Minute) // client-go cannot interrupt the backoff of a streaming list
+		elapse(2 * time.Minute) // wait for client-go to stop: it ignores cancellation while backing off from a failed streaming list
 	})
 	return ctx, c
 }
@@ -87,7 +87,7 @@ func (c *faqCluster) labelPod(t *testing.T, name, value string) {
 	synctest.Wait()
 }
 
-// podInformer returns a new factory's pod informer, which has not started.
+// podInformer returns a pod informer from a new factory, without starting the informer.
 func (c *faqCluster) podInformer(resync time.Duration, options ...informers.SharedInformerOption) cache.SharedIndexInformer {
 	return informers.NewSharedInformerFactoryWithOptions(c.client, resync, options...).Core().V1().Pods().Informer()
 }
@@ -102,7 +102,7 @@ func cachedKeys(informer cache.SharedIndexInformer) []string {
 	return slices.Sorted(slices.Values(informer.GetStore().ListKeys()))
 }
 
-// elapse advances the bubble's clock and waits until every goroutine is idle.
+// elapse advances the fake clock of testing/synctest and waits until every goroutine is idle.
 func elapse(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()

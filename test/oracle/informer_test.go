@@ -104,8 +104,8 @@ func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 	return mismatch
 }
 
-// dropRejected excludes from the cache comparison the objects that differ after an injected decoding or transform failure.
-// Millrace refetches such objects, and client-go does not.
+// dropRejected removes an object from both cache snapshots if the snapshots disagree on it after an injected decoding or transform failure.
+// Such a difference is expected, because Millrace refetches the object and client-go does not.
 func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
 	for key := range b.ours.rejected {
 		if diff("", theirs.Objects[key], ours.Objects[key]) != "" {
@@ -124,7 +124,7 @@ func diff(what string, theirs, ours any) string {
 	return what + " (-client-go +ours):\n" + cmp.Diff(theirs, ours)
 }
 
-// cachesAndEvents compares the two caches, and the handler events since the previous call.
+// cachesAndEvents compares the two informers' caches, and also the events that their handlers received since the previous call.
 func (b *informerPair) cachesAndEvents() string { return b.caches() + b.events() }
 
 func (b *informerPair) events() (mismatch string) {
@@ -223,8 +223,8 @@ func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
 	checkSeeds(t, isolatedFaultSeeds, isolatedFaults, (*informerPair).cachesAndEvents)
 }
 
-// requireAllResponses checks the coverage of the random scenarios. Together they must trigger every kind of server response,
-// and make Millrace refetch, compress and decompress an object.
+// requireAllResponses checks the coverage of the random scenarios. Together they must trigger every kind of server response.
+// They must also make Millrace refetch an object, compress one and decompress one.
 func (r *coverage) requireAllResponses(t *testing.T) {
 	t.Helper()
 	if !requireFullCoverage {

@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	_ = flag.Set("rapid.checks", "5000")
 	_ = flag.Set("rapid.seed", "1")
 	_ = flag.Set("rapid.nofailfile", "true")
-	debug.SetGCPercent(400) // the scripts make much garbage and keep little
+	debug.SetGCPercent(400) // collect less often: the tests allocate a lot but have a small live heap
 	os.Exit(m.Run())
 }
 

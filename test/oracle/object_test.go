@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// newObject generates an object whose fields depend only on the seed, so both servers generate the same object.
+// newObject generates a random object deterministically from the seed, so that the API servers of both informers get the same object.
 func (r resource) newObject(key types.NamespacedName, seed uint64) any {
 	random := rand.New(rand.NewPCG(seed, 1))
 	meta := metav1.ObjectMeta{

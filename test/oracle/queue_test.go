@@ -55,7 +55,7 @@ func newQueues() *queues {
 	}
 }
 
-// do applies o to both queues. It then advances the clock slightly so that no two deadlines are equal.
+// do applies the operation to Millrace's queue and to client-go's. It then advances the clock slightly so that no two deadlines are equal.
 func (q *queues) do(t *testing.T, o op) (mismatch string) {
 	t.Helper()
 	switch o.Do {
@@ -138,8 +138,7 @@ func (q *queues) compare() string {
 	return ""
 }
 
-// perform applies ops to both queues, skipping those that trigger an intended difference. It returns the first
-// mismatch, or "".
+// perform applies ops to Millrace's queue and to client-go's, and returns the first mismatch, or "". It skips operations on which the queues differ by design.
 func perform(t *testing.T, ops []op, skipped map[queueException]int) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -166,8 +165,8 @@ func perform(t *testing.T, ops []op, skipped map[queueException]int) (mismatch s
 
 var queueKeys = []string{"a", "b", "c", "d"}
 
-// drainOps waits for all delays to expire, shuts the queues down and gets the remaining keys, so that their order
-// is compared too.
+// drainOps lists the operations that empty both queues: wait for all delays to expire, shut down, and get the remaining keys.
+// Running them lets the test compare the order of those keys too.
 var drainOps = slices.Concat(
 	[]op{{Do: "wait", Delay: 2 * time.Second}}, forEachKey("Get"), forEachKey("Done"),
 	[]op{{Do: "wait", Delay: 2 * time.Second}, {Do: "ShutDown"}}, forEachKey("Get"), forEachKey("Done"), forEachKey("Get"),

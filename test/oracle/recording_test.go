@@ -22,7 +22,7 @@ import (
 // recorded is the directory of responses recorded from a real kube-apiserver.
 const recorded = "../../bench/objects/testdata/"
 
-// recordedResources returns pods in protobuf, the same pods as served by an API server without protobuf support, and TaskRuns.
+// recordedResources returns three resources with recorded traffic: pods in protobuf, the same pods in JSON, and TaskRuns.
 func recordedResources(t *testing.T) []resource {
 	t.Helper()
 	runs := arbitraryJSON()
@@ -59,10 +59,10 @@ func (r resource) recorded(t *testing.T, file string) resource {
 	return r
 }
 
-// rewind takes an empty server to resourceVersion 1, which precedes every recorded event.
+// rewind resets the simulated API server to an empty store at resourceVersion 1, which precedes every recorded event.
 func rewind(model *apiserver.Server) { model.Restore(apiserver.Backup{}, 1) }
 
-// requireExactReplay checks that the server sends the recorded events byte for byte, although it decodes and encodes them.
+// requireExactReplay checks that the simulated API server's watch events match the recording byte for byte, even though that server re-encodes them.
 func (r resource) requireExactReplay(t *testing.T, want []*wire.Object) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

@@ -241,7 +241,7 @@ func (a *generator) fault() {
 		a.add(release)
 	case 8: // streaming lists close before their final bookmark
 		a.add(early, expire, moment)
-		if a.server.Resource.recording == nil { // with recorded objects, each client-go retry would transfer megabytes
+		if a.server.Resource.recording == nil { // skip the extra wait for recorded objects: each client-go retry transfers megabytes
 			a.add(moment)
 		}
 		a.add(late)
@@ -253,8 +253,8 @@ func (a *generator) fault() {
 	}
 }
 
-// holdOverRelist blocks the handlers, queues a change to an object, and then forces a relist that finds the object
-// deleted. The handlers stay blocked until the relist is complete.
+// holdOverRelist appends steps that block the event handlers, change an object, and then delete that object while the server is down.
+// The steps then force a relist, and unblock the handlers only after the relist is complete.
 func (a *generator) holdOverRelist() {
 	waits := a.name()
 	a.add(hold)

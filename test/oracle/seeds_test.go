@@ -7,6 +7,6 @@ const (
 	isolatedFaultSeeds   = 300
 	continuousFaultSeeds = 100
 	replaySeeds          = 2
-	// With this many seeds, every kind of server response must occur at least once.
+	// requireFullCoverage makes the tests fail unless every kind of server response occurs at least once. The seed counts above are large enough for that.
 	requireFullCoverage = true
 )

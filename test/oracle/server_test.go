@@ -29,14 +29,14 @@ type server struct {
 	replayed int // number of recorded changes that have been applied
 
 	mu        sync.Mutex
-	failure   string // how every request fails; empty if the server is healthy
+	failure   string // the failure that every request gets, such as "503"; empty if the server is healthy
 	early     bool   // close streaming lists before their final bookmark
 	forgotten bool   // the continue token of the current list has expired
 	compacted uint64 // the history is compacted up to this resourceVersion
 	watches   int    // number of open watches
 
-	unsent    map[types.NamespacedName]string // the resourceVersion of each object's last change, until a watch event carries it
-	rejected  map[types.NamespacedName]string // the resourceVersion of each object's last write, if it was made to fail decoding or the transform
+	unsent    map[types.NamespacedName]string // the resourceVersion of each object's last change; removed once it is sent as a watch event
+	rejected  map[types.NamespacedName]string // each object's last resourceVersion, if the test made that version fail to decode or transform
 	toCorrupt map[string]bool                 // resourceVersions to corrupt in their first watch event
 	toReject  map[string]bool                 // resourceVersions that the transform rejects once
 
@@ -70,7 +70,7 @@ func serve(t *testing.T, k serverConfig) *server {
 	return s
 }
 
-// client returns an HTTP client for this server, which counts refused connections.
+// client returns an HTTP client that connects to this server and counts the refused connections.
 func (s *server) client() *http.Client {
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := s.model.Dial(ctx, network, address)
@@ -165,7 +165,7 @@ func (s *server) endWatchesLocked(do verb, how apiserver.WatchEnd) {
 	s.model.EndWatches(how)
 }
 
-// answer serves a request after the network's latency, with the fault that the script has set up by then.
+// answer waits for the simulated network latency, and then serves the request or fails it with the currently injected fault.
 func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-time.After(latency):
@@ -173,7 +173,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	switch response := s.classify(r); response {
-	case "refused", "reset": // a request on a connection that was already open cannot be refused
+	case "refused", "reset": // the connection is already open, so it is too late to refuse it; abort it instead
 		panic(http.ErrAbortHandler)
 	case "429", "500", "503":
 		testserver.WriteError(w, &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: int32(number(response))}})
@@ -181,7 +181,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	case "410 on a page":
 		testserver.WriteError(w, apierrors.NewResourceExpired("The provided continue parameter is too old"))
 		return
-	case "a list": // Serve the latest state: it satisfies any such list, and is paginated, unlike a list from the watch cache.
+	case "a list": // Drop the resourceVersion to get the latest state in pages. A list from the watch cache would not be paginated.
 		query := r.URL.Query()
 		query.Del("resourceVersion")
 		query.Del("resourceVersionMatch")
@@ -245,7 +245,7 @@ func (s *server) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	defer s.mu.Unlock()
 	if e.Initial && e.Type == "BOOKMARK" && s.early {
 		s.responses["no end of a watch-list"]++
-		// client-go retries a truncated list at once. Delay the close by 2 ms per object, or client-go would decode a large list hundreds of times.
+		// client-go retries a truncated list at once. Wait 2 ms per object before closing the stream, so that a large list is not decoded hundreds of times.
 		verdict.End, verdict.Delay = apiserver.Close, time.Duration(e.N)*2*time.Millisecond
 	}
 	if e.Initial || e.Type == "BOOKMARK" {

@@ -32,11 +32,11 @@ func newCacheSnapshot() cacheSnapshot {
 	return cacheSnapshot{map[types.NamespacedName]map[string]any{}, map[string][]string{}, map[types.NamespacedName][]string{}}
 }
 
-// A fieldsMemo holds the fields of the objects in earlier snapshots, because most objects are unchanged in the next one.
-// The key is client-go's immutable object, or the bytes that Millrace's cache returns.
+// A fieldsMemo memoizes decoded objects, because most objects do not change between two cache snapshots.
+// For client-go, the key is the immutable cached object. For Millrace, the key is the object's encoded bytes.
 type fieldsMemo[K comparable] map[K]map[string]any
 
-// get returns a copy of an object's top-level fields, and calls decode only for a new key.
+// get returns a shallow copy of the decoded object for key. It calls decode only the first time that it sees the key.
 func (m fieldsMemo[K]) get(key K, decode func() map[string]any) map[string]any {
 	if m[key] == nil {
 		m[key] = decode()

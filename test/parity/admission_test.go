@@ -19,7 +19,7 @@ import (
 
 const committedCases = "test/parity/testdata/validation.json"
 
-// An admissionCase is an object, and whether the API server should accept it.
+// An admissionCase is a test case that pairs an object with the expected admission verdict.
 type admissionCase struct {
 	Name    string
 	Verdict string // accept or refuse
@@ -58,7 +58,7 @@ func parseCases(text []byte) (cases []admissionCase, err error) {
 	return cases, nil
 }
 
-// verify returns an error unless response, the error of a create request, is what the case expects.
+// verify checks the result of a create request against the case's expected verdict. response is the error that the request returned, or nil.
 func (c admissionCase) verify(response error) error {
 	fields, rejected := rejectedFields(response)
 	named := slices.ContainsFunc(c.Paths, func(path string) bool {
@@ -77,8 +77,8 @@ func (c admissionCase) verify(response error) error {
 	return nil
 }
 
-// rejectedFields reports whether err is a validation error, and returns the fields that it names.
-// Schemas, CEL rules and admission webhooks all list them in the status causes.
+// rejectedFields reports whether err is a validation error, and returns the invalid fields that the error names.
+// Schema validation, CEL rules and admission webhooks all list the invalid fields in the Status's details.causes.
 func rejectedFields(err error) (fields []string, rejected bool) {
 	response, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || !slices.Contains([]int32{http.StatusBadRequest, http.StatusForbidden, http.StatusUnprocessableEntity}, response.ErrStatus.Code) {
@@ -92,7 +92,7 @@ func rejectedFields(err error) (fields []string, rejected bool) {
 	return fields, true
 }
 
-// isWithin reports whether the first field path equals the second or is nested in it, as spec.steps is in spec.
+// isWithin reports whether the first field path equals the second or is nested in it. For example, spec.steps is within spec.
 func isWithin(path, above string) bool {
 	rest, ok := strings.CutPrefix(path, above)
 	return ok && above != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')

@@ -39,7 +39,7 @@ func TestDifferential(t *testing.T) {
 	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", Claims: *repository != ""}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
-	// This label assigns the namespace's runs to Millrace, so one cluster with the trial overlay can serve as both sides.
+	// This label assigns a namespace's runs to Millrace. A single cluster that runs both Tekton and Millrace can then serve as both clusters.
 	sides[1].namespaceLabels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
 	for _, side := range sides {
 		setFeatureFlags(t, side, options.Profile.FeatureFlags())
@@ -150,7 +150,7 @@ func differences(want, got map[string]any) (problems []string) {
 	return problems
 }
 
-// save writes an input and its expected outcome in the layout that make parity reads.
+// save writes a generated input and its expected outcome to files, in the layout that "make parity" reads.
 func save(t *testing.T, name string, input differential.Input, want map[string]any) (path string) {
 	t.Helper()
 	path, recording := filepath.Join(*outDir, name), filepath.Join(*outDir, "expected.json")

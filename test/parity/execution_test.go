@@ -47,13 +47,13 @@ type cluster struct {
 	mapper  meta.RESTMapper
 
 	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
-	cli             string        // if set, the millrace binary that starts the run, instead of creating the Tekton objects
-	customRuns      bool          // list CustomRuns among the runs; the recorded outcomes omit them
-	firstPoll       time.Duration // the first interval between two lists of a file's runs
+	cli             string        // path of the millrace CLI; if set, "millrace run" creates the Tekton objects instead of the test
+	customRuns      bool          // include CustomRuns when listing runs; optional because the recorded outcomes omit them
+	firstPoll       time.Duration // the initial polling interval when waiting for runs
 	namespaceLabels map[string]string
 }
 
-// newClient connects to the cluster under test. KUBECONFIG must name it, because the tests change its feature flags.
+// newClient connects to the cluster under test. KUBECONFIG must be set explicitly, because the tests change the cluster's feature flags.
 func newClient(t *testing.T) cluster {
 	t.Helper()
 	c := connect(t, testcluster.FromEnv(t).Kubeconfig)
@@ -71,7 +71,7 @@ func connect(t *testing.T, kubeconfig string) cluster {
 	return cluster{Cluster: c, dynamic: dynamic.NewForConfigOrDie(c.Config), mapper: restmapper.NewDiscoveryRESTMapper(resources), firstPoll: time.Second}
 }
 
-// create creates an object of any kind. It ignores the namespace if the kind has none.
+// create creates an object of any kind. It ignores the namespace if the kind is cluster-scoped.
 func (c cluster) create(ctx context.Context, namespace string, o *unstructured.Unstructured, options metav1.CreateOptions) (*unstructured.Unstructured, error) {
 	kind := o.GroupVersionKind()
 	mapping, err := c.mapper.RESTMapping(kind.GroupKind(), kind.Version)
@@ -104,7 +104,7 @@ func includes(created []createdRun, r run) bool {
 	return slices.ContainsFunc(created, func(c createdRun) bool { return c.is(r) })
 }
 
-// newExecution reads the file and creates its namespace. It removes image digests, which a devcluster's registry does not know.
+// newExecution reads a YAML file and creates a namespace for it. It strips image digests, because the development cluster's registry does not have them.
 func newExecution(t *testing.T, client cluster, file string) *execution {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
@@ -125,8 +125,8 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	return e
 }
 
-// cleanUp deletes the namespace. That takes about 80 API requests, which is more than most inputs need to run.
-// With -keep-namespaces, it deletes only the objects that would keep the cluster busy.
+// cleanUp deletes the execution's namespace. Deleting a namespace takes about 80 API requests, more than running most input files does.
+// With -keep-namespaces, cleanUp saves those requests by deleting only the runs, pods and PVCs.
 func (e *execution) cleanUp(t *testing.T) {
 	t.Helper()
 	if !*keepNamespaces {
@@ -141,8 +141,8 @@ func (e *execution) cleanUp(t *testing.T) {
 	}
 }
 
-// create creates the file's objects, as kubectl create does. It returns an error if one of them is
-// rejected. Starting kubectl for each input would add a tenth to the CPU time of a test.
+// create creates the file's objects like "kubectl create", and returns an error if one of them is rejected.
+// It does not call kubectl, because starting kubectl for each file would add 10% to the test's CPU time.
 func (e *execution) create(t *testing.T) (err error) {
 	t.Helper()
 	for _, document := range documentSeparator.Split(string(e.text), -1) {
@@ -227,7 +227,7 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome returns the runs' state in the format of expected.json. Values that are slow to fetch are included only if they are expected.
+// outcome returns the runs' state in the format of expected.json. It fetches slow values, such as a pod's final phase, only if want has their keys.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {

@@ -55,8 +55,8 @@ func repositoryInputs(t *testing.T) (files []string) {
 
 func isRunKind(kind string) bool { return kind == crds.KindTaskRun || kind == crds.KindPipelineRun }
 
-// kindsIn returns the kinds of the objects in a YAML file. It returns nil if any document is not a Kubernetes object,
-// or needs a particular namespace, or if the file needs the commands of a page of the manual.
+// kindsIn returns the kinds of the objects in a YAML file. It returns nil if a document is not a Kubernetes object or names a non-default namespace.
+// It also returns nil for an example with a "# page:" comment, because such an example needs the commands on that documentation page.
 func kindsIn(t *testing.T, file string) (kinds []string) {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
@@ -77,7 +77,7 @@ func kindsIn(t *testing.T, file string) (kinds []string) {
 	return kinds
 }
 
-// listedFiles returns the paths in a list that has one per line. A "#" starts a comment.
+// listedFiles reads a file that lists one path per line, and returns the paths. A "#" starts a comment.
 func listedFiles(t *testing.T, list string) (files []string) {
 	t.Helper()
 	text, err := os.ReadFile(list)

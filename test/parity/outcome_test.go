@@ -69,7 +69,7 @@ func (o *outcome) add(r run, path string) {
 		if len(order) > 1 {
 			o.values[path+" result order"] = order
 		}
-		// Waiting for the pod to complete after its TaskRun takes time, so wait only if the expected outcome includes the pod's phase.
+		// A pod with sidecars can complete later than its TaskRun. Wait for the pod only if the expected outcome includes the pod's phase.
 		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.Status.Succeeded().Status == "True" {
 			o.values[key] = o.finalPhase(r.Status.PodName)
 		}

@@ -57,7 +57,7 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	}
 }
 
-// checkOutcome runs a YAML file once, and compares the outcome with the expected outcome of every identical copy of that file.
+// checkOutcome takes a group of identical YAML files and runs only the first. It compares the outcome with the expected outcome of every file in the group.
 func checkOutcome(t *testing.T, client cluster, copies []string, expected map[string]map[string]any, promises map[string][]promise) {
 	t.Helper()
 	want, promised := map[string]any{}, []promise{}
@@ -68,7 +68,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 	e := newExecution(t, client, copies[0])
 	defer e.cleanUp(t)
 	if err := e.create(t); err != nil {
-		t.Log(err) // a rejection may be expected, so only log it; the comparison below decides
+		t.Log(err) // the test may expect a rejection, so leave it to the outcome comparison below to fail
 	}
 	awaited := e.created
 	if len(want) == 0 { // wait only for runs with a recorded outcome to check, because the others may need user action
@@ -94,7 +94,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 
 func usesRepository() bool { return *dirs == "" || *all }
 
-// groupByContent groups the files that are copies of each other, so that they run only once.
+// groupByContent groups the files that have identical content, so that each group needs to run only once.
 func groupByContent(t *testing.T, files []string) (groups [][]string) {
 	t.Helper()
 	indexes := map[string]int{}

@@ -15,8 +15,8 @@ import (
 
 var release = flag.String("release", "", "the commit that is installed on the cluster, for TestRecordRelease and TestUpgradeBetweenTasks")
 
-// TestRecordRelease runs inputs on the installed release and saves their outcomes. It runs the inputs that match
-// -only, or else those not yet recorded, and removes the records of deleted inputs.
+// TestRecordRelease runs YAML input files on the installed release and saves their outcomes. It runs the files that match -only.
+// Without -only, it runs the files that have no recorded outcome yet. It also removes the records of deleted files.
 func TestRecordRelease(t *testing.T) {
 	if *release == "" {
 		t.Skip("run make record-releases")

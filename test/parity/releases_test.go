@@ -32,7 +32,7 @@ func releases(t *testing.T) []string {
 
 func recordingPath(release string) string { return "releases/" + release + ".txt" }
 
-// readLines returns the lines of a file without comments, or none if the file does not exist.
+// readLines returns a file's lines, with comments removed. It returns no lines if the file does not exist.
 func readLines(t *testing.T, path string) []string {
 	t.Helper()
 	text, err := os.ReadFile(path)

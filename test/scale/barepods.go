@@ -16,7 +16,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// barePods measures the baseline without a controller, by directly creating n pods like those of a TaskRun.
+// barePods measures pod throughput without a controller, as a baseline. It directly creates n pods that resemble a TaskRun's pod.
 func (s benchEnv) barePods(ctx context.Context, n int) (benchmark.Sample, error) {
 	where := spread("pods")
 	if err := s.createNamespaces(ctx, where); err != nil {

@@ -56,7 +56,7 @@ func (b batch) template() (string, error) {
 	return string(text), err
 }
 
-// chains returns a pipeline's tasks. They form parallel chains, in which each task uses a result of the previous one.
+// chains returns the tasks of a pipeline, arranged in parallel chains. In each chain, a task uses a result of the previous task.
 func chains(taskSpec any) []any {
 	tasks := make([]any, pipelineTasks)
 	for i := range tasks {
@@ -69,7 +69,7 @@ func chains(taskSpec any) []any {
 	return tasks
 }
 
-// create spreads the batch's runs over the namespaces, as fast as the API server accepts them.
+// create creates the batch's runs as fast as the API server accepts them, and spreads them over the given namespaces.
 func (s benchEnv) create(ctx context.Context, b batch, where []string) error {
 	template, err := b.template()
 	if err != nil {

@@ -70,7 +70,7 @@ func TestVerificationFailsUnlessEveryRunSucceeded(t *testing.T) {
 			if r.URL.Query().Get("continue") == next {
 				next, items = "", secondPage
 			}
-			_, _ = fmt.Fprintf(w, `{"metadata": {"continue": %q}, "items": [%s]}`, next, items) // the client reports a write error
+			_, _ = fmt.Fprintf(w, `{"metadata": {"continue": %q}, "items": [%s]}`, next, items) // if the write fails, the client under test gets an error too
 		})
 		if got := fmt.Sprint(s.verify(t.Context(), batch{runs: 2}, []string{"ci"})); got != want {
 			t.Errorf("with the second run %q: got %s, want %s", secondPage, got, want)

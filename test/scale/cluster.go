@@ -104,7 +104,7 @@ func (s benchEnv) apiServerUsage() (testcluster.Usage, error) {
 	return server.Usage()
 }
 
-// awaitConverted waits until the API server's watch cache for v1beta1 TaskRuns, which needs the conversion webhook, has caught up with etcd.
+// awaitConverted waits until the API server's watch cache for v1beta1 TaskRuns has caught up with etcd. Filling that cache needs the conversion webhook.
 func (s benchEnv) awaitConverted(ctx context.Context) error {
 	version := ""
 	return testcluster.Poll(ctx, "the v1beta1 cache", func() (bool, error) {

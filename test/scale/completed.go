@@ -15,7 +15,7 @@ import (
 // and how soon a new run starts after a restart of the controller or of the API server.
 func (s benchEnv) amongCompleted(ctx context.Context, n int) (benchmark.Sample, error) {
 	where := spread(completed)
-	c, err := s.startShipped(ctx, completed) // the API server needs the conversion webhook while the cluster is filled
+	c, err := s.startShipped(ctx, completed) // the controller serves the conversion webhook, which the API server needs during fill
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func (s benchEnv) amongCompleted(ctx context.Context, n int) (benchmark.Sample, 
 	return m, s.measureOutage(ctx, where[0], m)
 }
 
-// fill gives the cluster n completed runs and their pods. It reuses those of an earlier benchmark if there are enough.
+// fill ensures that the cluster has at least n completed runs and their pods. It reuses the runs of an earlier benchmark if there are enough.
 func (s benchEnv) fill(ctx context.Context, n int, where []string, catchUp func(context.Context) error) error {
 	if err := s.createNamespaces(ctx, where); err != nil {
 		return err
@@ -104,7 +104,8 @@ func (s benchEnv) awaitReconciled(ctx context.Context, c *controller, n int) err
 // measureIdle measures the controller's memory after the cached objects have been compressed and the freed memory returned to the OS.
 func (s benchEnv) measureIdle(ctx context.Context, c *controller, m benchmark.Sample) error {
 	const (
-		// quiet is how long the RSS must go without dropping by 1 MiB. It exceeds the interval at which the controller compresses cached objects.
+		// quiet is how long the RSS must stay stable (no drop of over 1 MiB) before the controller counts as idle. It is longer
+		// than the cache compression interval.
 		quiet = 70 * time.Second
 		// scrapeInterval is long, because each scrape allocates memory in the controller.
 		scrapeInterval = 15 * time.Second

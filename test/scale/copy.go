@@ -25,7 +25,7 @@ const (
 	recordedUID       = "2d27d1eb-ed57-43a7-9e13-2cefeff751b3"
 )
 
-// A copier makes copies of the recorded run. It holds the strings that differ between real runs: digests, commits, container IDs and timestamps.
+// A copier makes randomized copies of a recorded TaskRun and its pod. It lists the strings to randomize: digests, commits, container IDs and timestamps.
 type copier struct{ hexes, times []string }
 
 func newCopier() copier {
@@ -38,7 +38,7 @@ func newCopier() copier {
 	return copier{hexes, distinct(`\b2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z`)}
 }
 
-// copyOf returns the JSON of copy number n, whose pod refers to its TaskRun by uid. Hashes and timestamps are randomized but keep their length.
+// copyOf returns the JSON of the nth copy of the recorded TaskRun and its pod. uid becomes the TaskRun's UID. Hashes and timestamps are randomized.
 func (c copier) copyOf(n int, namespace, uid string) (taskRun, pod string, err error) {
 	random := rand.New(rand.NewPCG(1, uint64(n)))
 	pairs := []string{recordedName, fmt.Sprintf("build-%05d", n), recordedNamespace, fmt.Sprintf(`"namespace": %q`, namespace), recordedUID, uid}

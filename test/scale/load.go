@@ -69,11 +69,11 @@ func (s benchEnv) load(ctx context.Context, b batch) (benchmark.Sample, error) {
 	}, s.clear(ctx, where)
 }
 
-// readWhenIdle reads the usage of the controller and the API server after their background work is done.
+// readWhenIdle waits until the controller and the API server have finished their background work, and then reads their resource usage.
 func (s benchEnv) readWhenIdle(ctx context.Context, c *controller) (ours reading, server testcluster.Usage, err error) {
 	last, since := 0.0, time.Now()
 	err = c.untilMetrics(ctx, "send its events", func(m testcluster.Metrics) (bool, error) {
-		// PUT requests are Lease renewals, which never stop.
+		// Do not count PUT requests: they are Lease renewals, which never stop.
 		if writes := m.Sum(apiRequests, "method", "POST") + m.Sum(apiRequests, "method", "PATCH"); writes != last {
 			last, since = writes, time.Now()
 		}
@@ -103,8 +103,8 @@ func (s benchEnv) awaitCompleted(ctx context.Context, c *controller, b batch) er
 		if done >= b.taskRuns() && (!b.pipelines || int(m.Sum("tekton_pipelines_controller_pipelinerun_total")) >= b.runs) {
 			return true, nil
 		}
-		// A scrape costs the controller more than executing a run, so pause for 4 ms per remaining TaskRun. Such a pause
-		// lowers the measured rate only if more than 250 TaskRuns complete per second.
+		// Scraping metrics costs the controller more than executing a run, so scrape rarely: pause for 4 ms per remaining TaskRun.
+		// The pause can outlast the batch and distort the measured rate only if more than 250 TaskRuns complete per second.
 		return false, testcluster.Sleep(ctx, min(5*time.Second, time.Duration(b.taskRuns()-done)*4*time.Millisecond))
 	})
 }
@@ -123,7 +123,7 @@ func (s benchEnv) verify(ctx context.Context, b batch, where []string) error {
 	return nil
 }
 
-// missingFinalEvents counts the batch's runs whose success got no Event.
+// missingFinalEvents counts the batch's runs that have no Kubernetes Event with the reason Succeeded.
 func (s benchEnv) missingFinalEvents(ctx context.Context, b batch, where []string) (int, error) {
 	missing := b.taskRuns()
 	if b.pipelines {

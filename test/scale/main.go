@@ -26,7 +26,7 @@ type benchEnv struct {
 	program, baseline string // controller binaries
 	logs              string
 	account           string
-	occasionally      *rate.Sometimes // limits the progress lines
+	occasionally      *rate.Sometimes // rate-limits the progress log
 }
 
 func run(ctx context.Context, args []string) (err error) {

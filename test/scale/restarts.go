@@ -28,7 +28,8 @@ func restarts() []restart {
 	}
 }
 
-// restartController stops a controller and creates a run. It returns the next controller, and the seconds until the run had a pod.
+// restartController stops the old controller and creates a run. It returns the replacement controller, and the seconds
+// from the stop signal until the run's pod was created.
 func (s benchEnv) restartController(ctx context.Context, old *controller, r restart, namespace string) (next *controller, seconds float64, err error) {
 	if r.standby {
 		if next, err = s.startShipped(ctx, completed); err != nil {
@@ -38,7 +39,7 @@ func (s benchEnv) restartController(ctx context.Context, old *controller, r rest
 	start := time.Now()
 	_ = old.cmd.Process.Signal(r.signal)
 	defer func() { <-old.exited }()
-	// Let the controller handle the signal first. After SIGTERM it starts no runs, although it serves its webhook for five more seconds.
+	// Give the old controller time to handle the signal before creating the run. After SIGTERM it starts no more runs, even though it has not exited yet.
 	if err := testcluster.Sleep(ctx, testcluster.PollInterval); err != nil {
 		return old, 0, err
 	}

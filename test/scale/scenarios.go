@@ -12,18 +12,18 @@ import (
 // These constants name the scenarios, which -only selects. Each is a column of the results table.
 const (
 	few       = "taskruns-few"
-	floor     = "floor"    // bare pods; its rounds alternate with those of taskruns-few
+	floor     = "floor"    // creates pods without a controller; its rounds alternate with those of taskruns-few
 	baseline  = "baseline" // like taskruns-few, but with the controller binary that -baseline names
 	many      = "taskruns-many"
 	pipelines = "pipelineruns"
 	completed = "completed"
 )
 
-// workloads returns all scenarios in the order in which they run. Scenarios whose rounds alternate are sides of one workload.
+// workloads returns all scenarios in the order in which they run. Scenarios that are compared with each other share a Workload, so their rounds alternate.
 // The "completed" scenario is last, because it leaves its runs in the cluster.
 func (s benchEnv) workloads() []benchmark.Workload {
 	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)
-	finished := max(200, cmp.Or(s.runs, 50_000)) // with too few runs, the wait for a compressed cache would never end
+	finished := max(200, cmp.Or(s.runs, 50_000)) // with too few runs, measureIdle would wait forever for the cache to be compressed
 	pipelineRuns := max(1, cmp.Or(s.runs, 5000)/pipelineTasks)
 	earlier := s
 	earlier.program = s.baseline
@@ -43,7 +43,7 @@ func (s benchEnv) workloads() []benchmark.Workload {
 	}
 }
 
-// scenario returns a benchmark side whose every round calls measure with size.
+// scenario returns a benchmark.Side that calls measure(ctx, size) in each round.
 func scenario[T any](name, title string, measure func(context.Context, T) (benchmark.Sample, error), size T) benchmark.Side {
 	return benchmark.Side{Name: name, Title: title, Measure: func(ctx context.Context, _ int) (benchmark.Sample, error) { return measure(ctx, size) }}
 }

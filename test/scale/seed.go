@@ -19,8 +19,8 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// seed stores completed runs and their pods directly in etcd, which saves four API writes
-// for each run. The pods are on a node without a kubelet. After every 1,000 runs, it calls catchUp to wait for the API server.
+// seed writes n completed runs and their pods directly to etcd, which saves four API writes per run. The pods are bound to a node without a kubelet.
+// After every 1,000 runs, seed calls catchUp to wait for the API server to process them.
 func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(context.Context) error) error {
 	original := newCopier()
 	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: writers}}

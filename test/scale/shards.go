@@ -22,13 +22,13 @@ const (
 	mostReplicas      = 4
 )
 
-// A shardingBenchmark measures groups of replicas with the same completed runs and the same new runs.
+// A shardingBenchmark runs the same workload on different numbers of controller replicas.
 type shardingBenchmark struct {
 	benchEnv
 
 	where    []string
 	auditLog string
-	whole    float64 // the bytes that a single replica caches
+	whole    float64 // the cache size in bytes when only one replica runs
 }
 
 // compareShards measures one, two and four replicas. It then kills one of the four while runs are in flight.
@@ -52,7 +52,7 @@ func (s benchEnv) compareShards(ctx context.Context, auditLog string) error {
 	return nil
 }
 
-// measure prints a table with a row for each of n replicas.
+// measure runs the benchmark with n replicas, and prints each replica's cache size, CPU time and memory.
 func (b *shardingBenchmark) measure(ctx context.Context, n int) error {
 	all, err := b.startReplicas(ctx, n)
 	if err != nil {
@@ -171,7 +171,7 @@ func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, su
 	return succeeded()
 }
 
-// ownersDuring calls do, and returns the replicas that meanwhile wrote in each namespace according to the audit log.
+// ownersDuring calls do, and returns the replicas that wrote to each namespace during the call, according to the audit log.
 func ownersDuring(ctx context.Context, auditLog string, do func() error) (audit.Owners, error) {
 	tail, err := audit.FromNow(auditLog)
 	if err != nil {

@@ -26,7 +26,7 @@ func rows(all benchmark.Results) []row {
 	}
 	return []row{
 		{"Samples", "", func(r benchmark.Result) float64 { return float64(r.Rounds) }},
-		// The table shows a single throughput figure for Millrace.
+		// Only the taskruns-few scenario fills this row, so that the table shows a single throughput figure for Millrace.
 		{"TaskRuns per second", "", func(r benchmark.Result) float64 { return onlyIf(r.Workload == few, r.Median("rate")) }},
 		{"Rate relative to bare pods", "", relative("rate")},
 		{"API server CPU per TaskRun", " ms", median("api-cpu-each")},
@@ -121,7 +121,7 @@ func thousands(n int) string {
 	return text
 }
 
-// section publishes the scenarios in the order in which they run, without the baseline release.
+// section returns the README section for the scale results. It shows the scenarios in the order in which they run, and omits the "baseline" scenario.
 func section() benchmark.Section {
 	return benchmark.Section{Variant: "scale", Render: func(stored benchmark.Results, _ string) string {
 		var shown benchmark.Results

@@ -120,7 +120,7 @@ func (w *World) doShow(_ context.Context, c transcript.Command) (string, error) 
 	}
 }
 
-// stripped describes what the transform did to each object that waits in the FIFO.
+// stripped describes what the informer's transform removed from each object that is pending in the FIFO.
 func stripped(of *informer) string {
 	var out strings.Builder
 	for _, e := range of.fifo.Waiting(1000) {
@@ -171,7 +171,7 @@ func (w *World) doAdvance(ctx context.Context, c transcript.Command) (string, er
 	}
 }
 
-// doAwait reports whether a cache has reached a resourceVersion, which a reconciler checks after a write.
+// doAwait implements the script command that reports whether a cache has reached a resourceVersion. Reconcilers make the same check after a write.
 func (w *World) doAwait(ctx context.Context, c transcript.Command) (string, error) {
 	of, err := w.informerFor(c.Word(0))
 	if err != nil {

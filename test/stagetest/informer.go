@@ -183,7 +183,7 @@ func (w *World) printPending(name string, c *informer, of func(types.NamespacedN
 	}
 }
 
-// note records the reflector's state and resourceVersion. Print the reflector's output first, because
+// note records the reflector's state and resourceVersion. Callers must print the reflector's output before they call note, because
 // World.CaughtUp treats the output as complete once the state is recorded.
 func (w *World) note(c *informer, state reflector.State) {
 	version := c.source.Status().ResourceVersion

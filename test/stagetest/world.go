@@ -92,7 +92,7 @@ func (w *World) Run(ctx context.Context) error {
 	return errors.Join(err, w.parts.Wait())
 }
 
-// Start runs the World until the test ends, and returns the function that plays a transcript's commands in it.
+// Start runs the simulated API server and informers until the test ends. It returns the function that executes a test script's commands against them.
 func (w *World) Start(t *testing.T) transcript.Player {
 	t.Helper()
 	over := make(chan error)

@@ -85,7 +85,7 @@ func (g *generator) deepen(t reflect.Type, in, out string) string {
 	panic(fmt.Sprintf("cannot copy %s of type %s", in, t))
 }
 
-// flat reports whether an assignment of t is a deep copy.
+// flat reports whether a plain assignment is enough to deep-copy a value of type t.
 func flat(t reflect.Type) bool {
 	if t.Kind() == reflect.Struct {
 		return !slices.ContainsFunc(slices.Collect(t.Fields()), func(f reflect.StructField) bool { return !flat(f.Type) })

@@ -42,7 +42,7 @@ func TestMissingAuditLogIsAnError(t *testing.T) {
 	}
 }
 
-// No entry may be missed or repeated when the log is rotated, including one that was only partly written when first read.
+// The reader must not miss or repeat an entry when the log is rotated. That includes an entry that was only partly written when the reader first saw it.
 func TestAuditLogReaderMissesNoEntryWhenTheLogIsRotated(t *testing.T) {
 	const before, one, two, three = `{"stage":"ResponseComplete","verb":"before"}` + "\n",
 		`{"stage":"ResponseComplete","verb":"one","requestReceivedTimestamp":"2026-11-30T12:42:44.966193Z","responseStatus":{"code":201},` +

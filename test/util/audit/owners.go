@@ -11,10 +11,10 @@ func (r Request) IsWrite() bool {
 	return slices.Contains([]string{"create", "update", "patch", "delete"}, r.Verb)
 }
 
-// Owners maps each namespace to the replicas that wrote in it, in order, with one entry for each change of the writer.
+// Owners maps each namespace to the controller replicas that wrote to it, in order of time. Consecutive writes by one replica count as one entry.
 type Owners map[string][]string
 
-// OwnersOf returns the owners that a list of writes shows. The callback names the replica that sent a request.
+// OwnersOf derives from audited write requests which replicas owned each namespace. The callback returns the name of the replica that sent a request.
 func OwnersOf(writes []Request, replica func(Request) string) Owners {
 	owners := Owners{}
 	for _, r := range slices.SortedStableFunc(slices.Values(writes), func(a, b Request) int { return a.Received.Compare(b.Received) }) {
@@ -38,8 +38,8 @@ func (o Owners) Moves() (n int) {
 	return n
 }
 
-// Problems describes each of the given namespaces that moved more than maxMoves times, or that returned to an earlier replica,
-// which means that two replicas owned it at once. A namespace without writes is also a problem, so that an incomplete log cannot pass.
+// Problems describes each given namespace that changed owner more than maxMoves times. It also reports a namespace that returned to an earlier owner,
+// because that means two replicas owned it at once. A namespace without writes is a problem too, so that an incomplete log cannot pass.
 func (o Owners) Problems(namespaces []string, maxMoves int) (problems []string) {
 	for _, ns := range namespaces {
 		switch turns := o[ns]; {

@@ -1,7 +1,7 @@
 // Package benchmark is the harness of the programs in bench, test/latency and test/scale.
 //
-// A [Workload] measures its sides in turn, and returns [Results]. A program arranges their medians and ratios in
-// a [Table], and prints the [Verdicts] of its targets. [Options.Save] stores the results, and writes the
+// A [Workload] measures several implementations ("sides") in turn, and returns [Results]. A program arranges the medians and ratios in
+// a [Table], and prints with [Verdicts] whether its performance targets were met. [Options.Save] stores the results, and writes the
 // program's [Section] of bench/README.md.
 package benchmark
 
@@ -22,7 +22,7 @@ import (
 	"time"
 )
 
-// PublishedRounds is the fewest rounds that a published comparison may have.
+// PublishedRounds is the minimum number of rounds that a benchmark must run for its results to be published.
 const PublishedRounds = 5
 
 // Main calls run with the program's arguments and a context that a signal cancels. It exits with status 1 on error.
@@ -44,7 +44,7 @@ type Options struct {
 	Page        string
 }
 
-// Parse adds the common flags to a program's own, and parses its arguments.
+// Parse adds the flags that all benchmarks share to the given flag set, and parses args.
 func (o *Options) Parse(flags *flag.FlagSet, args []string) (err error) {
 	only := flags.String("only", "", "measure only what matches this regular expression")
 	flags.IntVar(&o.Rounds, "rounds", PublishedRounds, "number of samples of each side")
@@ -87,14 +87,14 @@ type Side struct {
 // A Workload is one job that several sides do.
 type Workload struct {
 	Name    string
-	Cluster string // the kind of cluster, if results are kept for several
+	Cluster string // the kind of cluster; set only by benchmarks that store separate results per kind
 	Sides   []Side
 	Rounds  int
-	// Mirrored reverses the order of the sides in every other round.
+	// Mirrored reverses the order in which the Sides are measured in every second round.
 	Mirrored bool
 }
 
-// Run measures the sides in turn, so that a change in the machine's speed affects them equally. It returns a result for each side.
+// Run measures each Side once per round and returns a result for each. Interleaving the Sides lets changes in the machine's speed affect them equally.
 func (w Workload) Run(ctx context.Context) (Results, error) {
 	results := make(Results, len(w.Sides))
 	for i, side := range w.Sides {

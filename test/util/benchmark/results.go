@@ -21,7 +21,7 @@ type Result struct {
 // Results holds the results of several workloads and sides.
 type Results []Result
 
-// Of returns the result of a workload on a side. If that was not measured, the result has no samples.
+// Of returns the result with the given workload name and Side name. If that pair was not measured, the result has no samples.
 func (all Results) Of(workload, side string) Result {
 	for _, r := range all {
 		if r.Workload == workload && r.Side == side {
@@ -31,7 +31,7 @@ func (all Results) Of(workload, side string) Result {
 	return Result{}
 }
 
-// sorted returns the named value of each sample in ascending order, or a single NaN if no sample has it.
+// sorted returns the samples' values for the named metric, in ascending order. It returns a single NaN if no sample has the metric.
 func (r Result) sorted(name string) (values []float64) {
 	for _, sample := range r.Samples {
 		if value, ok := sample[name]; ok {
@@ -45,17 +45,17 @@ func (r Result) sorted(name string) (values []float64) {
 	return values
 }
 
-// Median returns the middle one of the named values, or the mean of the two in the middle. It is NaN if there are none.
+// Median returns the median of the named metric over all samples, or NaN if no sample has the metric.
 func (r Result) Median(name string) float64 {
 	values := r.sorted(name)
 	return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
 }
 
-// Min returns the lowest of the named values, or NaN if there are none.
+// Min returns the lowest value of the named metric, or NaN if no sample has the metric.
 func (r Result) Min(name string) float64 { return slices.Min(r.sorted(name)) }
 
-// Max returns the highest of the named values, or NaN if there are none.
+// Max returns the highest value of the named metric, or NaN if no sample has the metric.
 func (r Result) Max(name string) float64 { return slices.Max(r.sorted(name)) }
 
-// Ratio divides the median of the named values by their median in base. It is NaN if either was not measured.
+// Ratio divides the named metric's median in r by its median in base. It returns NaN if either result lacks the metric.
 func (r Result) Ratio(base Result, name string) float64 { return r.Median(name) / base.Median(name) }

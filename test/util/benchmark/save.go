@@ -14,7 +14,7 @@ import (
 
 // A Section is the part of a Markdown page that a benchmark writes, between two marker comments.
 type Section struct {
-	Variant string // selects the benchmark in make bench WHAT=…
+	Variant string // the NAME in "make bench WHAT=NAME" that runs this benchmark
 	// Render returns the section's new text, given all stored results and the section's current text.
 	Render func(stored Results, current string) string
 }
@@ -31,7 +31,7 @@ func (o Options) Save(measured Results, section Section) error {
 	if o.ResultsFile == "" || len(measured) == 0 {
 		return nil
 	}
-	// Benchmarks on two Kubernetes versions may save their results at the same time.
+	// Lock the directory, because benchmarks on two Kubernetes versions may save their results at the same time.
 	lock, err := os.Open(filepath.Dir(o.ResultsFile))
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (o Options) Save(measured Results, section Section) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	// Drop the entries that the new results replace, and the entries without samples, which are in another format.
+	// Drop the entries that the new results replace. Also drop entries without samples, because they were stored in a different format.
 	stored = slices.DeleteFunc(stored, func(old Result) bool {
 		return len(old.Samples) == 0 || slices.ContainsFunc(measured, func(r Result) bool { return r.Cluster == old.Cluster && r.Workload == old.Workload })
 	})
@@ -75,7 +75,7 @@ func Load(path string) (stored Results, err error) {
 	return stored, nil
 }
 
-// Check returns an error unless the section in a page shows the stored results.
+// Check returns an error if this section of the Markdown file "page" does not match the results stored in resultsFile.
 func (s Section) Check(page, resultsFile string) error {
 	stored, err := Load(resultsFile)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// Missing is the cell of a value that was not measured.
+// Missing is the text of a table cell whose value was not measured.
 const Missing = "–"
 
 // A Table has a header row followed by data rows, all of the same length.
@@ -59,7 +59,7 @@ func (t Table) Markdown() string {
 
 func (t Table) isNumber(column int) bool { return column > 0 && column <= t.NumberColumns }
 
-// Number formats n with three significant digits, or as an integer from 100 up.
+// Number formats n with three significant digits. Values of 100 or more are formatted as integers.
 func Number(n float64) string {
 	switch {
 	case math.IsNaN(n):
@@ -79,12 +79,12 @@ type Target struct {
 	met          bool
 }
 
-// AtMost returns the goal that a value does not exceed the limit.
+// AtMost returns a Target that is met if value <= limit.
 func AtMost(name string, value, limit float64) Target {
 	return Target{name, "≤ ", value, limit, value <= limit}
 }
 
-// AtLeast returns the goal that a value reaches the limit.
+// AtLeast returns a Target that is met if value >= limit.
 func AtLeast(name string, value, limit float64) Target {
 	return Target{name, "≥ ", value, limit, value >= limit}
 }

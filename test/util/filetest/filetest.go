@@ -65,8 +65,8 @@ func Escapes() []string {
 	}
 }
 
-// Confined calls extract with a directory, and fails the test if anything outside that directory changes. Next to the
-// directory is outside/file. The directory holds only the symlink "mine", which points to ../outside.
+// Confined calls extract with a new directory, and fails the test if anything outside that directory changes.
+// The directory starts with only a symlink named "mine". The symlink points to the sibling directory ../outside, which holds a file named "file".
 func Confined(t *testing.T, extract func(dir string)) {
 	t.Helper()
 	base, err := filepath.EvalSymlinks(t.TempDir())
@@ -82,7 +82,7 @@ func Confined(t *testing.T, extract func(dir string)) {
 	}
 }
 
-// makeRemovable lets a user other than root delete the read-only directories that Stream describes.
+// makeRemovable makes every directory under dir writable, so that a non-root user can delete the read-only directories that a test extracted.
 func makeRemovable(dir string) {
 	_ = filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
@@ -128,7 +128,7 @@ func List(tb testing.TB, dir string) (files []string) {
 	return files
 }
 
-// walk visits everything below dir, except the directory skip. The content of a symlink is its target.
+// walk calls visit for every file and directory below dir, except the directory named by skip. For a symlink, it passes the link target as the content.
 func walk(tb testing.TB, dir, skip string, visit func(name string, info fs.FileInfo, content string)) {
 	tb.Helper()
 	Must(tb, filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {

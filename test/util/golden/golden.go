@@ -33,7 +33,7 @@ func Compare(tb testing.TB, file, got string) {
 	}
 }
 
-// Run starts a subtest for each file NAME.yaml in dir, and compares what record returns for it with NAME.golden.
+// Run starts a subtest for each file NAME.yaml in dir. The subtest calls record with that file, and compares the returned text with NAME.golden.
 func Run(t *testing.T, dir string, record func(t *testing.T, file string) string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))

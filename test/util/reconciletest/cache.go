@@ -18,7 +18,7 @@ type cache struct {
 	scanner *wire.Scanner
 }
 
-// NewCache returns an indexer that sees every later write to a kind at once, unless the caches are paused.
+// NewCache returns a cache for the objects of one kind. Each later write reaches the cache immediately, unless the test has paused the caches.
 func (c *Cluster) NewCache(kind string, facets ...wire.Facet) *indexer.Indexer {
 	c.caches[kind] = cache{indexer.New(kind), wire.NewScanner(facets...)}
 	return c.caches[kind].store
@@ -80,10 +80,10 @@ func (c *Cluster) doCache(command transcript.Command) error {
 	return nil
 }
 
-// A Gate is a fake of reconcile.Gate. It holds the runs whose cached state is untrusted, and never delays a reconcile.
+// A Gate is a fake reconcile.Gate that never delays a reconcile. It only records which runs may be stale in the cache.
 type Gate map[types.NamespacedName]bool
 
-// Wrote does nothing, so that a transcript can reconcile a run whose caches are stale.
+// Wrote does nothing. The real Gate would delay the next reconcile until the cache has the write, but tests need to reconcile with stale caches.
 func (Gate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
 
 // Doubt marks a run's cached state as untrusted.

@@ -13,7 +13,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// checkCommand finds the typos that a command's handler would ignore.
+// checkCommand returns an error for mistakes in a test script's command, such as an unknown option, that would otherwise be silently ignored.
 func (c *Cluster) checkCommand(command transcript.Command) error {
 	handler, ok := c.Commands[command.Verb]
 	if !ok {
@@ -40,12 +40,12 @@ func (c *Cluster) checkCommand(command transcript.Command) error {
 	return nil
 }
 
-// cutUnchecked returns a command's words without "unchecked", and reports whether it has that word.
+// cutUnchecked returns a command's positional arguments with the keyword "unchecked" removed, and reports whether the keyword was present.
 func cutUnchecked(command transcript.Command) (words []string, unchecked bool) {
 	return slices.DeleteFunc(command.Words(), func(word string) bool { return word == "unchecked" }), command.Has("unchecked")
 }
 
-// checkFields reports an unknown field or a wrong type in all or part of an object. Like the product, it ignores the case of names.
+// checkFields returns an error if a full or partial YAML object has an unknown field or a value of the wrong type. Field names are case-insensitive.
 func checkFields(kind, document string) error {
 	t, err := typeOfKind(kind)
 	if err != nil {
@@ -54,7 +54,7 @@ func checkFields(kind, document string) error {
 	return yaml.UnmarshalStrict([]byte(document), reflect.New(t).Interface())
 }
 
-// checkPath reports a path that no value of a type can have. It cannot check inside a string, or a type with its own encoding.
+// checkPath returns an error if type t has no field at the given path. It accepts any path into a string or into a type with a custom JSON decoder.
 func checkPath(t reflect.Type, path []string) error {
 	switch kind := t.Kind(); {
 	case len(path) == 0, kind == reflect.String, reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()):

@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 )
 
-// TektonClient returns a client for a version of the group tekton.dev. It calls the server, such as a Cluster or a Stub, without a socket.
+// TektonClient returns a REST client for one version of the tekton.dev API group. The client calls server directly, without a socket.
 func TektonClient(server http.RoundTripper, version string) *rest.RESTClient {
 	config := restConfig(server)
 	config.APIPath, config.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: version}
@@ -39,7 +39,7 @@ func restConfig(server http.RoundTripper) *rest.Config {
 	return &rest.Config{Host: "http://api.invalid", Transport: server, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
 }
 
-// A Stub gives every request the same response. It serves the tests of what exactly an API client sends.
+// A Stub records requests and gives them all the same response. Tests use it to check exactly what an API client sends.
 type Stub struct {
 	Status int      // the default is 200
 	Answer any      // sent as JSON

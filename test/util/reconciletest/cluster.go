@@ -23,12 +23,12 @@ type Reconciler interface {
 	Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error)
 }
 
-// A Handler implements a command. It prints with [Cluster.Printf].
+// A Handler implements one command of a test script. It writes its output with [Cluster.Printf].
 type Handler struct {
 	Run        func(transcript.Command) error
 	Options    []string // the keys that the command accepts as key=value
 	TakesInput bool
-	// InputIsCommand allows input that looks like a command, which otherwise means a forgotten "----".
+	// InputIsCommand allows input lines that start with a command name. By default such a line is an error, because it suggests a missing "----" separator.
 	InputIsCommand bool
 	Reconciles     bool // the command calls the reconciler, so injected faults change its output
 }
@@ -39,9 +39,9 @@ type Cluster struct {
 
 	Kind     string // of the runs that the reconciler reconciles
 	Gate     Gate
-	Commands map[string]Handler // by verb; a reconciler's tests add their own
-	Topics   []string           // the values of show=TOPIC; a reconciler's tests add their own
-	// Detail, if set, returns what to print after a request, such as the fields that it changes.
+	Commands map[string]Handler // the test script's commands, by name; each reconciler's tests add their own
+	Topics   []string           // the valid values of the option show=TOPIC; each reconciler's tests add their own
+	// Detail, if set, returns extra text for a request's line in the test output, such as the fields that the request changes.
 	Detail func(*Request) string
 
 	tb            testing.TB
@@ -57,12 +57,12 @@ type Cluster struct {
 	// afterReconcile is a hook for PlayWithFaults.
 	afterReconcile func(error)
 
-	shown  []string // the optional output that the current command asks for
+	shown  []string // the topics that the current command selected with show=TOPIC
 	output []string
 }
 
-// New returns an empty Cluster. It calls newReconciler before the first reconcile, and after each restart.
-// The caller must create a cache for the kind.
+// New returns an empty Cluster. The Cluster calls newReconciler before the first reconcile, and after each restart.
+// kind is the kind that the reconciler handles. The caller must create a cache for that kind with NewCache.
 func New(tb testing.TB, kind string, newReconciler func() Reconciler) *Cluster {
 	tb.Helper()
 	c := &Cluster{tb: tb, Kind: kind, newReconciler: newReconciler, Gate: Gate{}, runs: map[string]bool{}, caches: map[string]cache{}}
@@ -99,8 +99,8 @@ func (c *Cluster) Play(command transcript.Command) (string, error) {
 	return strings.Join(c.output, ""), nil
 }
 
-// Do runs a command for a test that is written in Go, and returns its output without the last line break.
-// Any lines after the first are the command's input.
+// Do runs one script command from Go test code, and returns the output without its trailing newline.
+// The first line of text is the command, and any further lines are the command's input.
 func (c *Cluster) Do(text string) string {
 	c.tb.Helper()
 	command, parseErr := transcript.Parse(text)
@@ -142,7 +142,7 @@ func (c *Cluster) Restart() {
 	clear(c.Gate)
 }
 
-// Objects resolves the words "KIND NAME..." of a command. Every named object must exist.
+// Objects parses command arguments of the form "KIND NAME...". It returns an error if a named object does not exist.
 func (c *Cluster) Objects(words []string) (kind string, names []string, err error) {
 	if len(words) < 2 {
 		return "", nil, errors.New("want a kind and a name")

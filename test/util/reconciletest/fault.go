@@ -21,15 +21,15 @@ var errLost = errors.New("connection reset by peer")
 
 // A fault makes requests fail.
 type fault struct {
-	request string // the first words of the requests to fail; empty for all requests
-	skip    int    // how many more of them succeed first
+	request string // a prefix that selects the requests to fail, such as "patch taskrun"; empty selects all requests
+	skip    int    // the number of matching requests to let through before failing one
 	every   bool
 	name    string // of the error
 	message string
 	onFail  func() // optional
 }
 
-// err returns the error for a request. A garbled response is no error on the wire.
+// err returns the error to inject for a request, and whether the fault's name is known. For "garbled", the error is nil, because only the body is bad.
 func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive // the error is the value
 	switch f.name {
 	case "already-exists":
@@ -100,9 +100,9 @@ func (c *Cluster) respondOrFail(r *Request) ([]byte, error) {
 	return c.Respond(r)
 }
 
-// PlayWithFaults checks that no single failed request changes the outcome of the transcripts that match a glob pattern.
-// It replays each case once for every request and named error, with and without a restart after the failure. The caches are
-// stale until the failed reconcile returns. Only the commands that reconcile may print something other than the transcript has.
+// PlayWithFaults checks that no single failed API request changes the outcome of the test scripts that match a glob pattern. It replays each case once
+// per request and per error in errorNames, with and without a reconciler restart after the failure. The caches are paused from the failure until that
+// reconcile returns. Commands that call the reconciler may change their output, but all other commands must print their recorded output.
 func PlayWithFaults(t *testing.T, pattern string, start func(*testing.T) *Cluster, errorNames ...string) {
 	t.Helper()
 	for _, file := range transcript.Read(t, pattern) {

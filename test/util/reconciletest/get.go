@@ -52,7 +52,8 @@ func (c *Cluster) doGet(command transcript.Command) error {
 	return nil
 }
 
-// printFields prints a line for each path. The line names the object unless oneName is set, and the path if there are several.
+// printFields prints the object's value at each path, one per line. A line includes the object's name unless oneName is set.
+// It includes the path only if there are several paths.
 func (c *Cluster) printFields(raw []byte, paths []string, oneName bool) error {
 	object := decode(raw)
 	for _, path := range paths {

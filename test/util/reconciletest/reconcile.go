@@ -13,7 +13,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// maxRounds stops a reconciler that never settles.
+// maxRounds limits how often Settle reconciles, so that a reconciler that never settles fails the test instead of hanging it.
 const maxRounds = 100
 
 func (c *Cluster) doReconcile(command transcript.Command) error {
@@ -39,7 +39,7 @@ func (c *Cluster) doReconcile(command transcript.Command) error {
 	return nil
 }
 
-// conditions describes each run's condition. It leaves out the message of an unfinished run, which changes with every step.
+// conditions describes each run's condition. It omits the condition message of an unfinished run, because that message changes with every step.
 func (c *Cluster) conditions() map[string]string {
 	conditions := map[string]string{}
 	for name, raw := range c.objects[c.Kind] {
@@ -51,7 +51,7 @@ func (c *Cluster) conditions() map[string]string {
 	return conditions
 }
 
-// Settle reconciles the named runs, or all runs, until they make no request or only repeat the same requests.
+// Settle reconciles the named runs repeatedly, until the reconciler makes no API requests or only repeats the same ones. Without names, it reconciles all runs.
 func (c *Cluster) Settle(names ...string) error {
 	var previous []string
 	for range maxRounds {
@@ -104,7 +104,7 @@ func (c *Cluster) reconcileRound(names []string, printResult bool) (round []stri
 func describeResult(result reconcile.Result, err error) string {
 	switch {
 	case errors.Is(err, errLost):
-		return "the reconcile fails, and is retried" // the rest of the message is a URL
+		return "the reconcile fails, and is retried" // omit the error text, which contains a URL
 	case err != nil:
 		return "the reconcile fails, and is retried: " + err.Error()
 	case result.RequeueAfter != 0:
@@ -116,7 +116,8 @@ func describeResult(result reconcile.Result, err error) string {
 	}
 }
 
-// reportRequest prints a request. Reads, writes to the run's own metadata and status, and repeated failures are printed only on demand.
+// reportRequest prints an API request. It prints three kinds of request only with the option show=requests: reads, patches
+// of the run's own metadata or status, and repeated failures.
 func (c *Cluster) reportRequest(r *Request) {
 	line := r.String()
 	if c.Detail != nil {

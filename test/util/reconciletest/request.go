@@ -35,7 +35,7 @@ func (r *Request) String() string {
 	return strings.TrimSpace(r.Verb + " " + path.Join(strings.ToLower(r.Kind), r.Subresource) + " " + r.Name)
 }
 
-// typeOfKind returns the Go type for a kind or a resource, whatever its case. The type's name is the kind.
+// typeOfKind returns the Go type for a kind or resource name, matched case-insensitively. The returned type's Name is the Kubernetes kind.
 func typeOfKind(word string) (reflect.Type, error) {
 	for _, object := range []any{
 		crds.PipelineRun{}, crds.TaskRun{}, crds.CustomRun{}, crds.Pipeline{}, crds.Task{}, crds.StepAction{}, crds.ResolutionRequest{},

@@ -24,7 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Namespace is the only one that the server serves. An object that names another namespace can be found only in a cache.
+// Namespace is the only namespace that the fake API server serves. An object in another namespace can be read only through a cache.
 const Namespace = metav1.NamespaceDefault
 
 // A Server is an in-memory API server. It checks preconditions, and neither validates nor defaults objects.
@@ -75,7 +75,7 @@ func (s *Server) put(kind string, object *unstructured.Unstructured) ([]byte, er
 	return raw, nil
 }
 
-// Serve executes a request and returns the body of the response. It is the default of Respond.
+// Serve executes a request and returns the response body. It is the default value of the Respond field.
 func (s *Server) Serve(r *Request) ([]byte, error) {
 	stored := s.Object(r.Kind, r.Name)
 	switch {
@@ -110,7 +110,7 @@ func (s *Server) list(r *Request) ([]byte, error) {
 	return json.Marshal(map[string]any{"kind": r.Kind + "List", "items": items})
 }
 
-// create keeps a given UID and creationTimestamp, so that a transcript can choose them.
+// create stores a new object. If the object already has a UID or creationTimestamp, create keeps it, so that a test can choose those values.
 func (s *Server) create(r *Request) ([]byte, error) {
 	s.created++
 	object := decode(r.Body)
@@ -185,7 +185,7 @@ func conflict(r *Request) error {
 	return apierrors.NewConflict(r.Resource, r.Name, errors.New("the object has been modified"))
 }
 
-// decode parses a JSON object. Anything else gives an object without fields.
+// decode parses a JSON object. If raw is not a JSON object, decode returns an empty object.
 func decode(raw []byte) *unstructured.Unstructured {
 	object := &unstructured.Unstructured{}
 	if err := utiljson.Unmarshal(raw, &object.Object); err != nil {

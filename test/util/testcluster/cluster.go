@@ -65,8 +65,8 @@ func Connect(kubeconfig string, timeout time.Duration) (*Cluster, error) {
 	return c, err
 }
 
-// FromEnv returns the cluster that KUBECONFIG names, with a timeout of a minute per request. Without that variable it
-// fails the test instead of skipping it, so that a test that did not run cannot look like one that passed.
+// FromEnv returns the cluster that KUBECONFIG names, with a timeout of one minute per request.
+// If KUBECONFIG is not set, FromEnv fails the test, because a skipped test could be mistaken for a passing one.
 func FromEnv(tb testing.TB) *Cluster {
 	tb.Helper()
 	kubeconfig := os.Getenv("KUBECONFIG")
@@ -80,7 +80,7 @@ func FromEnv(tb testing.TB) *Cluster {
 	return c
 }
 
-// CreateNamespace creates a namespace, waits for the default ServiceAccount that its pods need, and returns its name.
+// CreateNamespace creates a namespace and returns its name. It waits until the default ServiceAccount exists, because pods need that account.
 func (c *Cluster) CreateNamespace(ctx context.Context, meta metav1.ObjectMeta) (string, error) {
 	ns, err := c.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: meta}, metav1.CreateOptions{})
 	if err != nil {

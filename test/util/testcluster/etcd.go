@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// EtcdURL is the JSON gateway of a devcluster's etcd. It listens only in the node's network namespace.
+// EtcdURL is the URL of etcd's JSON gateway in the local development cluster. It is reachable only from the node's network namespace.
 const EtcdURL = "http://127.0.0.1:2379/v3/"
 
 // EtcdCommand returns a command that posts a request to a devcluster's etcd n times, and prints the responses.
@@ -54,8 +54,8 @@ func (c *Cluster) EtcdRevision(ctx context.Context) (int64, error) {
 	return response.Header.Revision, err
 }
 
-// EtcdWrites returns the bytes written to etcd after the revision before and up to the revision last, by resource, such as "pods".
-// Like etcd's own metric, it counts the keys and values of puts.
+// EtcdWrites returns the number of bytes written to etcd for each resource, such as "pods", in the revision range (before, last].
+// Like etcd's own metric, it counts the keys and values of put operations.
 func (c *Cluster) EtcdWrites(ctx context.Context, before, last int64) (map[string]int, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -78,7 +78,7 @@ func (c *Cluster) EtcdWrites(ctx context.Context, before, last int64) (map[strin
 	return written, err
 }
 
-// sumWrites adds up the puts in the responses of an etcd watch, up to the revision last.
+// sumWrites reads the responses of an etcd watch up to revision "last", and returns the bytes that put operations wrote for each resource.
 func sumWrites(history io.Reader, last int64) (map[string]int, error) {
 	written := map[string]int{}
 	for responses := json.NewDecoder(history); ; {

@@ -24,7 +24,7 @@ func ParseMetrics(text []byte) (Metrics, error) {
 	return Metrics(samples), err
 }
 
-// Sum adds up the series of a metric that have the given labels, which are pairs of a name and a value.
+// Sum adds up those series of a metric that match the given labels. The labels are passed as alternating names and values.
 func (m Metrics) Sum(name string, labels ...string) (sum float64) {
 	for _, sample := range m {
 		matches := string(sample.Metric[model.MetricNameLabel]) == name

@@ -23,14 +23,14 @@ func (c *Cluster) Process(component string) (Process, error) {
 	if _, err := fmt.Sscan(string(text), &p, &started); err != nil {
 		return 0, fmt.Errorf("read the PID of %s: %w", component, err)
 	}
-	// Another start time means that the PID has been reused.
+	// If the process's start time differs from the one in the PID file, the PID has been reused.
 	if stat, err := p.stat(); err != nil || stat.Starttime != started {
 		return 0, fmt.Errorf("%s is not running", component)
 	}
 	return p, nil
 }
 
-// Usage is what a process has used since it started.
+// Usage holds a process's CPU time and memory use.
 type Usage struct {
 	CPU          float64 // user and system time, in seconds
 	RSS, PeakRSS float64 // resident memory, in bytes

@@ -33,7 +33,7 @@ type Server struct {
 	*apiserver.Server
 	*Listener
 
-	// Model answers a request as if the test had registered no handlers. A test may wrap it before the first request.
+	// Model is the simulated API server's own handler, which bypasses the handlers registered with Handle. A test may wrap it before the first request.
 	Model http.Handler
 
 	tb testing.TB
@@ -56,8 +56,8 @@ func Start(tb testing.TB, cfg apiserver.Config) *Server {
 	return s
 }
 
-// Go runs a client of the server, such as a controller, in a goroutine. When the test ends, it cancels the client's context
-// and waits for it to return. An error fails the test.
+// Go calls run in a goroutine. Use it for a client of the server, such as a controller. When the test ends, run's context is cancelled
+// and the test waits for run to return. If run returns an error, the test fails.
 func (s *Server) Go(run func(context.Context) error) {
 	done := make(chan error, 1)
 	go func() { done <- run(s.tb.Context()) }()
@@ -88,8 +88,8 @@ func (s *Server) TakeRequests() (requests []string) {
 	return requests
 }
 
-// Handle makes handler answer the requests whose "METHOD /PATH" contains a match of the regular expression pattern,
-// until remove is called.
+// Handle routes requests to handler if their "METHOD /PATH" matches the unanchored regular expression pattern.
+// Calling the returned function removes the route.
 func (s *Server) Handle(pattern string, handler http.HandlerFunc) (remove func()) {
 	added := &route{regexp.MustCompile(pattern), handler}
 	s.mu.Lock()
@@ -114,8 +114,8 @@ func (s *Server) Forbid(pattern string) (remove func()) {
 	}})
 }
 
-// Apply merges YAML documents into the object "RESOURCE/NAMESPACE/NAME" or "RESOURCE/NAME", which it creates if
-// necessary. As with [apiserver.Server.Put], the documents may set any field, such as the status or the UID.
+// Apply merges YAML documents into the object at path, and creates the object if necessary. path is "RESOURCE/NAMESPACE/NAME" or "RESOURCE/NAME".
+// As with [apiserver.Server.Put], the documents may set any field, such as the status or the UID.
 func (s *Server) Apply(path string, documents ...string) {
 	s.tb.Helper()
 	resource, key := parsePath(path)

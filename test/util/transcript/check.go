@@ -12,7 +12,7 @@ import (
 // separator ends a command and its input.
 const separator = "----"
 
-// checkLayout finds the mistakes that would make a command part of the input or output of the one before it.
+// checkLayout returns an error if a missing "----" or blank line would make a command parse as part of the previous command's input or output.
 func checkLayout(text string) error {
 	var command int // the line number of the current command, or 0 between commands
 	var inOutput bool
@@ -36,7 +36,7 @@ func checkLayout(text string) error {
 	return nil
 }
 
-// checkNoStrays reports a transcript under testdata that does not match the pattern, and so would never run.
+// checkNoStrays returns an error if a transcript under testdata does not match the glob pattern, because that transcript would never run.
 func checkNoStrays(dir fs.FS, pattern string) error {
 	err := fs.WalkDir(dir, "testdata", func(name string, entry fs.DirEntry, err error) error {
 		if matches, _ := path.Match(pattern, name); err != nil || matches || entry.IsDir() {

@@ -32,7 +32,7 @@ func newCommand(verb string, args []datadriven.CmdArg, input string) Command {
 	return c
 }
 
-// Words returns the arguments that have no value.
+// Words returns the positional arguments, which are those not in the form key=value.
 func (c Command) Words() (words []string) {
 	for _, a := range c.Args {
 		if a.Value == "" {
@@ -42,7 +42,7 @@ func (c Command) Words() (words []string) {
 	return words
 }
 
-// Word returns the n-th word, counted from zero, or "" if it is absent.
+// Word returns the nth positional argument, counted from zero, or "" if it is absent.
 func (c Command) Word(n int) string {
 	if words := c.Words(); n < len(words) {
 		return words[n]
@@ -50,7 +50,7 @@ func (c Command) Word(n int) string {
 	return ""
 }
 
-// Has reports whether the command has the word or the key.
+// Has reports whether the command has the argument "key" or "key=value".
 func (c Command) Has(key string) bool {
 	return slices.ContainsFunc(c.Args, func(a Arg) bool { return a.Key == key })
 }

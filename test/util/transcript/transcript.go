@@ -94,8 +94,8 @@ func readFile(t *testing.T, path string) *File {
 	return f
 }
 
-// Run plays each file that matches a glob pattern as a subtest. It calls start at the beginning of each case.
-// It fails if the directory testdata has a transcript that does not match.
+// Run runs each transcript file that matches a glob pattern as a subtest. It calls start at the beginning of each case.
+// It fails the test if the testdata directory has a transcript that the pattern does not match.
 func Run(t *testing.T, pattern string, start func(*testing.T) Player) {
 	t.Helper()
 	if err := checkNoStrays(os.DirFS("."), pattern); err != nil {
@@ -136,7 +136,7 @@ func (f *File) play(t *testing.T, c Case, player Player) {
 	}
 }
 
-// write replaces the output in the file with that of its steps.
+// write replaces the expected output in the transcript file with each step's Output.
 func (f *File) write(t *testing.T) {
 	t.Helper()
 	next := 0
