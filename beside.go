@@ -18,7 +18,7 @@ import (
 	"millrace/workqueue"
 )
 
-// ownSelector narrows a label selector to Millrace's objects if Tekton shares the cluster.
+// ownSelector returns a label selector that also requires Millrace's engine label, if Tekton runs in the same cluster. Otherwise it returns selector unchanged.
 func (a *app) ownSelector(selector string) string {
 	switch {
 	case a.Config.Mode == config.ModeFull:
@@ -30,8 +30,8 @@ func (a *app) ownSelector(selector string) string {
 	}
 }
 
-// addAdoptionWorkers connects the controller that takes over runs, if Tekton shares the cluster. Its caches hold little more
-// than the names of Tekton's runs and workloads.
+// addAdoptionWorkers sets up the controller that takes over runs from Tekton, if Tekton runs in the same cluster.
+// That controller's informers cache little more than the names of Tekton's runs, Deployments and StatefulSets.
 func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	if a.Config.Mode == config.ModeFull {
 		return
@@ -70,11 +70,11 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 		Sources: manager.Sources(taskRuns, pipelineRuns, deployments, statefulSets, a.pipelineRuns),
 		Workers: 4, DrainTimeout: a.Config.Drain, Trace: a.Metrics.Pool("adoption", 4),
 	}, func() { c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: "take-over"}) })
-	// Tekton's events controller reports every run, also Millrace's.
+	// Tekton's events controller sends CloudEvents for Millrace's runs too. To avoid duplicates, Millrace sends none while that controller runs.
 	a.OthersSendCloudEvents = func() bool { return !tekton.Stopped("tekton-events-controller") }
 }
 
-// watchFacets caches only the metadata and facets of Tekton's objects.
+// watchFacets adds an informer for Tekton's objects. It caches only their metadata and the fields that source.Facets selects.
 func (a *app) watchFacets(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
 	cfg := a.InformerConfig("tekton/"+resource, source)
 	cfg.Reflector.Namespace, cfg.Reflector.Format = source.Namespace, wire.JSON

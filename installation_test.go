@@ -39,8 +39,8 @@ func install(t *testing.T, cfg apiserver.Config, test func(*installation)) (seen
 	return installWith(t, cfg, func(*installation) {}, test)
 }
 
-// installWith is like install, but calls setup before the controller starts. At the end it stops every
-// replica, and fails the test if one returns an error that the test has not checked with wantFailure.
+// installWith is like install, but calls setup before the controller starts. Afterwards it stops every replica.
+// A replica that returns an error fails the test, unless the test has checked that error with wantFailure.
 func installWith(t *testing.T, cfg apiserver.Config, setup, test func(*installation)) (seen []apiserver.Exchange) {
 	t.Helper()
 	silenceKlog(t)
@@ -79,8 +79,8 @@ type manifest struct {
 	object   map[string]any
 }
 
-// installManifests returns the objects that the controller reads, if the simulated server has their kind.
-// Parsing them takes longer than most tests, so it happens once.
+// installManifests returns the Namespace, ConfigMaps, CRDs and webhook configurations that the controller needs
+// from the install manifests. It parses the files only once, because parsing takes longer than most tests.
 var installManifests = sync.OnceValues(func() (manifests []manifest, err error) {
 	resources := map[any]string{
 		"Namespace": "namespaces", "ConfigMap": "configmaps", "CustomResourceDefinition": "customresourcedefinitions",
@@ -225,7 +225,7 @@ func (r *replica) RoundTrip(request *http.Request) (*http.Response, error) {
 	return r.transport.RoundTrip(request)
 }
 
-// sent returns the API requests so far whose method and URL contain all the words.
+// sent returns the API requests that the replica has sent so far. It includes only those whose method and URL together contain all the words.
 func (r *replica) sent(words ...string) (requests []*http.Request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -195,8 +195,8 @@ func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 	}
 }
 
-// Informers and the webhook are set up after the last startup request. If the readiness probe passed during that time,
-// the replica would receive webhook requests too early.
+// At startup, a replica first makes some API requests, and then sets up its informers and its webhook. The
+// readiness probe must fail until that setup is complete, or the replica would receive webhook requests too early.
 func TestReadinessProbeFailsWhileInformersAreStarting(t *testing.T) {
 	asked, wired := "", ""
 	setup := func(i *installation) {

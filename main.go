@@ -71,7 +71,7 @@ func main() {
 	os.Exit(millrace.Execute(context.Background(), os.Args[1:], os.Getenv, os.Stdout, os.Stderr))
 }
 
-// wiring hands this file's functions to the manager.
+// wiring holds the functions that the manager package calls to build and start the controller and its informers.
 var wiring = manager.Wiring{Start: start, NewInformer: newInformer, StartInformer: startInformer} //nolint:gochecknoglobals // It is never modified.
 
 // start wires the controller and starts its informers, which run on every replica until ctx is
@@ -91,7 +91,7 @@ func newInformer(client rest.Interface, resource string, cfg manager.InformerCon
 	deltas := fifo.New(store, cfg.FIFO)
 	cfg.Reflector.Room = deltas.Room // the initial list waits while the FIFO is full
 
-	// With sharding, ask only for this replica's namespaces. Older API servers send them all, so also drop the others here.
+	// With sharding, ask the API server only for this replica's namespaces. Older servers ignore that selector, so shard.Over also filters the objects.
 	cfg.Reflector.ShardSelector, cfg.Reflector.ShardFiltered = cfg.Shard.Selector(), true
 	sink := shard.Over(deltas, cfg.Shard, cfg.OnForeign)
 
@@ -130,7 +130,7 @@ func (a *app) newController(name, resource string) controller {
 // informers that fn reads. Until they have synced, an object that exists could look deleted.
 func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
 	pool := reconcile.NewPool(c.hooks.Name(), c.queue, c.hooks.Func(fn), c.hooks.Pool(reconcile.PoolConfig{
-		Sources: manager.Sources(caches...), // the pool waits for these to sync
+		Sources: manager.Sources(caches...), // the workers start only after these informers have synced
 		Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate,
 	}))
 	c.hooks.Register(c.queue, pool, active)
@@ -195,8 +195,8 @@ func newApp(scope *manager.Scope) *app {
 	return a
 }
 
-// watch adds an informer for this replica's namespaces. Its transform strips some
-// fields, so check transform.Default before you read a new field from a cache.
+// watch adds an informer for this replica's namespaces. The informer strips some fields before it caches an
+// object. Before you use another field of a cached object, check that transform.Default keeps that field.
 func (a *app) watch(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
 	return newInformer(client, resource, a.InformerConfig(resource, source))
 }
@@ -275,8 +275,8 @@ func (a *app) watchPods(phase, node wire.Facet) {
 	}
 }
 
-// watchNodes lets a TaskRun report that its node is not ready. The cache keeps little more than each
-// node's name and Ready facet. Nodes belong to no shard, and a single-namespace installation may not read them.
+// watchNodes adds a Node informer, so that a TaskRun can report that its node is not ready. The cache keeps little more than each node's name
+// and Ready condition. Every shard watches all Nodes. A single-namespace installation watches none, because it lacks the RBAC permission.
 func (a *app) watchNodes(facets runs.NodeFacets) {
 	if a.Config.WatchNamespace != "" {
 		return

@@ -28,8 +28,8 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// realFiles gives the simulated pods of a filePipeline real directories. The pods in the namespace "volume" share one, and
-// the others pass theirs through a registry in memory.
+// realFiles backs the workspace of each simulated pod with a real directory. The pods in the namespace "volume" share one
+// directory. Every other pod has its own directory, and passes files to later pods through an in-memory OCI registry.
 type realFiles struct {
 	t        *testing.T
 	pipeline *filePipeline
@@ -38,9 +38,9 @@ type realFiles struct {
 
 	faults map[types.UID]string
 	pulled map[types.UID]*layers.State
-	seen   map[string]map[string]string // what each task's last attempt read, by namespace
+	seen   map[string]map[string]string // by namespace and task name: the files that the task's last attempt read
 
-	appendedToNewFile bool // in the registry, and beside a parallel task that changes the file too
+	appendedToNewFile bool // in the namespace "registry", a task appended to a missing file that a parallel task also changes
 }
 
 func newRealFiles(t *testing.T, p *filePipeline) *realFiles {
@@ -55,7 +55,8 @@ func (f *realFiles) task(name string) *fileTask {
 	return f.pipeline.leaves[slices.IndexFunc(f.pipeline.leaves, func(t *fileTask) bool { return t.name == name })]
 }
 
-// podFault gives the same attempts the same faults in both namespaces. A pod is lost halfway through its step.
+// podFault returns the fault to inject into a pod. The namespaces "volume" and "registry" get the same pod faults,
+// but only "registry" gets registry faults. A fault that kills a running pod happens halfway through the pod's step.
 func (f *realFiles) podFault(pod *corev1.Pod) kubelet.PodFault {
 	t, attempt := f.task(pod.Labels["tekton.dev/pipelineTask"]), strings.Count(pod.Name, "-retry")
 	switch {
@@ -65,7 +66,7 @@ func (f *realFiles) podFault(pod *corev1.Pod) kubelet.PodFault {
 		return kubelet.PodFault{Kind: t.failure, After: 30 * time.Second}
 	case attempt == min(t.failures, t.retries) && pod.Namespace == "registry":
 		f.faults[pod.UID] = t.registryFault
-		return kubelet.PodFault{Kind: t.registryFault} // the kubelet ignores those that serve injects
+		return kubelet.PodFault{Kind: t.registryFault} // the simulated kubelet ignores the HTTP errors; realFiles.serve injects those
 	}
 	return kubelet.PodFault{}
 }
@@ -97,7 +98,7 @@ func (f *realFiles) serve(pod types.UID) roundTripper {
 	}
 }
 
-// Transfer does what the program entrypoint/transfer does.
+// Transfer pulls or pushes a pod's workspace files, in place of the container that would run the program entrypoint/transfer.
 func (f *realFiles) Transfer(pod types.UID, c corev1.Container) (message string, ok bool) {
 	flag := func(name string) string { return c.Args[slices.Index(c.Args, name)+1] }
 	repository, err := name.NewRepository(flag("-repository"))
@@ -183,6 +184,7 @@ func (w fileWrite) apply(name string, user int) error {
 	if _, err = file.WriteString(text); w.op != "append" || missing != nil {
 		err = errors.Join(err, file.Chown(user, -1), file.Chmod(mode))
 	}
-	// Pull cannot wait for the kernel's clock in a synctest bubble, so the simulated time marks the change.
+	// Set the mtime from the simulated clock, so that Push detects this write. The ctime may not change,
+	// because in a synctest bubble Pull cannot wait for the kernel's clock to tick.
 	return errors.Join(err, file.Close(), os.Chtimes(name, time.Now(), time.Now()))
 }

@@ -17,7 +17,7 @@ type fileTask struct {
 	name      string
 	runAfter  []string
 	ancestors map[*fileTask]bool
-	inner     []*fileTask // its nested pipeline, which is a chain
+	inner     []*fileTask // the tasks of this task's nested pipeline, which run one after another
 
 	final, ignoreFailure, matrix bool
 	retries                      int
@@ -25,29 +25,29 @@ type fileTask struct {
 	bound, readOnly bool
 	subPath         string
 	user            int
-	reads           []string // it fails if these files have more than tolerated lines with FAIL, or its user may not read one
+	reads           []string // files to read; the task fails on an unreadable file, or if more than t.tolerated lines say FAIL
 	tolerated       int
 	writes          []fileWrite
 
-	failure       string // a directive for the simulated step, or a pod fault
-	failures      int    // the number of attempts that the failure hits
-	registryFault string // hits the first attempt without a failure
+	failure       string // how the task fails: one of stepFailures or podFaults, or neverStarts
+	failures      int    // how many attempts fail that way
+	registryFault string // one of registryFaults; injected into the attempt after the failing ones, or else the last attempt
 }
 
 type fileWrite struct{ op, name, line string }
 
 var (
-	// An attempt that ends in one of these ways must pass on its files.
+	// stepFailures are the ways in which a step can fail. The files that the step wrote must still reach later tasks.
 	stepFailures = []string{"exit=1", "hang", "oom"}
 	podFaults    = []string{"deleted", "drained", "evicted", "over its storage limit", kubelet.NodeLost, kubelet.NodeDeleted, kubelet.NodeRebooted}
-	// The run must not notice the first three.
+	// registryFaults are the faults in pulling or pushing a workspace. The first three are temporary, and must not fail the run.
 	registryFaults = []string{kubelet.PullIsSlow, kubelet.PushIsSlow, briefOutage, kubelet.PullFails, kubelet.PushFails, expiredLayers, deniedPush}
 )
 
 const neverStarts, briefOutage, expiredLayers, deniedPush = "refused by the node", "503", "404", "403"
 
 type filePipeline struct {
-	tasks, leaves []*fileTask // leaves has the tasks of nested pipelines instead of their parents
+	tasks, leaves []*fileTask // tasks is the top level; in leaves, each nested pipeline is replaced by its own tasks
 	annotations   string
 }
 
@@ -80,13 +80,14 @@ func drawFilePipeline(r *rand.Rand, users []int) *filePipeline {
 	for _, t := range p.leaves {
 		t.drawBehaviour(r, users)
 	}
-	if first := p.leaves[0]; r.IntN(2) == 0 { // it creates the files, like a clone
+	if first := p.leaves[0]; r.IntN(2) == 0 { // in half of the pipelines, the first task creates all files, as git-clone would
 		*first = fileTask{name: first.name, ancestors: first.ancestors, bound: true, user: first.user}
 		for _, name := range first.visibleFiles() {
 			first.writes = append(first.writes, fileWrite{pick(r, "empty", "write"), name, "ok"})
 		}
 	}
-	// What a task finds of a parallel task's files depends on timing. So it reads none, and a removal or an append meets only its own kind.
+	// Keep the outcome independent of timing. A task does not remove or append to a file if a parallel
+	// task changes that file in another way. A task also does not read a file that a parallel task writes.
 	for _, t := range p.leaves {
 		t.writes = slices.DeleteFunc(slices.Clone(t.writes), func(w fileWrite) bool {
 			return (w.op == "remove" || w.op == "append") && p.parallelWrite(t, w.name, func(other fileWrite) bool { return other.op != w.op })
@@ -129,7 +130,7 @@ func (t *fileTask) drawBehaviour(r *rand.Rand, users []int) {
 		if t.readOnly || r.IntN(5) >= 2 {
 			continue
 		}
-		// A retry starts without the writes of an attempt that lost them, as if that attempt had not begun. So it must not count them.
+		// A task with retries never appends. A failed attempt's appended line would stay on a shared volume, but could be lost with a registry.
 		op := pick(r, "write", "write", "write", "append", "append", "append", "empty", "private", "remove")
 		if op == "append" && t.retries > 0 {
 			op = "write"
@@ -142,7 +143,8 @@ func (t *fileTask) visibleFiles() []string {
 	return slices.DeleteFunc([]string{"x/a", "x/b", "y/a"}, func(name string) bool { return !t.bound || t.subPath != "" && path.Dir(name) != t.subPath })
 }
 
-// parallelWrite reports whether a task that is parallel to t, or another combination of its matrix, has such a write to a file.
+// parallelWrite reports whether a task that can run in parallel with t writes to the named file. Only
+// writes for which such returns true count. A matrix task runs in parallel with itself.
 func (p *filePipeline) parallelWrite(t *fileTask, name string, such func(fileWrite) bool) bool {
 	return slices.ContainsFunc(p.leaves, func(other *fileTask) bool {
 		return (t != other || t.matrix) && !t.ancestors[other] && !other.ancestors[t] &&
@@ -150,8 +152,8 @@ func (p *filePipeline) parallelWrite(t *fileTask, name string, such func(fileWri
 	})
 }
 
-// mayFailInRegistry reports whether the pipeline has a cause for a failure that a shared volume does not have: a lasting
-// registry fault, parallel changes to a file, or a lost pod whose changes a later task could see.
+// mayFailInRegistry reports whether the pipeline may fail with its workspace in a registry, even if it succeeds on a shared volume. The
+// allowed causes are a permanent registry fault, parallel changes to one file, and the loss of a pod whose files a later task could read.
 func (p *filePipeline) mayFailInRegistry() bool {
 	return slices.ContainsFunc(p.leaves, func(t *fileTask) bool {
 		collides := func(w fileWrite) bool { return p.parallelWrite(t, w.name, func(fileWrite) bool { return true }) }

@@ -28,13 +28,14 @@ import (
 	"millrace/test/util/race"
 )
 
-// The controller runs each random pipeline twice, with the same timeouts, lost pods and ignored failures: on a shared
-// volume, and through a registry that has faults of its own. The steps and transfers work on real files.
+// This test runs each random pipeline twice: with its workspace on a shared volume, and with its workspace in an OCI registry. Both runs get the
+// same timeouts, lost pods and ignored failures, and the registry also injects faults. Steps read and write real files. The test checks that:
 //
-//   - A task that runs on both sees the same files, and a run that fails on the volume does not succeed in the registry.
-//   - A run fails only in the registry if it has a cause for that, and its message then names the workspace.
+//   - A task that executes in both runs sees the same files.
+//   - If the volume run fails, the registry run fails too.
+//   - If only the registry run fails, mayFailInRegistry allows the failure, and the run's message names the workspace.
 //
-// PIPELINES and FROM select the seeds.
+// The environment variable PIPELINES sets the number of pipelines, and FROM sets the first seed.
 func TestRegistryRunEndsAsOnASharedVolume(t *testing.T) {
 	onlyIf(t)
 	silenceKlog(t)
@@ -67,14 +68,15 @@ func compareOutcomes(t *testing.T, p *filePipeline, seed schedule.Seed) (kind st
 		t.Fatalf("a run has not completed: %+v, %+v\n%s", volume, registry, p)
 	}
 	onVolume, inRegistry := volume.Status == corev1.ConditionTrue, registry.Status == corev1.ConditionTrue
-	// Nothing shows whether equal changes to a new file were appends, so a warning is all that a run can give.
+	// If parallel tasks append the same line to a new file, the merged file has that line only once. The merge
+	// cannot tell such appends from identical writes, so the test accepts different files if the run has a warning.
 	if files.appendedToNewFile && warnsOfEqualChanges(server) {
 		return "equal appends to a new file, with a warning"
 	}
 	for _, task := range p.leaves {
 		got, ran := files.seen["registry"][task.name]
 		want, ranOnVolume := files.seen["volume"][task.name]
-		// After a failure, timing decides which tasks run before finally.
+		// In a failed run, timing decides which tasks execute. So the files that a finally task sees are compared only if the registry run succeeded.
 		if ran && ranOnVolume && got != want && (!task.final || inRegistry) || inRegistry && onVolume && ran != ranOnVolume {
 			t.Errorf("task %s ran: %t, and saw\n%sbut on a shared volume it ran: %t, and saw\n%s", task.name, ran, got, ranOnVolume, want)
 		}
@@ -103,7 +105,7 @@ func outcomeIn(server *apiserver.Server, namespace string) crds.Condition {
 	return apiserver.As[crds.PipelineRun](run).Succeeded()
 }
 
-// runOnBoth runs the pipeline in the namespaces "volume" and "registry" of a simulated cluster.
+// runOnBoth runs the pipeline twice in a simulated cluster: in the namespace "volume" on a shared volume, and in "registry" with a registry workspace.
 func runOnBoth(t *testing.T, files *realFiles, seed schedule.Seed) *apiserver.Server {
 	t.Helper()
 	var kubelets *kubelet.Kubelet

@@ -116,9 +116,9 @@ func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 // watchedNamespace is the value of --watch-namespace in these simulations.
 const watchedNamespace = "blue"
 
-// namespacedGrants returns the permissions of manifests/overlays/namespaced: the controller's ClusterRole as a Role, and the install Role. A test in
-// hack/tools/manifests checks that the overlay has exactly these. Unlike in the overlay, the simulated controller runs outside the watched namespace,
-// so it also needs to create Events for its own ConfigMaps.
+// namespacedGrants returns the RBAC permissions of manifests/overlays/namespaced. They are the rules of the ClusterRole millrace-controller,
+// limited to the watched namespace, and the Role millrace-install. A test in hack/tools/manifests checks that the overlay grants exactly these.
+// The result also allows Events on the controller's own ConfigMaps, because the simulated controller runs outside the watched namespace.
 func namespacedGrants(t *testing.T) []simulation.Grant {
 	t.Helper()
 	raw, err := os.ReadFile("manifests/base/rbac.yaml")

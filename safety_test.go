@@ -84,7 +84,7 @@ func serverWithWorkloads() apiserver.Config {
 	}}
 }
 
-// onFirstReconcile returns an interceptor that passes only the first request of the first reconcile to intercept.
+// onFirstReconcile returns an interceptor that calls intercept once, for the first API request that a reconcile sends. Other requests reach the server.
 func onFirstReconcile(intercept interceptor) interceptor {
 	var seen atomic.Bool
 	return func(request *http.Request, next http.RoundTripper) (*http.Response, error) {
@@ -95,7 +95,7 @@ func onFirstReconcile(intercept interceptor) interceptor {
 	}
 }
 
-// failWhile returns an interceptor that fails the requests with the given word while failing is true.
+// failWhile returns an interceptor that fails requests while failing is true. It affects only requests whose method or URL contains word.
 func failWhile(failing *atomic.Bool, word string) interceptor {
 	return func(request *http.Request, next http.RoundTripper) (*http.Response, error) {
 		if failing.Load() && matches(request, word) {
@@ -105,7 +105,7 @@ func failWhile(failing *atomic.Bool, word string) interceptor {
 	}
 }
 
-// A stalledRequest keeps a reconcile in flight, by never answering its request.
+// A stalledRequest intercepts an API request and never completes the response, so the reconcile that sent the request stays in flight.
 type stalledRequest struct {
 	sendHeaders bool         // stall the response's body instead of its headers
 	waited      atomic.Int64 // how long the request lasted until it was cancelled
@@ -131,7 +131,7 @@ func (s *stalledRequest) wantCancelled(t *testing.T, earliest, latest time.Durat
 	}
 }
 
-// everyPool gives, for each worker pool, a flag and a kind of run that make the pool reconcile.
+// everyPool has a test case for each worker pool: the flag to start the controller with, and the kind of run that the pool then reconciles.
 var everyPool = map[string]struct{ flag, resource string }{
 	"taskrun":         {"--shards=0", crds.ResourceTaskRuns},
 	"pipelinerun":     {"--shards=0", crds.ResourcePipelineRuns},
@@ -139,7 +139,7 @@ var everyPool = map[string]struct{ flag, resource string }{
 	"adoption":        {"--mode=controller-only", crds.ResourceTaskRuns},
 }
 
-// Another replica may take over once the Lease has expired, so a reconcile may not use the drain timeout of 25 seconds.
+// A leader that loses its Lease must cancel its reconciles without waiting for the 25-second drain timeout, because another replica may take over.
 func TestLosingTheLeaseCancelsReconcilesInFlight(t *testing.T) {
 	for name, pool := range everyPool {
 		t.Run(name, func(t *testing.T) {
@@ -189,7 +189,8 @@ func (r *replica) isWatching(resource string) bool {
 	return slices.ContainsFunc(r.sent("/"+resource+"?", "watch=true"), func(watch *http.Request) bool { return watch.Context().Err() == nil })
 }
 
-// leaseHolders returns the holders of the leader and shard Leases. It skips millrace-shards, which is no lock and only records its last writer.
+// leaseHolders returns the holders of the leader Lease and the shard Leases. It skips the Lease
+// millrace-shards, which is not used as a lock: its holder is merely the replica that last wrote it.
 func (i *installation) leaseHolders() (holders []string) {
 	for _, lease := range i.server.Objects("leases") {
 		holder := apiserver.As[coordinationv1.Lease](lease).Spec.HolderIdentity
@@ -274,8 +275,8 @@ func TestStandbyReplicaDoesNothingUntilItTakesOver(t *testing.T) {
 	})
 }
 
-// Informer.Handlers also run on a standby replica, so they may only keep records: they must not enqueue
-// a key, count a metric or send anything. Raise a number here only for a new handler of that kind.
+// Informer.Handlers run on standby replicas too, so they may only update in-memory state. They must not enqueue a key, update a
+// metric or send anything. The test counts these handlers. Raise an expected count only for a new handler that follows this rule.
 func TestOnlyRecordKeepingHandlersRunOnAStandbyReplica(t *testing.T) {
 	recordKeepers := map[string]int{"pipelineruns": 2, "taskruns": 2, "customruns": 1, "pods": 1}
 	for _, c := range newTestApp(t, nil, "--mode=controller-only").Informers() {
@@ -288,7 +289,7 @@ func TestOnlyRecordKeepingHandlersRunOnAStandbyReplica(t *testing.T) {
 	}
 }
 
-// A pool that is stopped before its caches have synced returns an error that names the missing cache.
+// The test leaves one cache unsynced at a time, and then stops the worker pools. Each pool that was still waiting for that cache returns an error.
 func TestWorkersWaitForEveryCacheThatTheyRead(t *testing.T) {
 	waitingPool := regexp.MustCompile(`pool (\w+): wait for the first list`)
 	for cache, want := range map[string]string{
@@ -343,7 +344,7 @@ func TestReplicaIsNotReadyUntilItsRequiredCachesHaveSynced(t *testing.T) {
 			installWith(t, apiserver.Config{}, setup, func(i *installation) {
 				time.Sleep(time.Minute)
 				i.wants("/readyz", want)
-				if resource == "secrets" { // the certificate's worker waits for its caches too
+				if resource == "secrets" { // the webhook's certificate Secret must not be created before the Secret cache has synced
 					i.wantNoRequest("POST", "/secrets")
 				}
 				failing.Store(false)
@@ -387,7 +388,8 @@ func (s slowUpdates) Event(e apiserver.Event) (v apiserver.EventVerdict) {
 	return v
 }
 
-// The reconciler and its pool must share one gate. Otherwise a reconcile could act on a cached run that lacks the last status.
+// A reconcile.Gate delays a run's next reconcile until the cache shows the run's last status write.
+// That works only if the reconciler and its worker pool use the same Gate.
 func TestReconcileWaitsUntilTheCacheShowsItsLastWrite(t *testing.T) {
 	for resource, childResource := range map[string]string{crds.ResourceTaskRuns: "pods", crds.ResourcePipelineRuns: crds.ResourceTaskRuns} {
 		t.Run(resource, func(t *testing.T) {
@@ -459,7 +461,7 @@ func TestLivenessProbeFailsWhileAWorkerOrIndexerIsStuck(t *testing.T) {
 	}
 }
 
-// The simulated server ignores the shard selector, so each replica receives every object and must drop the other's.
+// The simulated server ignores the shard selector, so both replicas receive every object. Each must ignore the namespaces of the other replica.
 func TestEachNamespaceIsReconciledByOneShard(t *testing.T) {
 	const namespaces = 16
 	setup := func(i *installation) { i.flags = []string{"--leader-elect=true", "--shards=2"} }
@@ -490,7 +492,7 @@ func TestEachNamespaceIsReconciledByOneShard(t *testing.T) {
 	})
 }
 
-// The run is in the namespace ci, and has neither the label that selects Millrace nor a spec.managedBy.
+// Each flag excludes the test's run in a different way: the run is outside the watched namespace, lacks Millrace's engine label, or lacks spec.managedBy.
 func TestRunsOfOtherControllersAreLeftAlone(t *testing.T) {
 	for _, flag := range []string{"--watch-namespace=blue", "--mode=trial", "--managed-by=example.com/millrace"} {
 		for resource, spec := range runSpecs {
@@ -614,7 +616,7 @@ func sshSecret(t *testing.T, address string) *secretServer {
 	}}
 }
 
-// download has a built-in resolver fetch a reference, and returns its error.
+// download fetches a remote Task with a built-in resolver, and returns the resolver's error. reference is a taskRef in YAML.
 func download(t *testing.T, a *app, reference string) error {
 	t.Helper()
 	query := resolution.Query{Run: &metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "1"}, Kind: crds.KindTask, Timeout: time.Minute}
@@ -630,7 +632,7 @@ func download(t *testing.T, a *app, reference string) error {
 	return errors.Join(err, outcome.Err)
 }
 
-// The only host in this test is its own server on loopback, which the default policy forbids.
+// The resolvers connect only to a server that this test starts on a loopback address. By default, resolvers may not connect to loopback addresses.
 func TestResolversConnectOnlyToAllowedHosts(t *testing.T) {
 	t.Setenv("HOME", t.TempDir()) // the git resolver reads ~/.ssh
 	for name, reference := range map[string]string{

@@ -176,15 +176,15 @@ func simulateAll(t *testing.T, plans []simulation.Plan) []summary {
 	return results
 }
 
-// batchSize returns how many of the remaining plans the next worker runs. Early batches are large, to amortize process
-// startup and the fault-free baseline. Later ones shrink, so that all workers finish at about the same time.
+// batchSize returns how many of the remaining plans the next worker process runs. Early batches are large, because each process must
+// start up and run fault-free simulations for comparison. Later batches shrink, so that all workers finish at about the same time.
 func batchSize(left int) int {
 	const least, most = 4, 100
 	each := (left + runtime.NumCPU() - 1) / runtime.NumCPU()
 	return min(max(left/(2*runtime.NumCPU()), least), most, each)
 }
 
-// report fails the test for each plan with violations. It also minimizes and explains the first three.
+// report fails the test for each plan that violated an invariant. For the first three such plans, it also logs a minimized plan with an explanation.
 func report(t *testing.T, results []summary) {
 	t.Helper()
 	full := 0
@@ -219,7 +219,7 @@ func parallelReproducer(ctx context.Context, t *testing.T, invariant string) sim
 			var wait sync.WaitGroup
 			for i, p := range some {
 				wait.Go(func() {
-					// An error means that the time limit for shrinking has expired.
+					// The error is ignored, because it means that the time limit for minimizing the failing plan has expired.
 					if of, err := runWorker(ctx, filepath.Join(dir, fmt.Sprint(i)), []simulation.Plan{p}); err == nil {
 						results[i] = of[0]
 					}

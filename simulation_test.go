@@ -54,8 +54,8 @@ const (
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// Default test sizes: seeds with random faults (fewSeeds), seeds checked for determinism (fewReplayed), repetitions of each checked seed
-// (fewReplays), and single-fault simulations per workload and fault kind (fewPlans).
+// These are the default test sizes. fewSeeds is the number of seeds that run with random faults. The determinism test runs fewReplayed
+// seeds, and repeats each fewReplays times. fewPlans is the number of single-fault simulations per workload and kind of fault.
 var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
 
 func TestMain(m *testing.M) {
@@ -115,7 +115,7 @@ func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.
 func simulateWith(t *testing.T, p simulation.Plan, program simulation.Program, grants []simulation.Grant) (r *simulation.Result) {
 	t.Helper()
 	silenceKlog(t)
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker process, so that a printed plan repeats its failure
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // use one thread, as worker processes do, so that a failure from a worker reproduces here
 	rand.Seed(int64(p.Seed))                        //nolint:staticcheck // client-go draws its jitter from the global source
 	synctest.Test(t, func(*testing.T) {
 		r = simulation.Simulate(p, simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
@@ -155,8 +155,8 @@ func silenceKlog(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// simulateAndCompare runs a plan. For a single-fault plan, it also compares each run's outcome with a fault-free simulation of the same workload.
-// The map argument caches the fault-free results.
+// simulateAndCompare runs a simulation plan. If the plan injects a single fault, each run's outcome is
+// also compared with a fault-free simulation of the same workload. clean caches the fault-free results.
 func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
 	r := simulate(t, p)
@@ -246,10 +246,10 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 	checkCoverage(t, workload, total(simulateAll(t, plans)))
 }
 
-// The numbers of consecutive seeds after which each feature of a workload, and each kind of quota, has taken effect.
+// These are the numbers of seeds needed to exercise every feature of the prestart workload, every feature of the controls workload, and every kind of quota.
 const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
-// checkCoverage fails the test if a feature of the workload never took effect, because its invariants then pass trivially.
+// checkCoverage fails the test if the simulations never exercised some feature of the workload. The invariants for that feature would pass trivially.
 func checkCoverage(t *testing.T, workload string, s summary) {
 	t.Helper()
 	want := func(of string, seeds int, effects ...string) {
@@ -295,17 +295,18 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
-		// A create's response is lost, every list fails, and the child is deleted unseen. Invariant I3 must allow a second create.
+		// The controller never learns that it created a child: the response is lost, lists fail, and the child is deleted.
+		// The check against duplicate creates (invariant I3) must allow the controller to create the child again.
 		`seed=1788644916 workload="features" chaos=1`,
-		// An exempt child has lost its labels and is missing from the cache. Cleanup must keep its PipelineRun.
+		// A child run that is exempt from cleanup loses its labels, and so is missing from the cache. Cleanup must still keep the parent PipelineRun.
 		`seed=400777374 workload="features" chaos=1`,
-		// A superseded run's cached version is stale. Events on the newest run must not repeat its cancellation at once.
+		// A newer run supersedes an older one, but the cancellation is rejected because the cache is stale. The controller must wait before it retries.
 		`seed=400777233 workload="features" chaos=1`,
-		// The pod watch is silent while a timed-out attempt pushes its files. The controller must not report them as lost.
+		// No pod events arrive while a timed-out TaskRun pushes its workspace files to the registry. The controller must not report the files as lost.
 		`seed=1161067988 workload="prestart" chaos=1 registry=true`,
-		// A stalled network delays a Lease renewal. Invariant I9b must count the deadline from when the leader sent it.
+		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must count the renew deadline from when the renewal was sent.
 		`seed=982187276 workload="storm" chaos=1`,
-		// Another client edits a new run whose Task is missing. Invariant I11b must not count the lookup after each edit as a retry.
+		// Another client keeps editing a run whose Task is missing, and each edit causes a Task lookup. The retry rate check (invariant I11b) must allow that.
 		`seed=1781754523 workload="storm" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
@@ -333,13 +334,13 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// If a run's pod loses its owner reference, the run must not start a retry while that pod is still running.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
-		// The retry check (invariant I28) must accept that such a run is not retried.
+		// A run fails without a retry because its pod lost its owner reference. The retry policy check (invariant I28) must accept that.
 		`seed=78055402 workload="controls" chaos=1`,
 		// Watch events for a pod's start and deletion arrive during a reconcile. The controller must not recreate the pod.
 		`seed=6352222 workload="storm" chaos=1`,
 		// A started pod is deleted, and its run is deleted during the next reconcile. The controller must not recreate the pod.
 		`seed=900095 workload="storm" chaos=1`,
-		// A started pod is deleted while a slow streaming list that contains it is arriving. The controller must not recreate the pod.
+		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.
 		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,

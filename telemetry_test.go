@@ -145,7 +145,7 @@ func checkSpans(t *testing.T, all spans) {
 	}
 	causes := 0
 	for _, s := range all {
-		linked, results := map[string]bool{}, map[string]int{} // linked span IDs, and event counts by cause
+		linked, results := map[string]bool{}, map[string]int{} // the IDs of the spans that s links to; how many events of each cause triggered s
 		if p := all.parent(s); !slices.Contains(below[stage(s)], p) {
 			t.Errorf("span %s %s has the unexpected parent %s", s.GetName(), tracetest.Attribute(s, "millrace.key"), p)
 		}

@@ -94,7 +94,7 @@ func notify(c *manager.Informer, change indexer.Change) {
 	}
 }
 
-// runOf returns a run with the given Succeeded status and an optional owning PipelineRun. Each UID equals the name.
+// runOf returns a run whose Succeeded condition has the given status. If parent is set, that PipelineRun owns the run. Names also serve as UIDs.
 func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, parent string) *wire.Object {
 	t.Helper()
 	owners := ""
@@ -185,7 +185,7 @@ func TestRunWithFinishedPodIsDequeuedBeforeNewRuns(t *testing.T) {
 	}
 }
 
-// The PipelineRun's completion and the child's creation arrive on watches in either order. Both orders must enqueue the PipelineRun.
+// The watch events for a PipelineRun's completion and for its child's creation can arrive in either order. Both orders must enqueue the PipelineRun.
 func TestCompletedPipelineRunIsEnqueuedIfAChildIsStillRunning(t *testing.T) {
 	for _, kind := range []struct {
 		name     string
@@ -243,7 +243,7 @@ func (c *countingServer) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("unexpected API request")
 }
 
-// runHarness starts the workers. The first callback supplies the informers' initial objects, and the second runs after they are processed.
+// runHarness starts the controller's workers. fill supplies the informers' initial objects, and test runs after those objects are processed.
 func runHarness(t *testing.T, fill, test func(w *harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

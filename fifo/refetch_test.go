@@ -25,7 +25,8 @@ func TestRefetchingOneObjectDoesNotAdvanceQueueResourceVersion(t *testing.T) {
 	r.expect("b Deleted u2 unseen →20")
 }
 
-// The result of refetching one object merges with its queued deltas, as a watch event would. After Close, the result is dropped.
+// When the reflector fetches a single object again, the FIFO merges the result with that object's
+// queued deltas, as it would a watch event. A closed FIFO drops the result.
 func TestRefetchedObjectIsMergedWithQueuedDeltasOfSameKey(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("~a/u1@2 +b/u3@3")

@@ -26,8 +26,8 @@ func (x *Indexer) decompressAndCount(c storedObject) *wire.Object {
 	return decompress(c)
 }
 
-// objectForWriter returns the cached object for a key, or nil. It decompresses without holding the
-// lock. The result stays current, because only the calling goroutine changes objects.
+// objectForWriter returns the cached object for a key, or nil. It decompresses the object without holding the
+// lock. The object cannot change meanwhile, because the caller is the only goroutine that updates objects.
 func (x *Indexer) objectForWriter(key types.NamespacedName) *wire.Object {
 	ref, ok := x.lookup(key)
 	if !ok {
@@ -36,8 +36,8 @@ func (x *Indexer) objectForWriter(key types.NamespacedName) *wire.Object {
 	return x.decompressAndCount(ref.stored)
 }
 
-// readKey returns the object for a key, or nil, and records the read. wasIdle is true if the object
-// is compressed, or came from the initial list and had not been read yet.
+// readKey returns the object for a key, or nil, and updates the object's access time. wasIdle is true
+// if the object is stored compressed, or if this is its first read since the initial list.
 func (x *Indexer) readKey(key types.NamespacedName) (o *wire.Object, wasIdle bool) {
 	ref, ok := x.lookup(key)
 	if !ok {

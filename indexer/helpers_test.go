@@ -124,7 +124,7 @@ func remove(x *indexer.Indexer, objects ...*wire.Object) {
 	}
 }
 
-// wantKeys checks the names that an index has under a value, in order and separated by spaces.
+// wantKeys checks which objects an index returns for value. want lists their names in order, separated by spaces.
 func wantKeys[V comparable](t *testing.T, index *indexer.Index[V], value V, want string) {
 	t.Helper()
 	if got := names(index.Keys(value)); got != want {

@@ -87,11 +87,11 @@ func (i *Index[V]) reportFailure(o *wire.Object, err error) {
 	}
 }
 
-// indexFailureLog holds failures until Run can log them without holding the cache's lock.
+// indexFailureLog buffers the panics of index functions, so that Run can log them later, outside the cache's lock.
 type indexFailureLog struct {
 	unlogged       []IndexFailure // guarded by Indexer.mu
 	total          atomic.Int64
-	totalAtLastLog int64 // if total still equals this, Run has nothing to log and skips the lock
+	totalAtLastLog int64 // the value of total when failures were last logged; lets Run check for new failures without locking
 }
 
 // logIndexFailures logs the failures that are waiting to be logged. Only Run calls it.

@@ -27,8 +27,8 @@ type Indexer struct {
 	indexes []untypedIndex // maps from a computed value to objects (index.go)
 	version cacheVersion   // the resourceVersion that the cache has reached (version.go)
 
-	// The algorithm in this file does not depend on the remaining fields.
-	recent   recentReads     // saves decoding an object twice (recent.go)
+	// The fields below support optimizations and diagnostics. The core cache logic in this file does not depend on them.
+	recent   recentReads     // caches the decoded form of recently read objects (recent.go)
 	failures indexFailureLog // reports index functions that panic (index_failure.go)
 	scope    scopeCheck      // reports lookups that can never succeed (scope.go)
 	counts   counters        // feeds Stats (stats.go)

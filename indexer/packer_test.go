@@ -148,8 +148,7 @@ func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testi
 	})
 }
 
-// startPipeline runs a FIFO, the indexer and a Packer. The returned item function delivers objects of the initial
-// list.
+// startPipeline runs a FIFO, the indexer and a Packer. The returned function, item, adds objects to the FIFO as items of the initial list.
 func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
 	t.Helper()
 	packer, q := startPacker(t, x, cfg), fifo.New(x, fifo.Config{})

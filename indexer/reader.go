@@ -9,11 +9,10 @@ import (
 	"millrace/wire"
 )
 
-// Reader is a typed lister: it decodes cached objects into T, a struct or a pointer to one.
+// Reader is a typed lister: it decodes cached objects into T, which is a struct or a pointer to a struct.
 //
-// The caller owns each result and may modify it, but must not write it back with a full update,
-// because the transform may have stripped fields. To check only a label, an
-// owner or existence, use Indexer.Object.
+// The caller owns each result and may modify it. Do not send a result to the API server in an Update, because the
+// informer's transform may have stripped fields. To check only an object's labels, owners or existence, use Indexer.Object.
 type Reader[T any] struct {
 	indexer  *Indexer
 	reusable bool
@@ -25,8 +24,8 @@ func Read[T any](x *Indexer) Reader[T] { return Reader[T]{x, wire.Reusable[T]()}
 // Get returns one object and whether it exists. The error is a *wire.DecodeError if the object
 // cannot be decoded into T.
 //
-// If T is [wire.Reusable], Get keeps the decoded values of recently read objects, and returns
-// copies. After an update, it decodes only the fields that changed. See [Indexer.KeepDecoded].
+// If T is [wire.Reusable], Get caches the decoded values of recently read objects, and returns copies. When
+// such an object is updated, the next Get decodes only the fields that changed. See [Indexer.KeepDecoded].
 func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	o, wasIdle := r.indexer.readKey(key)
 	if o == nil {
@@ -34,7 +33,7 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	}
 	r.indexer.counts.reads.Add(1)
 	kept, keep := r.indexer.recent.get(reflect.TypeFor[T](), key)
-	if wasIdle || !keep || !r.reusable { // an idle object is usually read only once, so its value is not kept
+	if wasIdle || !keep || !r.reusable { // an idle object is rarely read twice, so do not cache its decoded value
 		t, err = decode[T](r.indexer, o)
 		return t, true, err
 	}

@@ -12,13 +12,13 @@ import (
 
 const defaultDecodedBytes = 1 << 20
 
-// recentReads is an LRU cache of decoded objects, by Go type and key. Writes to the Indexer do not
-// update it, so a value may belong to an older version of its object. Reader.Get checks for that.
+// recentReads is an LRU cache of decoded objects, by Go type and key. It is not updated when an object
+// changes, so a decoded value may be stale. Reader.Get detects stale values.
 type recentReads struct {
 	mu              sync.Mutex
 	byType          map[reflect.Type]map[types.NamespacedName]*list.Element
-	order           list.List // of *recentRead, newest first
-	bytes, maxBytes int       // as estimated by decodedSize
+	order           list.List // holds *recentRead values, most recently used first
+	bytes, maxBytes int       // the current size and the size limit of the decoded values, as estimated by decodedSize
 	scans           scanDetector
 }
 
@@ -26,16 +26,16 @@ func newRecentReads() recentReads {
 	return recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes}
 }
 
-// scanDetector detects a scan, in which a reader goes through many objects and reads each only once. During
-// a scan, recentReads keeps few decoded values, because each would cost a copy and never be reused.
+// scanDetector detects a scan, in which a caller reads many objects once each. During a scan, recentReads
+// caches few decoded values, because caching a value costs a copy and the value would not be read again.
 type scanDetector struct {
-	score  int // rises when an evicted value was never reused, and falls when it was
+	score  int // goes up by 1 when an unused value is evicted, and down by 1 when a reused value is evicted
 	misses int
 }
 
 const (
-	scanScore       = 8  // reads count as a scan while the score is at least this
-	keepEveryInScan = 16 // during a scan, every 16th value is still kept, to detect the end of the scan
+	scanScore       = 8  // scanDetector reports a scan while its score is at least this high
+	keepEveryInScan = 16 // during a scan, every 16th decoded value is still cached, to detect the end of the scan
 )
 
 func (d *scanDetector) recordEviction(wasReused bool) {
@@ -46,7 +46,7 @@ func (d *scanDetector) recordEviction(wasReused bool) {
 	}
 }
 
-// recordMiss counts a read that found no kept value, and reports whether its value is worth keeping.
+// recordMiss counts a cache miss, and reports whether the value that the caller is about to decode is worth caching.
 func (d *scanDetector) recordMiss() (keep bool) {
 	d.misses++
 	return d.score < scanScore || d.misses%keepEveryInScan == 0
@@ -56,11 +56,11 @@ type recentRead struct {
 	goType  reflect.Type
 	key     types.NamespacedName
 	size    int
-	reused  bool // the object was read again while its value was kept
-	decoded any  // a *wire.Decoded of goType
+	reused  bool // true if this entry has had a cache hit
+	decoded any  // a *wire.Decoded[T], where T is goType
 }
 
-// decodedSize estimates the memory that o takes when decoded. The factors were measured with the benchmark.
+// decodedSize estimates how many bytes o takes when decoded. The multipliers come from benchmark measurements.
 func decodedSize(o *wire.Object) int {
 	if o.Format() == wire.Protobuf {
 		return 4 * o.Size()
@@ -68,8 +68,8 @@ func decodedSize(o *wire.Object) int {
 	return 2 * o.Size()
 }
 
-// KeepDecoded limits the estimated memory of the decoded values that [Reader.Get] keeps. The default
-// is 1 MiB, and 0 keeps none. For the least CPU, allow four times the Size of the objects in active use.
+// KeepDecoded sets the memory limit for the decoded objects that [Reader.Get] caches. The default is 1 MiB, and 0 disables that
+// cache. Sizes are estimates. To minimize CPU use, set the limit to four times the total Size of the objects that are read often.
 func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.mu.Lock()
 	defer x.recent.mu.Unlock()
@@ -77,7 +77,7 @@ func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.evictLocked()
 }
 
-// get returns the kept value, or nil. keep reports whether the caller should store a newly decoded value by calling put.
+// get returns the cached decoded value for a type and key, or nil. keep is true if the caller should pass any value that it decodes to put.
 func (r *recentReads) get(t reflect.Type, key types.NamespacedName) (decoded any, keep bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -145,7 +145,7 @@ func readAt(e *list.Element) *recentRead {
 	return read
 }
 
-// forgetDecodedUnless frees all decoded values, except those of uncompressed objects for which live returns true.
+// forgetDecodedUnless drops cached decoded values. It keeps a value only if the object is stored uncompressed and live returns true for the object.
 func (x *Indexer) forgetDecodedUnless(live func(*wire.Object) bool) {
 	for _, key := range x.recent.keys() {
 		if ref, _ := x.lookup(key); ref.stored.uncompressed == nil || !live(ref.stored.uncompressed) {

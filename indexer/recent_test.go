@@ -28,12 +28,12 @@ func wantRead(t *testing.T, x *indexer.Indexer, name, phase, want string) {
 	p.Spec.Containers[0].Args[3] = "changed by the caller"
 }
 
-// Guarantee 15: kept decoded values affect only speed.
+// Guarantee 15: caching decoded objects affects only speed, never the result of a read.
 func TestGetDecodesOnlyWhatChanged(t *testing.T) {
 	x := indexerWith(t, pod(t, "a", "1", "Pending"))
 	wantRead(t, x, "a", "Pending", "full")
 	wantRead(t, x, "a", "Pending", "nothing")
-	put(x, pod(t, "a", "1", "Running")) // after an etcd restore, a resourceVersion can recur
+	put(x, pod(t, "a", "1", "Running")) // same resourceVersion but different content, as can happen after an etcd restore
 	wantRead(t, x, "a", "Running", "partial")
 
 	put(x, scan(t, `{"metadata":{"namespace":"n","name":"a","uid":"uid-of-a"},"status":{"phase":1}}`))
@@ -64,7 +64,7 @@ func TestIdleAndFinishedObjectsKeepOnlyBytes(t *testing.T) {
 	x := indexerWith(t, pod(t, "live", "1", "Running"))
 	listed(x, pod(t, "done", "2", "Succeeded"))
 	wantRead(t, x, "live", "Running", "full")
-	for _, want := range []string{"full", "full", "nothing"} { // the first read after the initial list keeps nothing
+	for _, want := range []string{"full", "full", "nothing"} { // an object's first read after the initial list is not cached
 		wantRead(t, x, "done", "Succeeded", want)
 	}
 	if err := indexer.NewPacker(x, indexer.PackConfig{Live: func(o *wire.Object) bool { return o.Key().Name == "live" }}).Sweep(t.Context()); err != nil {
@@ -95,7 +95,7 @@ func TestConcurrentGetsNeverMixOrRevertVersions(t *testing.T) {
 	readers.Wait()
 }
 
-// Plain LRU eviction would keep and copy every value, and reuse none.
+// The test reads more objects in a loop than the cache of decoded values can hold. A plain LRU cache would evict every value before its next read.
 func TestRepeatedScanOfMoreThanFitsStillReusesValues(t *testing.T) {
 	pods := makePods(t, 100)
 	x := indexerWith(t, pods...)

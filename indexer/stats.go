@@ -65,10 +65,10 @@ func (x *Indexer) Stats() Stats {
 // counters holds the cumulative counts that are updated without the cache's lock.
 type counters struct{ reads, decodes, partialDecodes, compressions, decompressions atomic.Int64 }
 
-// storeSizes is updated on every write, so that Stats need not visit the objects.
+// storeSizes holds running totals of the cached objects' sizes. Every write updates the totals, so Stats does not have to iterate over the objects.
 type storeSizes struct {
 	uncompressed, compressed TierStats
-	dictionaryUsers          map[*wire.Dictionary]int // how many objects each dictionary has compressed
+	dictionaryUsers          map[*wire.Dictionary]int // the number of cached objects that are compressed with each dictionary
 	strippedBytes            int64                    // total bytes that the transform stripped from objects
 }
 

@@ -121,7 +121,7 @@ func TestWaitingForTheCacheFailsIfANonNumericResourceVersionArrives(t *testing.T
 	}
 }
 
-// After an etcd restore, the server may take days to reach the awaited version again, so waiters fail immediately.
+// An etcd restore makes the resourceVersion go backward. Callers that wait for a later version must fail at once, because reaching it could take days.
 func TestWaitersFailWhenResourceVersionGoesBackward(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")

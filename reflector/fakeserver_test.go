@@ -161,7 +161,7 @@ func (s *scenario) openRequests() int {
 	return s.active
 }
 
-// after advances the clock by d, compares the log with want, and clears the log.
+// after advances the clock by d, compares the scenario's log of requests and sink calls with want, and then clears that log.
 func (s *scenario) after(d time.Duration, want string) {
 	s.t.Helper()
 	time.Sleep(d)
@@ -257,7 +257,7 @@ func (s *scenario) dial(ctx context.Context, network, address string) (net.Conn,
 	return conn, err
 }
 
-// pass advances the clock by d and discards the log.
+// pass advances the clock by d, and clears the scenario's log of requests and sink calls without checking it.
 func (s *scenario) pass(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()

@@ -60,7 +60,7 @@ func TestConfiguredKindIsCheckedByDiscoveryWhenCRDHasCustomListKind(t *testing.T
 	}
 }
 
-// Kubernetes 1.34 returns this error message when etcd does not support watch progress notifications.
+// Kubernetes 1.34 rejects a streaming list with the first error message below if etcd does not support watch progress notifications.
 func TestUnsupportedStreamingListFallsBackToPagingWithoutBackoff(t *testing.T) {
 	const unsupported = "a watch stream was requested by the client but the required storage feature RequestWatchProgress is disabled"
 	for message, end := range map[string]string{

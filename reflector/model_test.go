@@ -160,7 +160,7 @@ func (v *mapSink) Delete(o *wire.Object) error {
 	return nil
 }
 
-// A faultyServer is a model API server whose pods keep changing, and which injects random faults until it is healthy.
+// A faultyServer is a simulated API server whose pods keep changing. It injects random faults until the test sets healthy.
 type faultyServer struct {
 	*testserver.Server
 
@@ -189,10 +189,10 @@ func (m *faultyServer) intN(n int) int {
 	return m.random.IntN(n)
 }
 
-// chance returns true with probability 1/n, unless the server is healthy.
+// chance returns true with probability 1/n. It always returns false once the server is healthy.
 func (m *faultyServer) chance(n int) bool { return !m.healthy.Load() && m.intN(n) == 0 }
 
-// live randomly changes objects, compacts the history and restores from backup for the duration d.
+// live simulates cluster activity for the duration d. At random, it changes pods, compacts the watch history and restores the server from a backup.
 func (m *faultyServer) live(d time.Duration) {
 	backup, version := m.Backup(), m.Version()
 	for end := time.Now().Add(d); time.Now().Before(end); {
@@ -202,7 +202,7 @@ func (m *faultyServer) live(d time.Duration) {
 		for range m.intN(5) {
 			m.change()
 		}
-		// A restore goes back far enough that the reflector can notice the lower resourceVersion before new writes raise it again.
+		// Restore only if the resourceVersion would drop by more than 400. After a smaller drop, new writes could hide the drop from the reflector.
 		if m.chance(100) && m.Version() > version+400 {
 			m.restored.Store(true)
 			m.Restore(backup, 0)
@@ -228,7 +228,7 @@ func (m *faultyServer) busiestMinute() int {
 }
 
 var (
-	// faultyResponses take the place of the model's response.
+	// faultyResponses are the failures that the server may send instead of a correct response.
 	faultyResponses = []act{
 		reset, headers, hang, open,
 		fail(410, expiredStatus),
@@ -242,7 +242,7 @@ var (
 		event("ERROR", expiredStatus),
 		event("ERROR", status(500, "InternalError", "", "")),
 	}
-	// faultyEndings follow the last event of a watch that the model has closed.
+	// faultyEndings are the ways in which the server may end a watch response after the last valid event.
 	faultyEndings = []act{
 		headers, reset, open,
 		event("ERROR", expiredStatus),
@@ -253,7 +253,7 @@ var (
 	}
 )
 
-// answer serves a request, and injects the faults that need raw responses.
+// answer serves a request. At random, it injects an HTTP-level fault, such as an error status, a reset connection or a truncated body.
 func (m *faultyServer) answer(w http.ResponseWriter, r *http.Request) {
 	m.mu.Lock()
 	m.requests[time.Now().Unix()/60]++
@@ -266,7 +266,7 @@ func (m *faultyServer) answer(w http.ResponseWriter, r *http.Request) {
 		if !m.healthy.Load() {
 			faultyEndings[m.intN(len(faultyEndings))](w, r)
 		}
-	case query.Has("fieldSelector") && m.chance(4): // the server ignores resourceVersionMatch
+	case query.Has("fieldSelector") && m.chance(4): // simulate a server that ignores resourceVersionMatch
 		query.Set("resourceVersion", fmt.Sprint(m.Version()-uint64(m.intN(10))))
 		r.URL.RawQuery = query.Encode()
 		m.Model.ServeHTTP(w, r)
@@ -289,7 +289,7 @@ func (m *faultyServer) Request(apiserver.Request) apiserver.Verdict {
 func (m *faultyServer) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	isBookmark := e.Type == "BOOKMARK"
 	switch {
-	case isBookmark && e.Object.Version() > m.Version(): // a real server sends nothing on a watch from a future resourceVersion
+	case isBookmark && e.Object.Version() > m.Version(): // after a restore, the watch is ahead of the server; a real server then sends nothing
 		verdict.End = apiserver.StopSending
 	case isBookmark && e.Initial && m.chance(4):
 		verdict.End = []apiserver.WatchEnd{apiserver.Close, apiserver.StopSending}[m.intN(2)]

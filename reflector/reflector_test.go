@@ -22,17 +22,17 @@ func quiet(minutes int, resourceVersion string) act {
 	}
 }
 
-// synced returns an empty streaming list, followed by the given actions.
+// synced returns a scripted response that completes an empty streaming list, and then performs the given actions.
 func synced(resourceVersion string, then ...act) response {
 	return append(response{endOfInitial(resourceVersion)}, then...)
 }
 
-// healthyMinute returns an empty streaming list, a bookmark one minute later, and then the given actions.
+// healthyMinute returns a scripted response that sends an empty streaming list, sends a bookmark a minute later, and then performs the given actions.
 func healthyMinute(then ...act) response {
 	return append(synced("9", quiet(1, "15")), then...)
 }
 
-// firstMinute is the log of a reflector whose first response is a healthyMinute.
+// firstMinute is the expected test log for a reflector that receives the response from healthyMinute.
 const firstMinute = `
 	0s WATCHLIST
 	0s begin
@@ -176,8 +176,8 @@ func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	})
 }
 
-// A slow transfer must not end a streaming list. A paged list would lack an object that was deleted in the meantime, so the
-// sink would never see that object's last state.
+// A streaming list must not time out because its events arrive slowly. The reflector would fall back to a paginated list,
+// which omits objects that were deleted in the meantime. The sink would then never see the last state of those objects.
 func TestWatchListDeadlineExcludesTheTransferOfAnEvent(t *testing.T) {
 	var slow response
 	for _, name := range []string{"x", "y"} { // each event takes 135 s
@@ -453,7 +453,7 @@ func TestExpiredContinueTokenRelistsUnpaged(t *testing.T) {
 	})
 }
 
-// A slow paginated list can outlast compaction, so the watch that follows it fails with 410.
+// If a paginated list is slow, etcd may compact the list's resourceVersion before the watch starts. The watch then fails with 410.
 func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 	gone := response{fail(410, expiredStatus)}
 	runScenario(t, Config{PagedListOnly: true}, []response{

@@ -10,8 +10,7 @@ import (
 	"millrace/wire"
 )
 
-// This table is the complete form of the state diagram in doc.go: the next state for each way that a request can
-// end.
+// The test's table lists the reflector's next state for each way that a request can end. The state diagram in doc.go is a summary of this table.
 func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 	noon := time.Unix(0, 0)
 	for _, c := range []struct {

@@ -70,7 +70,7 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 
 // readInitialEvents reads up to the bookmark that ends the list, and returns its resourceVersion.
 func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream) (string, error) {
-	cancel := s.cancel // do not capture s: the runtime may retain a stopped timer, which would keep the whole cache alive
+	cancel := s.cancel // the timer must not capture s: the runtime may retain a stopped timer, and s would keep the whole cache in memory
 	deadline := startCountdown(watchListDeadline, func() { cancel(errWatchListDeadline) })
 	defer deadline.pause()
 	if err := l.reflector.initEventReader(s); err != nil {

@@ -177,7 +177,7 @@ func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	}
 }
 
-// When a shard is added or removed, the other shards may hand over at most about half of the total load.
+// When a shard is added or removed, at most about half of the total load may move away from the other shards.
 func TestAddingOrRemovingShardMovesAtMostHalfTheLoad(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {

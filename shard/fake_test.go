@@ -29,7 +29,8 @@ type fakeLeases struct {
 
 var errRefused = errors.New("it is refused")
 
-// request runs do under the mutex. It unlocks before hanging, because a goroutine blocked on a mutex stops synctest's clock.
+// request calls the function do while holding the mutex. If s.hang is set, request instead blocks until ctx
+// is done. It releases the mutex first, because a goroutine that waits for a mutex stops synctest's clock.
 func (s *fakeLeases) request(ctx context.Context, do func() error) error {
 	s.mu.Lock()
 	if s.hang {

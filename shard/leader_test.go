@@ -45,7 +45,7 @@ func TestShardWaitsWhileUnshardedLeaderHoldsItsLease(t *testing.T) {
 	})
 }
 
-// A leader Lease with this replica's own identity is left over from before a restart, so it does not block work.
+// If the leader Lease names this replica as its holder, the Lease is left over from before a restart. It must not keep the shard from starting.
 func TestShardIgnoresLeaderLeaseThatIsReleasedOrHeldByItself(t *testing.T) {
 	for _, holder := range []string{"", "a"} {
 		s, _, m := twoShardsWithLeaderLease(t)

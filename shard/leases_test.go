@@ -14,7 +14,7 @@ import (
 
 func newFakeLeases() *fakeLeases { return &fakeLeases{leases: map[string]*coordinationv1.Lease{}} }
 
-// A slow List returns stale Leases that may have been renewed since, so its latency must not count towards their expiry.
+// A Lease may be renewed while a slow List response is in transit. So the time that the List takes must not count towards the Lease's expiry.
 func TestLatencyOfListRequestDoesNotCountTowardsLeaseExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeLeases()

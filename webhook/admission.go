@@ -122,7 +122,8 @@ func (req admissionRequest) canSkipChecks() bool {
 	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
 }
 
-// isNamedAfterSpec reports whether the object has the name that validation.UnmutatedName gives its spec.
+// isNamedAfterSpec reports whether the object's name contains the digest of its spec, as computed by
+// validation.UnmutatedName. The controller names dry-run objects this way to detect whether admission changed the spec.
 func (req admissionRequest) isNamedAfterSpec() bool {
 	var object partialObject
 	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil &&

@@ -68,7 +68,7 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 
 // convertObject converts one object. A conversion error names the object.
 func convertObject(raw []byte, toVersion string) ([]byte, error) {
-	const managedFields = "managedFields" // large, and the same in both versions, so it is set aside without decoding
+	const managedFields = "managedFields" // this field is large and needs no conversion, so it is copied without being decoded
 	object, err := fastjson.Object(raw, "metadata", managedFields)
 	if err != nil {
 		return nil, fmt.Errorf("invalid JSON object: %w", err)

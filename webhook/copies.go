@@ -7,12 +7,12 @@ import (
 	"millrace/crds/defaulting"
 )
 
-// controllerCancelMessage matches the statusMessage that a concurrency group or a parent
-// PipelineRun gives a run that it cancels.
+// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. The controller
+// does so when a newer run in the same concurrency group supersedes the run, or on behalf of the parent PipelineRun.
 var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as )`)
 
-// dropCopiedState handles a new run that is a copy of another run: it removes what the controller wrote on the original. The
-// Dashboard and tkn clear spec.status in a copy, but keep the message that explains that status.
+// dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
+// For example, when the Dashboard or tkn copies a cancelled run, it clears spec.status but keeps the cancellation message.
 func dropCopiedState(object any) {
 	switch run := object.(type) {
 	case *crds.TaskRun:
@@ -27,7 +27,7 @@ func dropCopiedState(object any) {
 		if run.Spec.Status == "" || run.IsPending() {
 			delete(run.Annotations, crds.AnnotationStatusMessage)
 		}
-		if len(run.OwnerReferences) == 0 { // its nested runs would inherit the annotation
+		if len(run.OwnerReferences) == 0 { // only a nested run should have this annotation; a top-level run would pass it to its children
 			delete(run.Annotations, crds.AnnotationLegacyParams)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 	"millrace/crds"
 )
 
-// setEngine adds crds.LabelEngine to a new run if millrace is true. Otherwise it removes that label, which a copy of a Millrace run carries.
+// setEngine adds the label crds.LabelEngine to a new run if millrace is true. Otherwise it removes the
+// label, which the run may have because it was copied from one of Millrace's runs.
 func setEngine(req admissionRequest, millrace bool) admissionResult {
 	var run metav1.PartialObjectMetadata
 	if req.isUpdate || json.Unmarshal(req.object, &run) != nil {
@@ -33,8 +34,8 @@ func setEngine(req admissionRequest, millrace bool) admissionResult {
 	}
 }
 
-// guardDependent rejects a PVC, ResolutionRequest or event that Tekton creates for one of Millrace's runs. These do not
-// inherit the run's labels, so an admission policy cannot recognize them.
+// guardDependent rejects a PVC, ResolutionRequest or Event that Tekton creates for one of Millrace's
+// runs. An admission policy cannot do this, because these objects do not inherit the run's labels.
 func guardDependent(req admissionRequest, getRun func(kind string, key types.NamespacedName) (metav1.Object, error)) admissionResult {
 	var object struct {
 		metav1.ObjectMeta `json:"metadata"`

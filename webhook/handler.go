@@ -52,7 +52,8 @@ type Config struct {
 	//
 	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
 	SidecarPolicyInstalled func() bool
-	// GetRun reads a run's metadata from the API server. If it is nil, the webhook does not reject the objects that Tekton creates for Millrace's runs.
+	// GetRun reads a run's metadata from the API server. The webhook uses GetRun to reject objects that
+	// Tekton creates for Millrace's runs. If GetRun is nil, those objects are admitted.
 	GetRun func(kind string, key types.NamespacedName) (metav1.Object, error)
 	// Trace holds optional hooks.
 	Trace Trace
@@ -131,7 +132,7 @@ func (e *reviewHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	code, body := e.respond(w, r)
 	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Length", strconv.Itoa(len(body))) // a chunked response takes more writes
+	w.Header().Set("Content-Length", strconv.Itoa(len(body))) // avoids chunked encoding, which needs more writes to the connection
 	if code == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", http.MethodPost)
 	}

@@ -12,8 +12,8 @@ import (
 	"millrace/crds/validation"
 )
 
-// defaultWorkspaceRepository annotates a new run with the cluster's default repository, so that a later change of the setting cannot
-// move the files of a run that has started.
+// defaultWorkspaceRepository records the cluster's default OCI repository for workspace files in an
+// annotation on a new run. The run then keeps using that repository even if the default changes.
 func defaultWorkspaceRepository(repository string, object any) {
 	var meta *metav1.ObjectMeta
 	var bindings []crds.WorkspaceBinding
@@ -26,14 +26,14 @@ func defaultWorkspaceRepository(repository string, object any) {
 	if !slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil }) {
 		return
 	}
-	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a copied run carries the original's default, which may be outdated
+	delete(meta.Annotations, crds.AnnotationDefaultRepository) // a run that was copied from an older run may have an outdated value
 	if repository != "" {
 		metav1.SetMetaDataAnnotation(meta, crds.AnnotationDefaultRepository, crds.ExpandRepository(repository, meta.Namespace))
 	}
 }
 
-// repositoryWarnings returns the warnings about a new object's workspace repository. A child run gets none, because they were
-// already reported for its parent.
+// repositoryWarnings returns admission warnings about the OCI repository that stores a new object's workspace
+// files. It returns none for a child run, because the parent PipelineRun already got the same warnings.
 func repositoryWarnings(object any, o validation.Options) []string {
 	meta, ok := object.(metav1.Object)
 	if !ok || o.RepositoryWarning == nil {
@@ -49,8 +49,8 @@ func repositoryWarnings(object any, o validation.Options) []string {
 	return nil
 }
 
-// withDefaultRepository adds the patch of defaultWorkspaceRepository to result, for a run whose other defaults come from Tekton's
-// webhook. It reads only fields that v1 and v1beta1 share.
+// withDefaultRepository adds a patch to result that annotates a new run with the default workspace repository. It
+// is used when Tekton's webhook sets the run's other defaults. It reads only fields that v1 and v1beta1 share.
 func withDefaultRepository(result admissionResult, req admissionRequest, o validation.Options) admissionResult {
 	var written struct {
 		metav1.ObjectMeta `json:"metadata"`

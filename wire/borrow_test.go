@@ -169,8 +169,7 @@ func bytesPerRun(t *testing.T, f func()) int {
 	return int(after.TotalAlloc-before.TotalAlloc) / runs
 }
 
-// An event's object is valid only until the next call to Next. Its key, its resourceVersion and a copy made with
-// Own stay valid.
+// A watch event's object is valid only until the next call to Next. The object's key and resourceVersion stay valid, and so does a copy made with Object.Own.
 func TestReadingNextEventOverwritesUncopiedObject(t *testing.T) {
 	r := events(event("ADDED", "a", "1") + event("ADDED", "b", "2"))
 	borrowed := next(t, r)

@@ -74,7 +74,7 @@ func TestStrippingProtobufFieldsEqualsClearingThemAfterDecoding(t *testing.T) {
 	}
 }
 
-// The test also checks that the key, labels and owners stay readable after metadata is stripped.
+// Besides unsupported paths, this test checks that an object's key, labels and owners stay readable after its metadata is stripped.
 func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {

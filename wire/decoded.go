@@ -15,15 +15,15 @@ import (
 // and safe for concurrent use.
 type Decoded[T any] struct {
 	object *Object
-	value  T // never handed out, because later versions share its unchanged fields
+	value  T // callers get only copies, because the Decoded of a later version shares memory with this value
 	// updatable is false if a DecodeJSON method produced value. Such a method may derive one field from others, so a partial update is unsafe.
 	updatable bool
 }
 
 type jsonDecoder interface{ DecodeJSON(raw []byte) error }
 
-// unknownFieldDecoder marks a type whose DecodeJSON differs from ordinary decoding only if the JSON has unknown
-// fields. The method takes a *T so that a struct that embeds T does not satisfy the interface for its own type.
+// unknownFieldDecoder marks a type whose DecodeJSON method behaves like ordinary decoding unless the JSON has
+// unknown fields. The marker method takes a *T so that a struct cannot inherit the marker by embedding T.
 type unknownFieldDecoder[T any] interface{ DecodesKnownFieldsNormally(self *T) }
 
 // Reusable reports whether T can be used with [NewDecoded]. Ordinary API structs can. Types with
@@ -48,21 +48,21 @@ func NewDecoded[T any](o *Object) (*Decoded[T], error) {
 	return d, nil
 }
 
-// Object returns the version that was decoded.
+// Object returns the encoded object that d was decoded from.
 func (d *Decoded[T]) Object() *Object { return d.object }
 
-// Copy returns what [Decode] would return. The caller owns the result.
+// Copy returns a deep copy of the decoded value, equal to what [Decode] would return. The caller may modify the copy.
 func (d *Decoded[T]) Copy() T { return *deepcopy.New(&d.value) }
 
-// Update returns the Decoded for another version of the object, and decodes only the fields that
-// differ. If it returns false, for example because o is invalid, use [NewDecoded].
+// Update returns a new Decoded for o, which is another version of d's object. It decodes only the fields
+// that differ. If Update returns false, for example because o is invalid, call [NewDecoded] instead.
 func (d *Decoded[T]) Update(o *Object) (*Decoded[T], bool) {
 	if !d.updatable || o.format != d.object.format {
 		return nil, false
 	}
 	next := &Decoded[T]{object: o.Own(), value: d.value, updatable: true}
 	v := reflect.ValueOf(&next.value).Elem()
-	if v.Kind() == reflect.Pointer { // copy the struct, which d still uses
+	if v.Kind() == reflect.Pointer { // T is a pointer, so copy the struct that it points to; d's struct must not change
 		shared := v.Elem()
 		v.Set(reflect.New(shared.Type()))
 		v = v.Elem()

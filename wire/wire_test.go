@@ -189,7 +189,7 @@ func TestReadBufferShrinksAfterSmallFrames(t *testing.T) {
 	}
 }
 
-// A watch of one large object, such as a CRD, gets only a bookmark per minute.
+// After sending one large object, such as a CRD, a watch may send only one bookmark per minute. The large read buffer must be freed at the first bookmark.
 func TestReadBufferShrinksWhenStreamPausesAfterBookmark(t *testing.T) {
 	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 1<<20) + `"}}` + "\n"
 	bookmark := `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7"}}}` + "\n"

@@ -39,7 +39,7 @@ func (q *Queue[K]) finishReconcileLocked(e *keyEntry[K]) {
 	e.activeReconcile = nil
 }
 
-// reconcilePool keeps finished activeReconciles for reuse.
+// reconcilePool is a free list of activeReconcile structs, so that Get does not have to allocate one for each key.
 type reconcilePool []*activeReconcile
 
 func (p *reconcilePool) get() *activeReconcile {

@@ -52,8 +52,8 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 	return causes
 }
 
-// recordCauseLocked stores why a key was added. The cause of a delayed add is stored separately, because it
-// counts only if the delay expires. A delayed add that did not change the key's schedule records no cause.
+// recordCauseLocked records why a key was enqueued. For a delayed add, the cause is stored separately, because Get
+// reports it only if the delay expires. If a delayed add did not change when the key is due, its cause is dropped.
 func (q *Queue[K]) recordCauseLocked(e *keyEntry[K], request schedule, c *Cause, rescheduled bool, now int64) {
 	if request.state == Ready {
 		q.causePool.addToList(&e.causes, c, now)

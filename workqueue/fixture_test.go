@@ -58,7 +58,7 @@ func (r *fixture) get(want string) []workqueue.Cause {
 	return causes
 }
 
-// getBecause takes the next key, and checks its causes.
+// getBecause gets the next key from the queue, and checks both the key and the reasons why it was enqueued.
 func (r *fixture) getBecause(key, want string) {
 	r.t.Helper()
 	if got := lines(r.get(key)); got != want {
@@ -66,21 +66,21 @@ func (r *fixture) getBecause(key, want string) {
 	}
 }
 
-// create adds keys as the creation of their objects would.
+// create enqueues each key with the cause "create", as if its object had just been created.
 func (r *fixture) create(keys ...string) {
 	for _, key := range keys {
 		r.Add(key, because("create"))
 	}
 }
 
-// start adds a key and takes it, so that its reconcile is in flight.
+// start enqueues a key and calls Get but not Done, so that the key is being processed.
 func (r *fixture) start(key string) {
 	r.t.Helper()
 	r.create(key)
 	r.get(key)
 }
 
-// run takes the keys, which must come in this order, and completes each successfully.
+// run checks that Get returns the keys in the given order, and marks each key as successfully processed.
 func (r *fixture) run(keys ...string) {
 	r.t.Helper()
 	for _, key := range keys {

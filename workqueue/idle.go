@@ -9,8 +9,8 @@ const (
 	maxFreeListSize = 512
 )
 
-// idleCache keeps the entries of keys that have nothing to do, oldest first. An entry with failures is kept so
-// that the key's backoff continues to grow. An entry without failures is kept only to save an allocation in Add.
+// idleCache keeps the entries of keys that are neither queued nor being processed, oldest first. Keeping an entry with
+// failures lets the key's backoff continue to grow. Keeping an entry without failures only saves an allocation in Add.
 type idleCache[K comparable] struct{ withoutFailures, withFailures entryList[K] }
 
 func (c *idleCache[K]) listFor(e *keyEntry[K]) *entryList[K] {

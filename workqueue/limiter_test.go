@@ -13,7 +13,7 @@ import (
 const forever = time.Duration(math.MaxInt64)
 
 // Guarantee 6: backoffs are bounded and never overflow.
-// The bases and limits range from 0 and 1 ns up to the largest Duration.
+// The test tries base delays and maximum delays from 0 up to the largest time.Duration.
 func TestExponentialBackoffNeverExceedsItsLimit(t *testing.T) {
 	durations := []time.Duration{0, 1, 2, 3, 5 * time.Millisecond, time.Second, 1000 * time.Second, 1<<62 - 1, 1 << 62, 1<<63 - 1}
 	for _, base := range durations {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// earlyRetries holds the state of Release.
+// earlyRetries holds the state of Queue.Release, which shortens backoffs after the API server recovers from an outage.
 type earlyRetries[K comparable] struct {
 	candidates entryList[K] // delayed keys whose backoff Release may shorten, oldest first
 	nextAt     int64        // earliest time at which Release may make another key ready

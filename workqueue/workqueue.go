@@ -21,14 +21,14 @@ type Queue[K comparable] struct {
 	// Each entry is in exactly one of these four places.
 	ready      readyQueue[K] // keys that Get can return (ready.go)
 	processing entryList[K]  // keys between Get and Done, including dirty keys
-	delayed    delayQueue[K] // keys that are waiting or backing off (delayqueue.go)
-	idle       idleCache[K]  // keys with nothing to do (idle.go)
+	delayed    delayQueue[K] // keys that wait for an AddAfter delay or a retry backoff (delayqueue.go)
+	idle       idleCache[K]  // known keys that are neither queued nor being processed (idle.go)
 
 	keyReadyCond cancellableCond // wakes a blocked Get
 	shuttingDown bool
 	drained      chan struct{} // closed after ShutDown once no key is ready or processing
 
-	// The algorithm in this file does not depend on the remaining fields.
+	// The fields below support optimizations and diagnostics. The core queue logic in this file does not depend on them.
 	earlyRetries    earlyRetries[K] // shortens backoffs after an outage (release.go)
 	causePool       causePool       // stores why each key is enqueued (causelist.go)
 	spareReconciles reconcilePool   // saves an allocation in Get (active.go)

@@ -50,7 +50,7 @@ func TestKeyAddedWhileBeingProcessedIsRequeuedOnceAfterDone(t *testing.T) {
 }
 
 // Guarantee 4: a key that is enqueued several times runs at the earliest requested time.
-// client-go would process the key twice.
+// Here a key gets an AddAfter and then an Add, and is processed once. client-go's workqueue would process it twice.
 func TestAddCancelsPendingAddAfter(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
@@ -271,8 +271,8 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 	})
 }
 
-// Guarantee 15: Get reports why a key is reconciled. Here every reconcile calls AddAfter with 59 minutes. If a watch event
-// enqueues the key sooner, Get must report only the event.
+// Guarantee 15: Get reports why a key is reconciled. Here every reconcile requeues the key with a
+// delay of 59 minutes. If a watch event enqueues the key sooner, Get must report only the event.
 func TestDelayedRequeueIsReportedAsAReconcileReasonOnlyOnceItIsDue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {

@@ -54,7 +54,7 @@ type Keeper struct {
 	secrets       Secrets
 	bundleHolders Holders
 
-	servingCert         atomic.Pointer[tls.Certificate] // certsInUse.servingCert, for the TLS server
+	servingCert         atomic.Pointer[tls.Certificate] // a copy of certsInUse.servingCert that the TLS server can read concurrently
 	caBundlesSyncedOnce atomic.Bool                     // every caBundle has been up to date at least once since startup
 
 	now func() time.Time // time.Now, replaced in clock skew tests

@@ -26,7 +26,7 @@ func TestFirstReplicaCreatesTheCertificateSecretAndSetsCABundles(t *testing.T) {
 		t.Error("Certificate succeeded before the first reconcile")
 	}
 	must(t, r.step()) // creates the Secret
-	must(t, r.step()) // publishes the CA, but the replica's cache still has the old caBundles
+	must(t, r.step()) // writes the CA to the caBundles; the replica's cache does not show that yet
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "published") {
 		t.Errorf("Ready with stale caBundles = %v, want an unpublished caBundle error", err)
 	}
@@ -176,7 +176,7 @@ func simulate90Days(t *testing.T, seed uint64) {
 	}
 }
 
-// nextTick returns the time of the next scheduled reconcile, or a random earlier time.
+// nextTick returns the time to advance the clock to: the next scheduled reconcile of any replica, or a random earlier time.
 func nextTick(random *rand.Rand, now time.Time, replicas []*replica) time.Time {
 	next := now.Add(time.Minute + randomDuration(random, 4*time.Hour))
 	for _, r := range replicas {

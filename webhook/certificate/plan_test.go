@@ -10,7 +10,7 @@ const day = 24 * time.Hour
 
 // ages describes a Secret by the age of each certificate in it.
 type ages struct {
-	cas       []time.Duration // the Secret holds the private key of the last CA
+	cas       []time.Duration // the age of each CA; the Secret holds the private key of only the last one
 	serving   time.Duration
 	issuer    int           // index of the CA that signed the serving certificate
 	published time.Duration // time since the replica saw the CAs in every caBundle; 0 if unpublished

@@ -2,11 +2,11 @@ package jsonscan
 
 import "bytes"
 
-// Members calls visit with each member of a validated JSON value. It returns false if the value is
-// not an object, if a name has escapes or non-ASCII bytes, or if visit returns false.
+// Members calls visit with the value of each member of a JSON object. data must be valid JSON. Members returns
+// false if data is not an object, if a member's name has escapes or non-ASCII bytes, or if visit returns false.
 //
-// Members first calls expected with the member's name. It must return nil, or the valid JSON value that the member
-// is likely to have. Comparing the input with an expected object or array is much faster than searching for its end.
+// Before each visit, Members calls expected with the member's name. expected returns a guess at the member's value as valid JSON, or
+// nil. A correct guess lets Members skip a nested object or array with one byte comparison, which is much faster than parsing it.
 func Members(data []byte, expected func(name []byte) []byte, visit func(value []byte) bool) bool {
 	c := cursor{data: data}
 	if c.peek() != '{' {

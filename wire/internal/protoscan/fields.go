@@ -1,7 +1,7 @@
 package protoscan
 
-// SplitFields sets fields[n] to the encoded bytes of field number n, including its tags. It returns false if the
-// message is malformed, a number does not fit in fields, or the numbers are not in ascending order.
+// SplitFields splits a protobuf message by field number: fields[n] receives the encoded bytes of field n, including its tags. It returns
+// false if the message is malformed, if a field number is len(fields) or more, or if the field numbers are not in ascending order.
 func SplitFields(message []byte, fields [][]byte) bool {
 	w := newMessageReader(message)
 	for last := int32(0); ; {
@@ -17,7 +17,7 @@ func SplitFields(message []byte, fields [][]byte) bool {
 	}
 }
 
-// NestedMessage returns the content of a field from SplitFields, if the field holds exactly one message.
+// NestedMessage strips the tag and length from a field that SplitFields returned. ok is false unless the field holds exactly one message.
 func NestedMessage(field []byte) (message []byte, ok bool) {
 	w := newMessageReader(field)
 	_, k, _ := w.nextField()

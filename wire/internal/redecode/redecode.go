@@ -1,8 +1,8 @@
-// Package redecode updates a decoded struct to a new version of its encoding. It compares the two
-// encodings field by field, and decodes only the fields that differ.
+// Package redecode brings a decoded struct up to date with a newer version of the same object. It
+// compares the old and new JSON or protobuf field by field, and decodes only the fields that differ.
 //
-// A changed field gets a new value, and the memory that its old value points to is never modified. So a
-// shallow copy of the old struct can be updated while the old struct is in use.
+// The package replaces a changed field, and never writes through the field's old pointer, slice or
+// map. So it is safe to update a shallow copy of a struct while the original is in use.
 package redecode
 
 import (
@@ -14,8 +14,8 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// JSON updates v from one valid JSON document, before, to another, after. v must hold the decoded value of before. JSON reports
-// whether it succeeded; if not, v is undefined. If strict is set, an unknown field in a changed part is a failure.
+// JSON updates v, which holds the decoded form of the document before, to match the document after. Both documents must be valid JSON.
+// If the function returns false, v's content is undefined. With strict, it also returns false if a changed part has an unknown field.
 func JSON(v reflect.Value, before, after []byte, strict bool) bool {
 	s := schemasOf(v.Type()).json
 	return s != nil && s.updateJSON(v, before, after, strict)
@@ -27,7 +27,7 @@ func Protobuf(v reflect.Value, before, after []byte) bool {
 	return s != nil && s.updateProtobuf(v, before, after)
 }
 
-// encodedFields holds the bytes of each field of a schema, or nil for an absent field.
+// encodedFields holds the encoded bytes of each field of a struct, indexed by field number. An absent field is nil.
 type encodedFields [maxFields][]byte
 
 func (s *schema) updateJSON(v reflect.Value, before, after []byte, strict bool) bool {
@@ -50,7 +50,7 @@ func (s *schema) updateJSON(v reflect.Value, before, after []byte, strict bool) 
 	return true
 }
 
-// splitJSON fails on a duplicate field, because a decoder merges its values.
+// splitJSON stores the bytes of each field of object in into. It returns false for a duplicate field, because a full decode would merge the duplicates.
 func (s *schema) splitJSON(object []byte, into, expected *encodedFields, strict bool) bool {
 	var n int
 	var known bool
@@ -77,14 +77,14 @@ func (s *schema) updateProtobuf(v reflect.Value, before, after []byte) bool {
 		if bytes.Equal(old[n], updated[n]) {
 			continue
 		}
-		if f.index != nil { // otherwise the field is unknown, and Unmarshal only validates it
+		if f.index != nil { // a nil index means that the struct has no such field; Unmarshal below then only validates the bytes
 			value := v.FieldByIndex(f.index)
 			if f.nested != nil && f.nested.updateNestedMessage(value, old[n], updated[n]) {
 				continue
 			}
 			value.SetZero()
 		}
-		if message.Unmarshal(updated[n]) != nil { // generated code leaves the other fields alone
+		if message.Unmarshal(updated[n]) != nil { // the generated Unmarshal sets only this field, and does not reset the others
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/base/fastjson"
 )
 
-// maxFields limits the field numbers in a schema. A struct that needs more is decoded as a whole.
+// maxFields is the upper bound on field numbers. A struct with higher field numbers is always decoded in full, not field by field.
 const maxFields = 64
 
 // A schema maps the fields of an encoding to those of a struct. JSON fields are numbered in the order of their declaration.
@@ -24,7 +24,7 @@ type schema struct {
 
 type field struct {
 	index  []int   // for reflect.Value.FieldByIndex
-	nested *schema // nil if the field is decoded as a whole
+	nested *schema // the schema of a struct-typed field; nil if any change requires decoding the whole field
 }
 
 type schemas struct{ json, protobuf *schema }
@@ -67,7 +67,8 @@ func (s *schema) addJSONFields(t reflect.Type, parent []int) bool {
 	return true
 }
 
-// protobufSchema accepts only the types whose Unmarshal method is known to be generated from their tags.
+// protobufSchema builds a schema from t's protobuf struct tags. It returns nil unless t is ObjectMeta or a struct
+// from k8s.io/api, because only those types are known to have an Unmarshal method that matches their tags.
 func protobufSchema(t reflect.Type) *schema {
 	if t.Kind() != reflect.Struct || !strings.HasPrefix(t.PkgPath(), "k8s.io/api/") && t != reflect.TypeFor[metav1.ObjectMeta]() {
 		return nil
