@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// writeArchive converts a layout with one platform to the format of `docker save`, which Docker, containerd and Podman
-// all load. It prints the image's name, whose tag is the start of its digest.
+// writeArchive converts a single-platform OCI layout to the format of `docker save`, which Docker, containerd and Podman
+// all load. It prints the image's name. The tag in that name is a prefix of the image's digest.
 func writeArchive(args []string, out io.Writer) error {
 	f := flag.NewFlagSet("image archive", flag.ContinueOnError)
 	if err := parseFlags(f, args, 3); err != nil {

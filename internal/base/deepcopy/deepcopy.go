@@ -1,4 +1,4 @@
-// Package deepcopy copies decoded API objects, which need no generated code. It analyzes each type once,
+// Package deepcopy makes deep copies of decoded API objects, without generated code. It analyzes each type once,
 // and then visits only the fields that can refer to mutable memory.
 package deepcopy
 
@@ -49,8 +49,8 @@ func Supports(t reflect.Type) bool { return copierFor(t) != nil }
 type copier struct {
 	kind    reflect.Kind
 	flat    bool    // an assignment is a deep copy
-	element *copier // of a pointer, slice or map
-	fields  []field // the fields that are not flat, including those of nested structs
+	element *copier // copies the elements of a pointer, slice or map
+	fields  []field // the fields that an assignment does not copy deeply, including those of nested structs
 	special func(dst reflect.Value)
 }
 
@@ -68,7 +68,7 @@ func (c *copier) detach(dst, src reflect.Value) {
 	case c.special != nil:
 		c.special(dst)
 	case c.kind == reflect.Struct:
-		// Most fields are nil. The first word of a pointer, map or slice shows that much faster than reflection does.
+		// Most fields are nil. Checking the first word of a pointer, map or slice for nil is much faster than using reflection.
 		base := unsafe.Pointer(dst.UnsafeAddr()) //nolint:gosec // only read, at offsets from reflect
 		for i := range c.fields {
 			if f := &c.fields[i]; !f.nilable || *(*unsafe.Pointer)(unsafe.Add(base, f.offset)) != nil {
@@ -124,7 +124,7 @@ func copierFor(t reflect.Type) *copier {
 	return c
 }
 
-// specialCopiers handles the types that reflection cannot copy, and the most common maps, which it copies slowly.
+// specialCopiers returns copiers for the types that reflection cannot copy, and for the most common map types, where reflection is slow.
 func specialCopiers() map[reflect.Type]*copier {
 	all := map[reflect.Type]*copier{reflect.TypeFor[time.Time](): {flat: true}}
 	addSpecial(all, resource.Quantity.DeepCopy)

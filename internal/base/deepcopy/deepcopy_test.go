@@ -33,7 +33,7 @@ func TestCopyIsEqualAndSharesNoMutableMemory(t *testing.T) {
 			t.Fatalf("seed %d: the copy differs", seed)
 		}
 		wantDisjoint(t, "", reflect.ValueOf(copied), reflect.ValueOf(original))
-		pod := deepcopy.Of(original.Pod) // uses the generated method
+		pod := deepcopy.Of(original.Pod) // for a Pod, Of calls the generated DeepCopyInto
 		if !reflect.DeepEqual(pod, original.Pod) {
 			t.Fatalf("seed %d: the pod's copy differs", seed)
 		}
@@ -41,7 +41,7 @@ func TestCopyIsEqualAndSharesNoMutableMemory(t *testing.T) {
 	}
 }
 
-// outdated has a method that was generated before its field was added.
+// outdated has a stale DeepCopyInto method, which does not copy the elements of Items.
 type outdated struct{ Items []string }
 
 func (o *outdated) DeepCopyInto(out *outdated) { *out = *o }

@@ -1,8 +1,8 @@
-// Package fastjson decodes JSON with the results of Kubernetes' decoder, in less time.
+// Package fastjson decodes JSON faster than Kubernetes' decoder does, with the same results.
 //
-// It first tries a faster and stricter decoder, for the types on which both are known to agree.
-// Whatever that decoder rejects, such as a duplicate field or invalid UTF-8, goes to Kubernetes'
-// decoder, which therefore produces every error.
+// It first tries a faster and stricter decoder, but only for types on which the two decoders are known to agree.
+// If the fast decoder rejects the input, for example for a duplicate field or invalid UTF-8, Kubernetes'
+// decoder runs instead. Every error therefore comes from Kubernetes' decoder.
 package fastjson
 
 import (
@@ -28,11 +28,11 @@ func Unmarshal(raw []byte, into any) error {
 	return kjson.UnmarshalCaseSensitivePreserveInts(raw, into)
 }
 
-// Try runs only the fast decoder, and reports whether it succeeded. If strict is set, an unknown
-// field is a failure. The fields that raw sets must be zero in *into, and are undefined after a failure.
+// Try runs only the fast decoder, and reports whether it succeeded. If strict is set, an unknown field is a failure.
+// Each field of *into that appears in raw must be zero before the call. After a failure, those fields are undefined.
 func Try(raw []byte, into any, strict bool) bool {
 	t := traitsOf(reflect.TypeOf(into))
-	if t.hasUntypedObject { // the option slows down every value
+	if t.hasUntypedObject { // pass untypedObjects only when needed, because that option slows down all decoding
 		return t.supported && jsonv2.Unmarshal(raw, into, jsonv2.RejectUnknownMembers(strict), untypedObjects) == nil
 	}
 	return t.supported && jsonv2.Unmarshal(raw, into, jsonv2.RejectUnknownMembers(strict)) == nil
@@ -43,8 +43,8 @@ var untypedObjects = jsonv2.WithUnmarshalers(jsonv2.UnmarshalFunc(func(raw []byt
 	return kjson.UnmarshalCaseSensitivePreserveInts(raw, into)
 }))
 
-// Supports reports whether the fast decoder is used for t. The decoded value of such a type is a
-// tree that depends only on the input.
+// Supports reports whether the fast decoder is used for t. Decoding such a type is deterministic,
+// and the result has no pointer cycles.
 func Supports(t reflect.Type) bool { return traitsOf(t).supported }
 
 type traits struct{ supported, hasUntypedObject bool }
@@ -63,7 +63,7 @@ func traitsOf(t reflect.Type) traits {
 	return found
 }
 
-// DecodesItself reports whether t has a method that replaces the decoding of its fields.
+// DecodesItself reports whether t has a custom unmarshal method, such as UnmarshalJSON or UnmarshalText.
 func DecodesItself(t reflect.Type) bool {
 	p := reflect.PointerTo(t)
 	return p.Implements(reflect.TypeFor[json.Unmarshaler]()) || p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) ||
@@ -75,7 +75,7 @@ func decodersAgree(t reflect.Type, seen map[reflect.Type]bool) bool {
 		return true
 	}
 	seen[t] = true
-	if DecodesItself(t) { // other methods might have side effects or build cycles
+	if DecodesItself(t) { // trust only known unmarshal methods; others might have side effects or build cycles
 		return strings.HasPrefix(t.PkgPath(), "k8s.io/apimachinery/") || t.PkgPath() == "millrace/crds" || t == reflect.TypeFor[json.RawMessage]()
 	}
 	switch t.Kind() {
@@ -101,8 +101,8 @@ func decodersAgree(t reflect.Type, seen map[reflect.Type]bool) bool {
 
 var ordinaryTag = regexp.MustCompile(`^([a-zA-Z][\w-]*)?(,omitempty|,omitzero)*$`)
 
-// hasOrdinaryTag rejects the options that the decoders treat differently. Kubernetes' decoder
-// ignores "inline", so that option is harmless only where a field is inlined anyway.
+// hasOrdinaryTag reports whether both decoders treat f's JSON tag the same way. Kubernetes' decoder
+// ignores the option "inline", so that option is allowed only on an embedded struct, which is inlined anyway.
 func hasOrdinaryTag(f reflect.StructField) bool {
 	tag := f.Tag.Get("json")
 	if f.Anonymous && (tag == "" || tag[0] == ',') {

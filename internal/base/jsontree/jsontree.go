@@ -67,8 +67,8 @@ func encodeThroughJSON(v reflect.Value) (tree any, _ error) {
 	return tree, err
 }
 
-// MayContain returns false only if substr occurs in no string or map key of value. It builds no
-// tree. substr must be valid UTF-8, without quotes, slashes, backslashes, control characters or U+FFFD.
+// MayContain reports whether substr might occur in a string or map key of value. It can give false positives, but no false negatives.
+// It builds no JSON tree. substr must be valid UTF-8, without quotes, slashes, backslashes, control characters or U+FFFD.
 func MayContain(value any, substr string) bool { return mayContain(reflect.ValueOf(value), substr) }
 
 func mayContain(v reflect.Value, substr string) (found bool) {
@@ -91,7 +91,7 @@ func mayContain(v reflect.Value, substr string) (found bool) {
 		}
 	default:
 		raw, err := marshal(v)
-		return err != nil || bytes.Contains(raw, []byte(substr)) || bytes.Contains(raw, []byte(`\u`)) // raw JSON may escape any character
+		return err != nil || bytes.Contains(raw, []byte(substr)) || bytes.Contains(raw, []byte(`\u`)) // a \u escape could hide substr
 	}
 	return found
 }
@@ -102,7 +102,7 @@ func To[T any](tree any) (T, error) {
 		return *direct, nil
 	}
 	var out T
-	err := decodeThroughJSON(tree, &out) // repeated with encoding/json, whose error has the field's full path
+	err := decodeThroughJSON(tree, &out) // decode again with encoding/json, whose errors name the field's full path
 	return out, err
 }
 

@@ -12,7 +12,7 @@ import (
 
 // A layout describes how a type maps to JSON.
 type layout struct {
-	kind   reflect.Kind // Invalid if only encoding/json knows the mapping
+	kind   reflect.Kind // reflect.Invalid if the type must be converted by encoding/json
 	fields []field      // includes the fields of embedded structs
 	byName map[string][]int
 }
@@ -49,8 +49,8 @@ func hasOwnEncoding(t reflect.Type) bool {
 
 var ordinaryTag = regexp.MustCompile(`^[a-zA-Z][\w-]*(,omitempty|,omitzero)*$`)
 
-// addFields adds the fields of the struct at index parent. It returns false if a field is subject
-// to one of encoding/json's less common rules.
+// addFields adds the fields of the struct type t to l. parent is t's index path in the outermost struct. addFields returns false
+// if a field needs one of encoding/json's less common rules, such as those for duplicate names.
 func (l *layout) addFields(t reflect.Type, parent []int) bool {
 	for f := range t.Fields() {
 		tag, index := f.Tag.Get("json"), slices.Concat(parent, f.Index)

@@ -22,10 +22,10 @@ type Document struct {
 	// Ignored lists the first few parts of the input that were left out of the JSON field:
 	// overridden duplicate keys, and a second document.
 	Ignored []*Error
-	// LostLists maps a duplicate key to the line of its earlier occurrence, if a non-empty list there was overridden by a different value.
+	// LostLists records each duplicate key that replaced a non-empty list with a different value. It maps the key to the line of the replaced list's key.
 	LostLists map[string]int
-	// Respelt lists the first numbers and booleans that JSON spells differently, such as 1.20 (1.2) and no (false).
-	// The spelling matters in a field that converts any scalar to a string, such as a param's value.
+	// Respelt lists the numbers and booleans whose text changes in JSON: 1.20 becomes 1.2, and no becomes false. It holds at most maxRespelt.
+	// The change matters in a field that converts any scalar to a string, such as a param's value.
 	Respelt []*Error
 }
 

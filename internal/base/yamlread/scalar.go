@@ -50,10 +50,10 @@ func (c *converter) convertScalar(n *yaml.Node) (any, error) {
 	}
 }
 
-// maxRespelt limits Document.Respelt, which aliases could otherwise multiply.
+// maxRespelt limits the length of Document.Respelt, because YAML aliases can repeat one value many times.
 const maxRespelt = 1000
 
-// checkSpelling records a number or boolean whose JSON text differs from what is written.
+// checkSpelling records a warning if a number or boolean is spelled differently in JSON than in the YAML source.
 func (c *converter) checkSpelling(n *yaml.Node, value any) {
 	switch v := value.(type) {
 	case nil, string:

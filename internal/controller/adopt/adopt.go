@@ -1,7 +1,7 @@
 // Package adopt takes over unfinished runs when Millrace shares a cluster with Tekton.
 //
-// There, crds.LabelEngine says which runs are Millrace's. Millrace caches only those, and an admission policy rejects
-// Tekton's writes to them. The webhook labels a new run; this package labels one that already exists. A label is never
+// In such a cluster, the label crds.LabelEngine marks Millrace's runs. Millrace caches only those, and an admission policy rejects
+// Tekton's writes to them. The webhook labels new runs, and this package labels existing ones. The label is never
 // removed, because Tekton cannot continue a run that Millrace has worked on.
 package adopt
 
@@ -31,10 +31,10 @@ import (
 // Unlabelled selects the objects that belong to Tekton.
 const Unlabelled = "!" + crds.LabelEngine
 
-// ManagedByFacet returns the facet that the caches of unlabelled runs must extract.
+// ManagedByFacet returns the facet (a field that the cache extracts) for spec.managedBy. The caches of unlabelled runs need it.
 func ManagedByFacet() wire.Facet { return wire.NewFacet("spec.managedBy") }
 
-// An Adopter labels the runs that no other controller will finish.
+// An Adopter takes over the runs that no other controller will finish, by adding the label crds.LabelEngine to them.
 type Adopter struct {
 	Tekton, TektonBeta, Core rest.Interface
 
@@ -90,8 +90,8 @@ func (a *Adopter) Reconcile(ctx context.Context, key types.NamespacedName) (reco
 	return reconcile.Result{}, nil
 }
 
-// label sets crds.LabelEngine on everything that an object owns, and then on the object. Because the run is labelled last, it is
-// never reconciled without its children, and an adoption that fails halfway is repeated.
+// label sets crds.LabelEngine on everything that an object owns, and then on the object itself. This order ensures that Millrace
+// never reconciles a run before its children are labelled. It also leaves the run unlabelled after a failure, so the adoption is retried.
 func (a *Adopter) label(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
 	ownerLabel, dependents := dependentsOf(resource)
 	for _, dependent := range dependents {
@@ -114,7 +114,7 @@ func (a *Adopter) label(ctx context.Context, resource string, key types.Namespac
 			}
 		}
 	}
-	// The API server rejects a change of the UID, so this cannot label a new object with the same name.
+	// The patch includes the UID, so the API server rejects it if the object was recreated under the same name.
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"labels":{%q:%q}}}`, uid, crds.LabelEngine, crds.EngineMillrace)
 	_, err := call.Write(ctx, a.client(resource).Patch(types.MergePatchType).Namespace(key.Namespace).Resource(resource).Name(key.Name).
 		SetHeader("Accept", "application/json"), patch)
@@ -124,7 +124,8 @@ func (a *Adopter) label(ctx context.Context, resource string, key types.Namespac
 	return nil
 }
 
-// dependentsOf returns the resources that a run can own, and the label in which they carry the run's name. A PipelineRun owns its prestarted pods.
+// dependentsOf returns the resources that a run can own, and the key of the label that holds the run's name on those objects.
+// A PipelineRun can own pods directly, because it owns the pods that it starts ahead of their TaskRuns.
 func dependentsOf(resource string) (ownerLabel string, dependents []string) {
 	switch resource {
 	case crds.ResourcePipelineRuns:

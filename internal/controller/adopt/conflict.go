@@ -12,8 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// Conflicts reports the runs that --managed-by gives to Millrace but that another controller writes to as well. Unless a policy
-// prevents it, Tekton writes to such runs, because it ignores spec.managedBy when a pod or child triggers the reconcile.
+// Conflicts warns when another controller writes to a run that --managed-by assigns to Millrace. Tekton does so unless an admission
+// policy stops it, because Tekton ignores spec.managedBy when a pod or child run triggers the reconcile.
 type Conflicts struct {
 	managers             []string
 	managedBy, ownedPart wire.Facet
@@ -52,7 +52,7 @@ func (c *Conflicts) Handler(kind string) func(indexer.Change) {
 	}
 }
 
-// hasTwoWriters counts the entries of managedFields for the status. The API server keeps one for each program.
+// hasTwoWriters reports whether two programs have written the run's status. metadata.managedFields has a status entry for each writer.
 func (c *Conflicts) hasTwoWriters(run *wire.Object) bool {
 	if manager, _ := run.Facet(c.managedBy); !slices.Contains(c.managers, manager) {
 		return false

@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// A newRun holds the fields of a TaskRun or PipelineRun that decide whether it gets the default repository.
+// A newRun holds the fields of a TaskRun or PipelineRun that decide whether the run is annotated with the default workspace repository.
 type newRun struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -25,7 +25,7 @@ type newRun struct {
 	} `json:"status"`
 }
 
-// setDefaultRepository annotates a run that has not started with the default workspace repository, as the webhook does for a new run.
+// setDefaultRepository adds the default workspace repository to a run's annotations, unless the run has started. The webhook does this for new runs.
 func (a *Adopter) setDefaultRepository(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
 	if a.DefaultRepository == nil {
 		return nil
@@ -36,7 +36,7 @@ func (a *Adopter) setDefaultRepository(ctx context.Context, resource string, key
 		return call.UnlessGone(err)
 	}
 	var run newRun
-	decoded := json.Unmarshal(raw, &run) == nil // the reconciler fails a run that it cannot decode
+	decoded := json.Unmarshal(raw, &run) == nil // ignore the error here; the run's reconciler will fail a malformed run
 	repository := crds.ExpandRepository(a.DefaultRepository(), key.Namespace)
 	if !decoded || run.Status.StartTime != nil || len(run.Status.RetriesStatus) > 0 || run.Annotations[crds.AnnotationDefaultRepository] == repository ||
 		!slices.ContainsFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil }) {

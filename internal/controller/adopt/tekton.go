@@ -16,7 +16,7 @@ type Workloads struct {
 	Replicas  []wire.Facet // ReplicaFacets
 }
 
-// ReplicaFacets returns the facets that the caches of workloads must extract.
+// ReplicaFacets returns the replica count fields that the caches of Deployments and StatefulSets must extract.
 func ReplicaFacets() []wire.Facet {
 	return []wire.Facet{wire.NewFacet("spec.replicas"), wire.NewFacet("status.replicas")}
 }

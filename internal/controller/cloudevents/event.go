@@ -48,7 +48,7 @@ func (n queuedEvent) toCloudEvent() (*event.Event, error) {
 		identity += "/" + n.run.ResourceVersion()
 	}
 	e, ref := event.New(), n.runReference()
-	fips140.WithoutEnforcement(func() { e.SetID(uuid.NewSHA1(uuid.Nil, []byte(identity)).String()) }) // SHA-1 only derives an ID
+	fips140.WithoutEnforcement(func() { e.SetID(uuid.NewSHA1(uuid.Nil, []byte(identity)).String()) }) // SHA-1 is not used for security here
 	e.SetType(n.eventType())
 	e.SetSource(path.Join("/apis", ref.APIVersion, "namespaces", ref.Namespace, ref.Kind, ref.Name))
 	e.SetSubject(ref.Name)

@@ -31,7 +31,7 @@ import (
 type fakeCluster struct {
 	t   *testing.T
 	cfg config.Config
-	all []*replica // every replica so far
+	all []*replica // every replica that the test has created
 
 	mu      sync.Mutex
 	leases  map[string]*coordinationv1.Lease
@@ -527,7 +527,7 @@ func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
 	})
 }
 
-// During a rollout that disables sharding, the new leader waits for the sharded replicas. When one of those exits, the rest stop reconciling.
+// During a rollout that disables sharding, the new leader waits for the sharded replicas. Once one sharded replica exits, the others stop too.
 func TestUnshardedLeaderStartsAfterAllShardsStop(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		a := w.join("a")

@@ -64,7 +64,7 @@ type Clients struct {
 	EntrypointMode    taskrun.Mode
 	OpenShift         bool
 
-	RegistryCertificates string // the private CAs for pods, as PEM
+	RegistryCertificates string // the private registry CAs that are passed to task pods, as PEM
 }
 
 // newClients builds the clients without sending a request.
@@ -74,7 +74,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	// Disable client-side rate limiting, which would queue a watch behind a burst of pod creations.
 	// The server has API Priority and Fairness, and each stage has its own backoff.
 	restConfig.QPS = -1
-	// The API server compresses a streaming list and every later event of its watch, which costs both sides CPU.
+	// Otherwise the API server would compress a streaming list and all later events of that watch, which costs CPU on both sides.
 	restConfig.DisableCompression = true
 	pulse := &reflector.Pulse{}
 	restConfig.Wrap(withHeaderTimeout)

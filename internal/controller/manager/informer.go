@@ -28,8 +28,8 @@ type Informer struct {
 	Handlers, LeaderHandlers []func(indexer.Change)
 	// Live selects objects that are in use and must stay uncompressed. Nil selects none.
 	Live func(*wire.Object) bool
-	// Optional means that the replica is ready without this cache, so that an installation whose
-	// RBAC rules predate the informer keeps working.
+	// Optional means that readiness does not wait for this cache to sync. An installation then keeps
+	// working even if its older RBAC rules do not allow this informer's watch.
 	Optional bool
 
 	leading        func(indexer.Change) bool
@@ -60,8 +60,8 @@ func Sources(informers ...*Informer) []reconcile.Source {
 	return sources
 }
 
-// An InformerConfig configures the stages of one informer. The manager fills it in with the hooks
-// for metrics, tracing and the debug page, and [Wiring.NewInformer] builds the stages from it.
+// An InformerConfig configures one informer's reflector, FIFO and indexer. The manager fills it in with the hooks
+// for metrics, tracing and the debug page, and [Wiring.NewInformer] builds the informer from it.
 type InformerConfig struct {
 	Name      string // names the cache in logs and probes
 	Reflector reflector.Config
@@ -104,7 +104,7 @@ func (p *process) informerHooks(registry *metrics.Registry, name string) metrics
 	return hooks
 }
 
-// Register adds the stages that were built from cfg to the metrics and probes, and returns them as an Informer.
+// Register combines a reflector, FIFO and indexer into an Informer, and adds it to the metrics and probes. All three must be built from cfg.
 func (cfg InformerConfig) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
 	cfg.watchStages(source, deltas, store)
 	c := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
@@ -122,7 +122,7 @@ func (s *Scope) addInformer(c *Informer) {
 	if s.Config.PackAfter != 0 {
 		c.Packer = indexer.NewPacker(c.Indexer, indexer.PackConfig{
 			After: s.Config.PackAfter,
-			Live:  func(o *wire.Object) bool { return c.Live != nil && c.Live(o) }, // the wiring sets c.Live later
+			Live:  func(o *wire.Object) bool { return c.Live != nil && c.Live(o) }, // a closure, because c.Live is set later
 			Trace: indexer.PackTrace{Swept: freeOSMemoryAfterCompression()},
 		})
 	}

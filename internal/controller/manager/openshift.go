@@ -9,7 +9,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// isOpenShift reports whether the cluster has security context constraints (SCCs). OpenShift lets every user read discovery.
+// isOpenShift reports whether the cluster serves the API group of security context constraints (SCCs).
+// A 403 response counts as "no", because OpenShift lets every user read the discovery API.
 func isOpenShift(ctx context.Context, core rest.Interface) (bool, error) {
 	switch err := core.Get().AbsPath("/apis/security.openshift.io").Do(ctx).Error(); {
 	case err == nil:

@@ -31,7 +31,7 @@ func registryCertificates(ctx context.Context) string {
 	return certificates
 }
 
-// plainHTTPWarning returns a warning if a workspace repository may use plain HTTP although the operator has not listed it.
+// plainHTTPWarning returns a warning if a workspace repository may be reached over plain HTTP although the policy does not list its host.
 func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
 	parsed, err := name.NewRepository(repository)
 	if err != nil || parsed.Scheme() != "http" || !policy.IsAuto() || policy.Lists(parsed.RegistryStr()) {

@@ -22,16 +22,16 @@ import (
 	"millrace/transform"
 )
 
-// Wiring builds and starts the informers and workers. The manager decides when.
+// Wiring holds the functions that build and start the informers and workers. The manager decides when to call them.
 type Wiring struct {
-	// NewInformer connects the stages of one informer, and StartInformer starts its goroutines in group.
-	// The manager calls them for the objects that it watches itself, such as the settings ConfigMaps.
+	// NewInformer connects one informer's reflector, FIFO and indexer. StartInformer starts the informer's goroutines in group.
+	// The manager calls both functions for the objects that it watches itself, such as the settings ConfigMaps.
 	NewInformer   func(client rest.Interface, resource string, cfg InformerConfig) *Informer
 	StartInformer func(ctx context.Context, group *errgroup.Group, informer *Informer)
 
-	// Start builds the informers and controllers of a scope, and starts the informers. The manager calls
-	// it once, or with sharding each time the replica's range changes. The manager calls the returned
-	// function when this replica becomes the leader, and cancels its context to drain the workers.
+	// Start builds the informers and controllers of a scope, and starts the informers. Without sharding, the manager calls Start once.
+	// With sharding, it calls Start whenever the replica's namespace range changes. The manager calls runWorkers
+	// when this replica becomes the leader, and cancels that call's context to drain the workers.
 	Start func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
 }
 
@@ -43,7 +43,7 @@ type Scope struct {
 	Metrics     *metrics.Registry
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
-	// OthersSendCloudEvents reports whether another controller sends the runs' CloudEvents. The wiring may set it.
+	// OthersSendCloudEvents reports whether another controller sends the runs' CloudEvents. [Wiring.Start] may set it.
 	OthersSendCloudEvents func() bool
 
 	process           *process
@@ -68,16 +68,16 @@ func newScope(leaseCtx context.Context, p *process, hashRange shard.Range) *Scop
 	return s
 }
 
-// start has the Wiring fill the scope and start its informers, which run until cacheCtx is
-// cancelled. It returns the function to run while this replica leads.
+// start calls Wiring.Start, which builds the scope's informers and controllers. The informers run until cacheCtx is
+// cancelled. start returns the function to run while this replica is the leader.
 func (s *Scope) start(cacheCtx context.Context, group *errgroup.Group) (lead func(context.Context) error) {
 	runWorkers := s.process.wiring.Start(cacheCtx, group, s)
 	s.process.currentScope.Store(s)
 	return func(ctx context.Context) error { return s.lead(ctx, runWorkers) }
 }
 
-// NewTestScope returns an empty scope with default settings, so that a test can wire
-// and drive the stages itself. The clients are closed when ctx ends.
+// NewTestScope returns an empty scope with default settings, so that a test can build
+// and drive the informers and workers itself. The clients are closed when ctx ends.
 func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Config) (*Scope, error) {
 	p, err := newProcess(cfg, restConfig, Host{}, Wiring{})
 	if err != nil {

@@ -159,7 +159,7 @@ func TestStartupDetectsOpenShiftByItsAPIGroup(t *testing.T) {
 		"discovery forbidden": {[]http.RoundTripper{refused(http.StatusForbidden, "Forbidden"), found}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			server := respondAfter(len(settings.Names())+2, test.responses...) // after the ConfigMaps, the controller's pod and the version
+			server := respondAfter(len(settings.Names())+2, test.responses...) // first come the ConfigMap, pod and version requests
 			api, start := newStartup(t, server, "--pod-name=millrace-1")
 			if !start.run(t.Context()) || api.OpenShift != test.want || server.asked[len(server.asked)-1] != "/apis/security.openshift.io" {
 				t.Errorf("%s: OpenShift is %t after the requests %q", name, api.OpenShift, server.asked)

@@ -152,8 +152,8 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 // new policies once a second.
 const policyLoadTime = 5 * time.Second
 
-// SidecarPolicyInstalled reports whether crds.PolicySidecars and its binding are in effect. It is
-// false if the webhook is off, or if the controller may not watch them.
+// SidecarPolicyInstalled reports whether the admission policy crds.PolicySidecars and its binding are in effect. It returns
+// false if the webhook is off, or if the controller has no permission to watch those two objects.
 func (s *Scope) SidecarPolicyInstalled() bool {
 	informers := s.process.webhook.policyInformers
 	return len(informers) > 0 && !slices.ContainsFunc(informers, func(c *Informer) bool {

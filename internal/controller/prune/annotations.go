@@ -28,7 +28,7 @@ type runAnnotations struct {
 	nameLabel, nameLabelValue string
 	// invalidMessage describes the first invalid pruner label or annotation, if any.
 	invalidMessage string
-	// neededRun names the original PipelineRun of a rerun that has not yet read the original.
+	// neededRun is set on a rerun, and names the PipelineRun that it repeats. It is empty once the rerun has read that PipelineRun.
 	neededRun string
 }
 

@@ -16,9 +16,9 @@ import (
 	"millrace/indexer"
 )
 
-// descendantsUpToDate reports whether the last plan saw the current version of every descendant of a
-// PipelineRun. A descendant's new annotation can protect the PipelineRun from deletion, and the
-// DELETE's preconditions detect only changes to the PipelineRun itself.
+// descendantsUpToDate reports whether the pruner's last plan used the current version of every descendant of a PipelineRun.
+// This check is needed because a new annotation on a descendant can protect the PipelineRun from deletion.
+// The DELETE's preconditions would miss that annotation, because they cover only the PipelineRun itself.
 func (p *Pruner) descendantsUpToDate(ctx context.Context, run types.NamespacedName, uid types.UID) (bool, error) {
 	references := p.childReferences(run)
 	for _, kind := range [][2]string{{crds.KindTaskRun, crds.ResourceTaskRuns}, {crds.KindPipelineRun, crds.ResourcePipelineRuns}} {
@@ -56,7 +56,7 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	names := map[string][]string{}
 	for _, cache := range p.Caches {
 		if cache.Name() == crds.ResourcePipelineRuns {
-			cached, _, _ := indexer.Read[references](cache).Get(run) // if this read fails, the label still finds the children
+			cached, _, _ := indexer.Read[references](cache).Get(run) // on an error, readChildren still finds the children by label
 			for _, ref := range cached.Status.ChildReferences {
 				names[ref.Kind] = append(names[ref.Kind], ref.Name)
 			}
@@ -65,7 +65,7 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	return names
 }
 
-// readChildren returns the runs that have a PipelineRun's label. It adds the runs listed in names, which may have lost that label.
+// readChildren lists the runs that are labelled with a PipelineRun's name. It also gets the runs in names, because they may have lost that label.
 func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
 	read := func(request *rest.Request, kind string, into any) error {
 		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).

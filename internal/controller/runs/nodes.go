@@ -26,15 +26,15 @@ func NewNodeFacets() NodeFacets {
 	}
 }
 
-// Nodes finds the TaskRuns whose node is not ready. A pod alone cannot show that: the node
-// controller only clears the pod's Ready condition, which is already false after the first step.
+// Nodes finds the TaskRuns whose node is not ready. The pod's status cannot show this: the node controller only sets the
+// pod's Ready condition to false, and that condition is already false once the first step has finished.
 type Nodes struct {
 	ready          wire.Facet
 	nodes          *indexer.Indexer
 	unfinishedPods *indexer.Index[string] // by node name
 }
 
-// NewNodes adds an index to the cache of pods.
+// NewNodes returns a Nodes that reads the two caches. It adds an index of unfinished pods by node to the pod cache.
 func NewNodes(nodes, pods *indexer.Indexer, f NodeFacets) Nodes {
 	return Nodes{f.NodeReady, nodes, indexer.AddIndex(pods, "unfinished by node", func(pod *wire.Object, add func(string)) {
 		node, _ := pod.Facet(f.PodNode)

@@ -210,7 +210,7 @@ func durationOptionDefaultZero(field *time.Duration) option.Value {
 	return nonNegativeDuration(field, time.Duration.String)
 }
 
-// resolutionTimeout leaves an unset timeout at 0, because the default depends on the resolver.
+// resolutionTimeout returns the option for a resolution timeout. An unset timeout stays 0, because the default depends on the resolver.
 func resolutionTimeout(field *time.Duration) option.Value {
 	return nonNegativeDuration(field, func(d time.Duration) string { return cmp.Or(d, time.Minute).String() })
 }

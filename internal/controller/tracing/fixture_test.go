@@ -131,7 +131,7 @@ func (r *fixture) while(scenario func()) {
 	}
 }
 
-// runBuild is the usual scenario: it delivers one watch event for the TaskRun build, and waits for the given number of reconciles.
+// runBuild delivers one watch event for the TaskRun named "build", and waits for the given number of reconciles.
 func (r *fixture) runBuild(reconciles int) {
 	r.t.Helper()
 	r.while(func() {

@@ -19,7 +19,8 @@ func (p Policy) completeFile(d *Dir, file *os.File, header *tar.Header) error {
 	return cmp.Or(p.setOwner(at, header), p.setMode(int(file.Fd()), header), file.Close(), setTime(at, header))
 }
 
-// completeDir sets a directory's attributes. It sets the mode last, because for the top directory, the new mode may block the other calls.
+// completeDir sets a directory's attributes. It sets the mode last, because a restrictive mode on the top directory
+// could make setting that directory's owner or time fail.
 func (p Policy) completeDir(d *Dir, header *tar.Header) error {
 	at, err := d.locate(header.Name)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// A background is a goroutine that completes files. For many small files, the system calls take most of an extraction's
-// time, and this spreads them over two cores.
+// A background is a goroutine that writes the content and attributes of extracted files. With many small files, system calls take
+// most of the extraction time, and a second goroutine spreads those calls over two cores.
 type background struct {
 	files chan pendingFile
 	done  chan error
@@ -21,7 +21,7 @@ type pendingFile struct {
 	content []byte
 }
 
-// CompleteLater writes a small file's content and then does what Complete does, in another goroutine. The caller must call
+// CompleteLater writes a small file's content, closes the file and sets its attributes, all in another goroutine. The caller must call
 // Wait before it adds the same name again, and before Finish.
 func (e *Extractor) CompleteLater(file *os.File, header *tar.Header, content []byte) error {
 	if e.background == nil {

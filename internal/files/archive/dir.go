@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A Dir accesses the files below a directory without following any symlink. An os.Root would follow those that stay inside
-// the directory. A stream could then change a file under a second name, and avoid the checks that callers apply to names.
+// A Dir accesses the files below a directory without following any symlink. os.Root is not enough, because it follows symlinks that stay inside
+// the directory. An archive could use such a link to change a file under a second name, and so bypass the caller's checks on names.
 //
 // A Dir is not safe for concurrent use.
 type Dir struct {
@@ -45,13 +45,13 @@ func checkName(name string) error {
 	return nil
 }
 
-// A location is a name in an open directory. It is valid until the next call of a method of its Dir.
+// A location is a file name plus the descriptor of its parent directory. It is valid only until the next method call on the Dir that returned it.
 type location struct {
 	parent int
 	name   string
 }
 
-// locate opens the directory that contains name, one element at a time.
+// locate opens the directory that contains name. It opens one path element at a time, so that it follows no symlink.
 func (d *Dir) locate(name string) (location, error) {
 	if err := checkName(name); err != nil {
 		return location{}, err
@@ -106,7 +106,7 @@ func (d *Dir) Close() error {
 
 func (d *Dir) closeLast() {
 	if d.last != d.root {
-		_ = unix.Close(d.last) // a directory has nothing to flush
+		_ = unix.Close(d.last) // ignore the error: closing a directory cannot lose data
 	}
 	d.last, d.lastName = d.root, "."
 }

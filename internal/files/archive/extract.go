@@ -18,16 +18,16 @@ import (
 
 // A Policy says how much an Extractor may change. With the zero value, it adds files to a directory that holds a user's own.
 type Policy struct {
-	// Overwrite lets an entry replace anything that has its name, and sets the attributes of directories that already exist.
-	// Without it, those directories keep their attributes. It is then an error if a directory would replace a file or symlink,
-	// or if anything would replace a directory that is not empty.
+	// Overwrite lets an entry replace any existing file, symlink or directory of the same name. It also updates the attributes of existing
+	// directories. Without Overwrite, existing directories keep their attributes, and two cases are errors: replacing a file or
+	// symlink with a directory, and replacing a directory that is not empty.
 	Overwrite bool
 
 	// AllAttributes also restores owners, the setuid, setgid and sticky bits, and the times of symlinks. Without it, files and
 	// directories get only their permission bits and modification times.
 	AllAttributes bool
-	// OwnerDenied is required with AllAttributes. It is called if the process may not give a file to its owner, and returns
-	// the error to fail with, or nil to continue. It must be safe for concurrent use.
+	// OwnerDenied is called if the process lacks permission to set a file's owner. It returns nil to continue, or an error
+	// to fail the extraction. It is required with AllAttributes, and must be safe for concurrent use.
 	OwnerDenied func(*tar.Header) error
 }
 
@@ -37,8 +37,8 @@ type Extractor struct {
 
 	policy Policy
 	buffer []byte
-	// dirs holds the attributes that Finish gives each directory. They are set last, because a mode may forbid writing, and
-	// each write changes the directory's time.
+	// dirs holds the attributes that Finish sets on each directory. Setting them earlier would not work: a directory's mode
+	// may forbid creating files in it, and each new file changes the directory's modification time.
 	dirs       map[string]*tar.Header
 	background *background // nil unless CompleteLater was called after the last Wait
 }
@@ -97,7 +97,7 @@ func (e *Extractor) addSymlink(header *tar.Header) error {
 	})
 }
 
-// replace calls create, which must fail if the name exists. In that case, it deletes what has the name, and tries again.
+// replace calls create, which must fail with fs.ErrExist if name exists. replace then deletes the existing entry and calls create again.
 func (e *Extractor) replace(name string, create func(location) error) error {
 	at, err := e.locate(name)
 	if err != nil {
@@ -139,7 +139,7 @@ func (e *Extractor) addDir(header *tar.Header) error {
 	return err
 }
 
-// AddedDir returns the attributes that Finish would give a directory. ok is false if it would give it none.
+// AddedDir returns the attributes that Finish will set on a directory. ok is false if none are recorded for that directory.
 func (e *Extractor) AddedDir(name string) (header tar.Header, ok bool) {
 	if added := e.dirs[name]; added != nil {
 		return *added, true
@@ -175,11 +175,11 @@ func (e *Extractor) remove(at location, name string) error {
 	return dirErr
 }
 
-// removeAll can use a path, because locate has just shown that none of its directories is a symlink.
+// removeAll deletes name and everything below it. Deleting by path is safe, because locate has just checked that no parent directory is a symlink.
 func (e *Extractor) removeAll(name string) error {
 	top := filepath.Join(e.path, name)
 	if e.dirs[name] != nil {
-		_ = filepath.WalkDir(top, func(file string, _ fs.DirEntry, _ error) error { // RemoveAll reports any error
+		_ = filepath.WalkDir(top, func(file string, _ fs.DirEntry, _ error) error { // os.RemoveAll below reports any error
 			delete(e.dirs, name+strings.TrimPrefix(file, top))
 			return nil
 		})

@@ -61,7 +61,7 @@ func TestPolicyDecidesWhatAnEntryMayReplace(t *testing.T) {
 	}
 }
 
-// A Reader rejects these names first, but the Extractor must not depend on that.
+// A Reader already rejects names that lead outside the directory, but the Extractor must not rely on that check.
 func TestExtractorRejectsANameOutsideItsDirectory(t *testing.T) {
 	filetest.Confined(t, func(dir string) {
 		e, err := NewExtractor(dir, Policy{Overwrite: true})

@@ -10,7 +10,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// windowSize limits the memory that zstd uses at both ends, because a container's memory limit also applies to a transfer.
+// windowSize limits the memory that zstd uses to compress and decompress, because that memory counts against the container's limit.
 const windowSize = 1 << 20
 
 // BufferSize is the number of bytes to copy at a time.
@@ -20,7 +20,7 @@ const BufferSize = 128 << 10
 type Options struct {
 	// Parallel runs zstd in a second goroutine, which is faster and needs more memory.
 	Parallel bool
-	// Uncompressed receives a copy of the tar stream, unless it is nil.
+	// Uncompressed is an optional writer that receives a copy of the uncompressed tar stream.
 	Uncompressed io.Writer
 }
 
@@ -38,8 +38,8 @@ type Writer struct {
 	buffer []byte
 }
 
-// Write calls add to write the entries of a stream. It completes the stream only if add succeeds, so that no reader can take
-// a part of the files for all of them.
+// Write calls add to write the entries of a stream. It writes the end of the stream only if add succeeds, so that a reader
+// cannot mistake a partial stream for a complete one.
 func Write(w io.Writer, o Options, add func(*Writer) error) error {
 	compressor, err := zstd.NewWriter(w,
 		zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(windowSize), zstd.WithEncoderConcurrency(o.goroutines()))
@@ -79,8 +79,8 @@ type Reader struct {
 	entries      *tar.Reader
 }
 
-// NewReader waits for the first byte of a stream. It fails if there is none, because zstd and tar would take that for a
-// stream without files.
+// NewReader returns a Reader once the first byte of r has arrived. It fails if r is empty, because zstd and tar would
+// accept empty input as a valid archive with no files.
 func NewReader(r io.Reader, o Options) (*Reader, error) {
 	buffered := bufio.NewReader(r)
 	if _, err := buffered.Peek(1); errors.Is(err, io.EOF) {

@@ -9,17 +9,17 @@ import (
 
 const markOffset = 1 << 40
 
-// markUntruncated reserves a disk block far beyond the end of a file. Truncating the file frees that block, so its presence later shows
-// that a step wrote the file with >> and not with >. If the mark cannot be set, an append counts as a rewrite, and equal
-// appends are merged with a warning.
+// markUntruncated marks a file by reserving a disk block far beyond its end. Truncating the file frees that block. So if the block is still
+// there later, a step wrote the file with >> and not with >. If the mark cannot be set, an append counts as a rewrite,
+// and identical appends by parallel tasks are merged with a warning.
 func markUntruncated(file *os.File) {
 	_ = unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, markOffset, 1)
 }
 
-// isUntruncated reports whether a file still has its mark.
+// isUntruncated reports whether a file still has the disk block that markUntruncated reserved.
 func isUntruncated(file *os.File) bool {
-	const fsIocFiemap = 0xc020660b // the same on every architecture that images are built for
-	// This is struct fiemap. Without room for extents, the kernel only counts those in the range.
+	const fsIocFiemap = 0xc020660b // FS_IOC_FIEMAP has this value on every architecture that Millrace's images support
+	// query is the kernel's struct fiemap. It has no room for extents, so the kernel only counts the extents in the range.
 	query := struct {
 		start, length          uint64
 		_, mappedExtents, _, _ uint32
@@ -28,7 +28,7 @@ func isUntruncated(file *os.File) bool {
 	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, file.Fd(), fsIocFiemap, uintptr(unsafe.Pointer(&query))); errno == 0 {
 		return query.mappedExtents > 0
 	}
-	// tmpfs does not report extents. Its block count includes no metadata, so a block beyond the file's size must be the mark.
+	// tmpfs does not report extents, but its block count covers only data. So a block beyond the file's size must be the reserved one.
 	var fs unix.Statfs_t
 	var s unix.Stat_t
 	return unix.Fstatfs(int(file.Fd()), &fs) == nil && fs.Type == unix.TMPFS_MAGIC &&

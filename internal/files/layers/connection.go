@@ -26,7 +26,7 @@ import (
 
 const (
 	maxRedirects = 10
-	// pingPath is the first request of a session. If plain HTTP is allowed, the library sends it with both schemes.
+	// pingPath is the path of the first request to a registry. If plain HTTP is allowed, go-containerregistry tries both HTTPS and HTTP.
 	pingPath = "/v2/"
 )
 
@@ -64,7 +64,7 @@ func (c Connection) openThrough(next http.RoundTripper, repository name.Reposito
 	return NewRepository(repository, logf, append(opts, remote.WithTransport(g))...), nil
 }
 
-// A guard decides where each request may go, including those for tokens and redirects.
+// A guard is an http.RoundTripper that blocks requests to forbidden hosts or schemes. It also checks token requests and redirects.
 type guard struct {
 	next      http.RoundTripper
 	registry  name.Registry
@@ -73,8 +73,8 @@ type guard struct {
 	warned    sync.Map // the hosts that were reached over plain HTTP
 }
 
-// errOtherScheme fails a ping whose scheme the registry does not serve or may not use. The library pings with both schemes,
-// and the error of the other ping is then the one to report.
+// errOtherScheme fails a ping (GET /v2/) whose scheme is not served or not allowed. go-containerregistry pings over both
+// HTTPS and HTTP, so this error means that the other ping's error is the one to report.
 var errOtherScheme = errors.New("not the registry's scheme")
 
 func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -135,7 +135,7 @@ func (g *guard) refuseHTTP(host string) error {
 
 func (g *guard) hostname() string { return (&url.URL{Host: g.registry.RegistryStr()}).Hostname() }
 
-// isRestricted reports whether the client must refuse a host that the registry directs it to, such as a cloud metadata address.
+// isRestricted reports whether hostname is an address that a registry must not send the client to, such as a cloud metadata address.
 func (g *guard) isRestricted(hostname string) bool {
 	addr, err := netip.ParseAddr(hostname)
 	if err != nil || hostname == g.hostname() {
@@ -149,7 +149,7 @@ func (g *guard) isRestricted(hostname string) bool {
 	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
 }
 
-// checkRetryAfter returns a retryAfterError for a temporary failure with the header Retry-After, which the library ignores.
+// checkRetryAfter returns a retryAfterError if a response is a temporary failure with a Retry-After header. go-containerregistry ignores that header.
 func checkRetryAfter(response *http.Response) error {
 	header := response.Header.Get("Retry-After")
 	if header == "" || response.StatusCode < http.StatusBadRequest || isRejection(response.StatusCode) {
@@ -168,9 +168,9 @@ func checkRetryAfter(response *http.Response) error {
 	return retryAfterError{transport.CheckError(response), delay}
 }
 
-// aliasSuffix ends an invented host name that encodes a scheme and a host. The library rejects a token server or object
-// storage at a private IP address, and has no option to allow one. So the guard replaces those addresses with aliases in
-// responses, restores them in requests, and checks them itself.
+// aliasSuffix is the suffix of an alias: a fake host name that encodes a real scheme and host. Aliases are needed because go-containerregistry
+// always rejects a token server or object storage at a private IP address. The guard transport replaces such addresses with aliases
+// in responses, restores the addresses in requests, and does its own address checks.
 const aliasSuffix = ".alias.invalid"
 
 var bearerRealm = regexp.MustCompile(`(?i)^bearer\b.*?\brealm="(https?://[^"]+)"`)

@@ -25,17 +25,17 @@ import (
 	"millrace/internal/network/plainhttp"
 )
 
-// A mockNetwork serves a registry, its token server and its object storage in memory. Each is a URL without a path.
+// A mockNetwork serves a registry, its token server and its object storage in memory. The fields registry, tokens and storage are their base URLs.
 type mockNetwork struct {
 	registry, tokens, storage string
-	// intercept may respond to a request in place of its server.
+	// intercept may handle a request before the mock server sees it.
 	intercept func(http.ResponseWriter, *http.Request) (handled bool, _ error)
 	login     authn.AuthConfig
 
 	content http.Handler
 	mu      sync.Mutex
 	reached []string // the servers that got a request
-	logins  []string // those that got an Authorization header
+	logins  []string // the servers that got an Authorization header
 	log     []string
 }
 
@@ -317,7 +317,7 @@ func TestErrorsNameTheirCauseAndRemedy(t *testing.T) {
 	}
 }
 
-// The ping with TLS always fails for this registry, which must not make its outage look permanent.
+// This registry serves only plain HTTP, so the HTTPS ping always fails. That failure must not make a temporary outage look permanent.
 func TestOutageOfAPlainHTTPRegistryIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &mockNetwork{registry: "http://10.0.0.1:5000"}

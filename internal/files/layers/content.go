@@ -17,14 +17,14 @@ import (
 
 // This file reads and writes the content of regular files, and keeps their holes.
 
-// typeSparse is the tar type of a file with holes, which archive/tar cannot write. The entry holds each extent followed by
-// its data, and then an empty extent at the file's size. A reader that does not know the type fails.
+// typeSparse is a custom tar type for sparse files, which archive/tar cannot write. For each extent, the entry holds the offset, length and data.
+// A final empty extent gives the file's size as its offset. A reader that does not know this type fails.
 const typeSparse = 'H'
 
-// blockSize is the unit of holes and checksums.
+// blockSize is the granularity, in bytes, at which holes in sparse files are detected and content is hashed.
 const blockSize = 4096
 
-// An extent is a part of a file that is not a hole. It consists of whole blocks, except at the end of the file.
+// An extent is a range of a file that holds data, as opposed to a sparse file's hole. It consists of whole blocks, except at the end of the file.
 type extent struct{ Offset, Length int64 }
 
 const extentBytes = 16
@@ -46,7 +46,7 @@ func extentsOf(file *os.File, size int64) (extents []extent, length int64) {
 		} else if err == nil {
 			end, err = file.Seek(start, unix.SEEK_HOLE)
 		}
-		if err != nil || end <= start { // the filesystem cannot tell
+		if err != nil || end <= start { // the file system cannot report holes
 			return whole, size
 		}
 		start, end = start&^(blockSize-1), min((end+blockSize-1)&^(blockSize-1), size)
@@ -80,7 +80,7 @@ func writeFile(stream *archive.Writer, header *tar.Header, file *os.File) error 
 	return nil
 }
 
-// readFile copies an entry's content to an empty file, and returns its checksum. With a nil file, it only reads.
+// readFile copies a tar entry's content to an empty file, and returns the content's checksum. If file is nil, it only computes the checksum.
 func readFile(file *os.File, header *tar.Header, content io.Reader, buffer []byte) (none checksum, _ error) {
 	h := newContentHash()
 	if header.Typeflag != typeSparse {
@@ -127,8 +127,8 @@ func fileChecksum(file *os.File, size int64) (checksum, error) {
 	return h.sum(size), nil
 }
 
-// A contentHash hashes a file's content. It skips blocks of zeros and hashes only their position, so that a hole takes no
-// time, and gives the same checksum as zeros that were written.
+// A contentHash hashes a file's content. For blocks of zeros, it hashes only their position. A hole in a sparse file therefore
+// costs no time, and has the same checksum as explicitly written zeros.
 type contentHash struct {
 	data hash.Hash
 	end  int64  // the offset after the last block that was hashed

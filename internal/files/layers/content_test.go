@@ -23,7 +23,7 @@ func TestSparseFileKeepsItsHolesAndData(t *testing.T) {
 	}
 }
 
-// The checksum of an entry must be that of the file that it produces.
+// The checksum that readFile returns for a sparse tar entry must equal the checksum of the extracted file.
 func FuzzSparseEntry(f *testing.F) {
 	entry := func(parts ...any) []byte {
 		var raw bytes.Buffer

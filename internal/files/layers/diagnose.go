@@ -21,7 +21,7 @@ import (
 	"millrace/internal/network/plainhttp"
 )
 
-// An operation is a pull or a push, worded so that a message can continue with a repository's name.
+// An operation is "pull from" or "push to". Error messages put the repository's name after it.
 type operation string
 
 const (
@@ -29,7 +29,7 @@ const (
 	push operation = "push to"
 )
 
-// A diagnosis replaces an error's message with its cause and remedy.
+// A diagnosis wraps an error with a message that states the cause and the fix.
 type diagnosis struct {
 	message string
 	cause   error
@@ -38,17 +38,17 @@ type diagnosis struct {
 func (d diagnosis) Error() string { return d.message }
 func (d diagnosis) Unwrap() error { return d.cause }
 
-// A refusal is the error for a request that the guard did not send.
+// A refusal is the error for a request that the guard transport blocked.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
 func refusedf(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
 
-// refusedByLibrary matches the errors with which the library declines to follow a URL. They have no type of their own.
+// refusedByLibrary matches the errors that go-containerregistry returns when it refuses to follow a URL. Those errors have no distinct type.
 var refusedByLibrary = regexp.MustCompile(`invalid realm|refusing token-server redirect|SSRF protection`)
 
-// A connectionError is a request that got no response from a host.
+// A connectionError means that a request got no response from a host.
 type connectionError struct {
 	host string
 	err  error
@@ -57,7 +57,7 @@ type connectionError struct {
 func (e connectionError) Error() string { return e.err.Error() }
 func (e connectionError) Unwrap() error { return e.err }
 
-// A retryAfterError is a response with the header Retry-After.
+// A retryAfterError is the error for a response that has a Retry-After header.
 type retryAfterError struct {
 	error
 
@@ -66,13 +66,13 @@ type retryAfterError struct {
 
 func (e retryAfterError) Unwrap() error { return e.error }
 
-// isRejection reports whether the same request would get the same error status again.
+// isRejection reports whether an HTTP status is a permanent error, which a retry would not fix.
 func isRejection(status int) bool {
 	return status >= 400 && status < 500 && status != http.StatusRequestTimeout && status != http.StatusTooManyRequests ||
 		status == http.StatusInsufficientStorage
 }
 
-// isMissing reports whether a manifest or blob does not exist. A server that is no registry also responds with 404.
+// isMissing reports whether err means that a manifest or blob does not exist. A 404 alone is not enough, because the server may not be a registry.
 func isMissing(err error) bool {
 	failure, ok := errors.AsType[*transport.Error](err)
 	return ok && failure.StatusCode == http.StatusNotFound && (failure.Request.Response != nil || isForContent(failure.Request))
@@ -82,8 +82,8 @@ func isForContent(request *http.Request) bool {
 	return strings.Contains(request.URL.Path, "/blobs/") || strings.Contains(request.URL.Path, "/manifests/")
 }
 
-// diagnose returns an error that names the cause and the remedy. It is a permanentError if no retry can succeed.
-// If the library pinged with both schemes, err holds both errors.
+// diagnose returns an error that names the cause and the fix. The result is a permanentError if no retry can succeed.
+// err can hold two errors, if go-containerregistry pinged the registry over both HTTPS and HTTP.
 func diagnose(err error, op operation, repository name.Repository) error {
 	var message string
 	var permanent bool
@@ -101,7 +101,7 @@ func diagnose(err error, op operation, repository name.Repository) error {
 	case errors.As(err, new(*net.OpError)) || errors.Is(err, io.ErrUnexpectedEOF): // the connection broke while a response's body was read
 		message, permanent = diagnoseConnection(repository.RegistryStr(), err)
 	case refusedByLibrary.MatchString(err.Error()):
-		if wrapped, ok := errors.AsType[*url.Error](err); ok { // unwrap, because a url.Error quotes the signed URL
+		if wrapped, ok := errors.AsType[*url.Error](err); ok { // unwrap, because a url.Error's message could leak a signed URL
 			err = wrapped.Err
 		}
 		message, permanent = err.Error()+"; correct that URL in the configuration of the registry or its token server", true
@@ -157,7 +157,7 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 	}
 	host, text := request.URL.Host, responseText(response)
 	isStorage := request.Response != nil && host != request.Response.Request.URL.Host
-	if isStorage { // its response can quote the signed URL
+	if isStorage { // omit the object storage's response body, which could leak a signed URL
 		text = statusText(status)
 	}
 	action, denied := fmt.Sprint(op, " ", repository), status == http.StatusUnauthorized || status == http.StatusForbidden

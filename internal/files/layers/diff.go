@@ -66,8 +66,8 @@ func takeSnapshot(dir string, exclude Exclusion) (snapshot, error) {
 	})
 }
 
-// awaitNextTick waits until a change would get a later ctime than any file in the snapshot has. The kernel's clock for
-// file times advances only every few milliseconds.
+// awaitNextTick waits until the kernel's file clock has passed every ctime in the snapshot, so that any later change gets a new ctime.
+// That clock advances only every few milliseconds.
 func (s snapshot) awaitNextTick() {
 	var latest int64
 	for _, file := range s {
@@ -97,7 +97,7 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
 			// A new directory with mode 777 was probably created for a subPath or workingDir, so the task did not choose that mode.
-			// On a shared volume, the directory would have kept the mode from a parallel task that created it first.
+			// Mark it as touched, so that a parallel task that creates the same directory decides the mode.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}
@@ -126,7 +126,7 @@ func exceedsLimit(root *archive.Dir, entries []*tar.Header) bool {
 		if size <= maxLayerBytes || header.Size == 0 {
 			continue
 		}
-		if file, err := root.Open(header.Name); err == nil { // writeEntry reports an error
+		if file, err := root.Open(header.Name); err == nil { // ignore the error here; writeEntry reports it later
 			extents, length := extentsOf(file, header.Size)
 			data += length + int64(len(extents)+1)*extentBytes
 			_ = file.Close()

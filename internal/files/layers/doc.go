@@ -2,9 +2,9 @@
 //
 //	ancestors' manifests ─▶ Pull: merge, extract, take a snapshot ─▶ the task's steps ─▶ Push: diff, upload ─▶ a manifest
 //
-// A layer holds one attempt's changes, in the format of package archive. A manifest lists that layer after those of all its
-// ancestors. So one request describes a whole workspace, and the registry keeps the layers as long as it keeps the manifest.
-// A list that is too long for one manifest is split over several.
+// A layer holds the changes of one attempt of a task, in the format of package archive. The task's manifest lists its ancestors' layers and then
+// its own. So one request describes a whole workspace, and the registry keeps the layers as long as it keeps the manifest.
+// A layer list that is too long for one manifest is split over several manifests.
 //
 // # Guarantees
 //
@@ -27,11 +27,11 @@ const (
 	maxLayerBytes = 20 << 30 // before compression
 )
 
-// maxInputs is the largest number of input manifests that a task without changes passes on as its outputs. With more, it
-// merges them into one manifest. Otherwise every task after a large matrix would store all the matrix's digests.
+// maxInputs limits how many input manifests a task passes on as its outputs when it changes no files. Above the limit, Push merges
+// the inputs into one manifest. Otherwise every task after a large matrix would store all the matrix's digests.
 const maxInputs = 8
 
-// changeRecord is the key of a PAX record. It marks the entries that mean more than "the file now has this state".
+// changeRecord is the key of a PAX record in a tar header. It marks an entry as a deletion, an append or a touched directory.
 const changeRecord = "MILLRACE.change"
 
 // The values of changeRecord.

@@ -13,7 +13,7 @@ type Exclusion []string
 
 var comment = regexp.MustCompile(`(^|[\s,])#.*`)
 
-// ParseExclusion reads patterns that are separated by commas or line breaks. A comment ends with its line.
+// ParseExclusion reads patterns that are separated by commas or line breaks. A comment runs from # to the end of the line.
 func ParseExclusion(text string) (e Exclusion) {
 	for pattern := range strings.FieldsFuncSeq(comment.ReplaceAllString(text, ""), func(r rune) bool { return r == ',' || r == '\n' }) {
 		if pattern = strings.TrimSpace(pattern); pattern != "" {
@@ -23,14 +23,14 @@ func ParseExclusion(text string) (e Exclusion) {
 	return e
 }
 
-// matches reports whether a pattern selects a name itself. The caller skips what is inside a selected directory.
+// matches reports whether a pattern matches name. It does not check name's parent directories, because the caller skips their contents if they match.
 func (e Exclusion) matches(name string, isDir bool) bool {
 	return name != "." && slices.ContainsFunc(e, func(pattern string) bool {
 		pattern, onlyDirs := strings.CutSuffix(pattern, "/")
 		pattern, anyDepth := strings.CutPrefix(pattern, "**/")
 		anyDepth = anyDepth || !strings.Contains(pattern, "/")
 		for rest, more := name, isDir || !onlyDirs; more; more = more && anyDepth {
-			if matched, _ := path.Match(strings.TrimPrefix(pattern, "/"), rest); matched { // admission rejects an invalid pattern
+			if matched, _ := path.Match(strings.TrimPrefix(pattern, "/"), rest); matched { // admission has already rejected invalid patterns
 				return true
 			}
 			_, rest, more = strings.Cut(rest, "/")

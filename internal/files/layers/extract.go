@@ -14,16 +14,16 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// An extractor applies layers to a directory, ancestors first. To what archive.Extractor does, it adds deletions, sparse
-// files, size limits and the checksums that later show which files have changed.
+// An extractor applies layers to a directory, ancestors first. It extends archive.Extractor with deletions, sparse
+// files and size limits. It also records checksums, which later show which files have changed.
 type extractor struct {
 	*archive.Extractor
 
 	group          *FSGroup
-	takesOwnership bool // gives every file to the current user
+	takesOwnership bool // makes the current user the owner of every file
 
 	buffer    []byte
-	checksums map[string]checksum // of the regular files
+	checksums map[string]checksum // the checksums of the regular files, by name
 	marked    int                 // the number of files of the current layer that markUntruncated has marked
 }
 
@@ -79,8 +79,8 @@ func (e *extractor) apply(layer io.Reader, annotations map[string]string, record
 	return cmp.Or(e.Wait(), err)
 }
 
-// changeFor applies an entry and describes the change. If the entry's directory is missing, the error goes into the change,
-// because a parallel task may have removed the directory. The merge then reports a conflict instead.
+// changeFor applies a tar entry and returns the resulting change. A missing parent directory is stored in change.err instead of being returned.
+// A parallel task may have removed that directory, and in that case the merge reports a conflict.
 func (e *extractor) changeFor(header *tar.Header, content io.Reader) (c change, err error) {
 	delete(e.checksums, header.Name)
 	missing := e.applyEntry(header, content)
@@ -106,7 +106,7 @@ func isMissingDir(err error) bool {
 func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
 	switch record := header.PAXRecords[changeRecord]; {
 	case record == deleted:
-		if err := e.Remove(header.Name); !isMissingDir(err) { // otherwise its directory has already been deleted or replaced
+		if err := e.Remove(header.Name); !isMissingDir(err) { // a missing parent directory means that the entry is already gone
 			return err
 		}
 		return nil
@@ -134,7 +134,7 @@ func (e *extractor) createFile(header *tar.Header, content io.Reader) error {
 		e.marked++
 	}
 	if header.Typeflag == tar.TypeReg && header.Size <= maxSmallFileBytes && !isGitIndex(header.Name) {
-		data := make([]byte, header.Size) // readFile uses this buffer, so it ends up holding the whole content
+		data := make([]byte, header.Size) // readFile reads through this buffer, which leaves the whole content in it
 		e.checksums[header.Name], err = readFile(nil, header, content, data)
 		return cmp.Or(err, e.CompleteLater(file, header, data))
 	}

@@ -2,8 +2,8 @@ package layers
 
 import "archive/tar"
 
-// An FSGroup is a pod's securityContext.fsGroup. The kubelet gives every file on a PVC to that group before it mounts the PVC.
-// An emptyDir is still empty at that time, so Pull changes the files itself.
+// An FSGroup is a pod's securityContext.fsGroup. The kubelet sets that group on every file of a volume when it mounts the volume.
+// An emptyDir has no files at that time, so Pull sets the group on the files that it extracts.
 type FSGroup struct {
 	ID int
 	// OnRootMismatch is true if the pod's fsGroupChangePolicy is OnRootMismatch. The kubelet then skips a PVC that an earlier pod with the
@@ -11,7 +11,7 @@ type FSGroup struct {
 	OnRootMismatch bool
 }
 
-// apply changes an entry as the kubelet would. A nil FSGroup changes nothing.
+// apply changes a tar entry's group and mode as the kubelet does for fsGroup. A nil FSGroup changes nothing.
 func (g *FSGroup) apply(header *tar.Header) {
 	if g == nil || g.OnRootMismatch && header.Gid == g.ID {
 		return

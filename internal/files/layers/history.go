@@ -12,13 +12,13 @@ import (
 
 // The annotations of a layer in a manifest.
 const (
-	annotationID      = "dev.millrace.id" // unique, because two tasks can produce the same bytes
+	annotationID      = "dev.millrace.id" // a random ID, because two tasks can produce layers with the same digest
 	annotationTask    = "dev.millrace.task"
 	annotationParents = "dev.millrace.parents" // the IDs of the newest layers that the task saw, separated by commas
 	annotationDiffID  = "dev.millrace.diff-id" // the digest before compression; Pull computes it if it is missing
 )
 
-// sameParents is a prefix in annotationParents. With a layer's ID after it, it means "the same parents as that layer".
+// sameParents is a prefix for the value of annotationParents. The value "=ID" means that this layer has the same parents as the layer ID.
 const sameParents = "="
 
 // A history is the union of several manifests.
@@ -27,7 +27,7 @@ type history struct {
 	index     map[string]int  // by ID
 	ancestors []*big.Int      // for each layer, the set of its ancestors' indexes
 	created   time.Time       // of the newest manifest
-	earlier   map[string]bool // the digests of the manifests in annotationEarlier that have been added
+	earlier   map[string]bool // the manifests from annotationEarlier that are already added, by digest
 }
 
 func newHistory() *history { return &history{index: map[string]int{}, earlier: map[string]bool{}} }
@@ -73,7 +73,7 @@ func (h *history) heads() (ids []string) {
 			ids = append(ids, layer.Annotations[annotationID])
 		}
 	}
-	slices.Sort(ids) // so that tasks with the same inputs can share the list
+	slices.Sort(ids) // tasks with the same inputs then get equal lists, which shareParents deduplicates
 	return ids
 }
 

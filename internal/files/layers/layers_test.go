@@ -32,8 +32,8 @@ type testRegistry struct {
 	handler  http.Handler
 	requests []string
 	tamper   func(request string, response *http.Response)
-	options  Workspace // of each task, apart from the directories
-	pulled   *State    // by the last task
+	options  Workspace // the options for every task; the directories are set per task
+	pulled   *State    // the result of the last task's Pull
 	dir      string    // holds the tasks' workspaces and temporary files
 	dirs     int       // the number of directories that newDir has created
 }

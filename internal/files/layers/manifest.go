@@ -18,7 +18,7 @@ import (
 
 const layerType = types.OCILayerZStd
 
-// maxManifestLayers keeps a manifest within GitLab's limit of 200 references. The config is one of them.
+// maxManifestLayers keeps a manifest within GitLab's limit of 200 references. The image config takes one reference.
 const maxManifestLayers = 199
 
 // The annotations of a manifest.
@@ -75,8 +75,8 @@ func (r *Repository) putManifest(ctx context.Context, created time.Time, layers 
 	return r.put(ctx, manifest, append([]v1.Layer{config}, added...))
 }
 
-// shareParents shortens a long list of parents to a reference, if an earlier layer has the same list. When one large matrix
-// follows another, the full lists would exceed a registry's limit on the size of a manifest.
+// shareParents replaces a layer's long list of parents with a reference to an earlier layer that has the same list. Without this,
+// two large matrices in a row would exceed a registry's limit on the size of a manifest.
 func shareParents(layers []v1.Descriptor) []v1.Descriptor {
 	layers, first := slices.Clone(layers), map[string]string{}
 	for i, layer := range layers {
@@ -91,7 +91,7 @@ func shareParents(layers []v1.Descriptor) []v1.Descriptor {
 	return layers
 }
 
-// addManifest adds the layers of a manifest to a history, after those of its earlier manifests.
+// addManifest adds a manifest's layers to h. If the layer list is split over several manifests, it adds the earlier parts first.
 func (r *Repository) addManifest(ctx context.Context, h *history, digest string) error {
 	last, err := r.getManifest(ctx, digest)
 	if err != nil {
@@ -109,7 +109,7 @@ func (r *Repository) addManifest(ctx context.Context, h *history, digest string)
 		return errors.New("the manifest " + digest + " refers to too many others")
 	}
 	for _, digest := range digests {
-		if h.earlier[digest] { // the combinations of a matrix refer to the same ones
+		if h.earlier[digest] { // already added: the tasks of a matrix share their earlier manifests
 			continue
 		}
 		h.earlier[digest] = true

@@ -88,7 +88,7 @@ func TestOneLargeMatrixAfterAnotherFitsTheLimitsOfRegistries(t *testing.T) {
 	}
 	inputs := r.write("clone", "source", "text")
 	for _, matrix := range []string{"build", "test"} {
-		// The combinations have the same inputs, so they take turns in one directory.
+		// All combinations of the matrix have the same inputs, so the test pulls once and reuses the directory for each.
 		w := Workspace{Dir: t.TempDir(), TempDir: t.TempDir()}
 		state, err := r.Pull(t.Context(), inputs, w)
 		must(t, err)

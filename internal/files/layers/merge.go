@@ -42,14 +42,14 @@ type merge struct {
 	*history
 
 	changes map[string][]change
-	// joined is the last layer that is not parallel to any other. Its task has already warned about the merges before it.
+	// joined is the index of the last layer that has no parallel layer. The task that wrote that layer has already warned about earlier merges.
 	joined int
 }
 
 func newMerge(h *history) *merge { return &merge{history: h, changes: map[string][]change{}} }
 
-// recorder returns the function that receives each change of a layer. That function fails for a change whose directory was
-// missing, unless the layer has a parallel layer, which may have removed the directory.
+// recorder returns a function that records each change of a layer. If a change's parent directory was missing, the function returns that error.
+// The exception is a layer with a parallel layer, because the parallel task may have removed the directory.
 func (m *merge) recorder(layer int) func(string, change) error {
 	alone := true
 	for other := range m.layers {
@@ -109,8 +109,8 @@ func (m *merge) check() (warning string, _ error) {
 	return warning, failed
 }
 
-// removalsOf returns a deletion for each layer that removed dir or a directory above it. Such a removal also affects the files
-// that a parallel task created there, although the layer does not list them. known caches the results.
+// removalsOf returns a deletion for each layer that removed dir or a directory above it. Removing a directory also removes the files
+// that a parallel task created in it, although the removing layer does not list those files. known caches the results.
 func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	removals, ok := known[dir]
 	if !ok {
@@ -125,8 +125,8 @@ func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	return removals
 }
 
-// lastChanges returns the changes to one path that no descendant's change has superseded. A change for which complete returns
-// true supersedes all changes of its ancestors. Any other change supersedes only if it leaves a directory where the ancestor's did not.
+// lastChanges takes the changes to one path, and drops those that a descendant layer has superseded. If complete(c) is true, c supersedes
+// every change in its ancestor layers. Otherwise, if c is a directory, it supersedes only the ancestors' changes that are not directories.
 func (m *merge) lastChanges(changes []change, complete func(change) bool) (last []change) {
 	replaced, beforeDir := new(big.Int), new(big.Int)
 	for _, c := range slices.Backward(changes) {

@@ -23,7 +23,7 @@ import (
 
 var pipelines = flag.Int("pipelines", 1000, "the number of random pipelines")
 
-// A randomTask holds operations that were drawn for the files that the task saw. They can be replayed on another directory.
+// A randomTask holds random file operations, chosen to fit the files that the task pulled. They can be replayed on another directory.
 type randomTask struct {
 	ancestors map[int]bool
 	ops       []func(dir string)
@@ -31,11 +31,11 @@ type randomTask struct {
 	outputs   []string
 }
 
-// Each task must see what a shared volume would hold after its ancestors, in whichever order the parallel ones ran.
-// If a join fails, the two tasks that it names must be parallel and must both have changed the path.
+// Each task must see the files that its ancestors would have left on a shared volume, in whichever order parallel ancestors ran.
+// If Pull reports a conflict, the two tasks in the error must be parallel, and both must have changed the path.
 func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 	t.Parallel()
-	const shards = 16 // each task sleeps in awaitNextTick
+	const shards = 16 // many goroutines, because each task sleeps in awaitNextTick
 	results := make(chan [2]int, shards)
 	for shard := range shards {
 		go func() {
@@ -43,7 +43,7 @@ func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 			for seed := shard; seed < *pipelines; seed += shards {
 				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 					dir := dirInMemory
-					if seed%10 == 0 { // a disk differs from tmpfs: it reuses inode numbers, and marks files in another way
+					if seed%10 == 0 { // also test on a disk, where inode reuse and append detection differ from tmpfs
 						dir = (*testing.T).TempDir
 					}
 					joins, conflicts := checkRandomPipeline(t, dir(t), rand.New(rand.NewPCG(uint64(seed), 0)), seed%4 == 0)
@@ -114,8 +114,8 @@ func checkRandomPipeline(t *testing.T, base string, random *rand.Rand, chain boo
 	return joins, 0
 }
 
-// runOrder returns an order in which the selected tasks could run. Among those that are ready, it takes the first, or the
-// last if direction is -1.
+// runOrder returns a topological order of the selected tasks. When several tasks are ready, it takes the lowest index, or the
+// highest if direction is -1.
 func runOrder(tasks []*randomTask, selected map[int]bool, direction int) (order []int) {
 	pending := slices.SortedFunc(maps.Keys(selected), func(a, b int) int { return direction * (a - b) })
 	for len(pending) > 0 {
@@ -128,18 +128,18 @@ func runOrder(tasks []*randomTask, selected map[int]bool, direction int) (order 
 	return order
 }
 
-// volumes replays tasks on directories that stand for a shared volume. The keys of its maps are orders of tasks, as text.
+// volumes simulates a shared volume by replaying tasks on directories. Each map key is a sequence of task indexes, formatted as text.
 type volumes struct {
 	registry *testRegistry
 	tasks    []*randomTask
 	dirTimes bool
 
-	files map[string]map[string]string // the result of each order that was replayed
-	dirs  map[string]string            // the directories, by the order that has run on them so far
+	files map[string]map[string]string // the files that each replayed sequence left
+	dirs  map[string]string            // the directories, keyed by the sequence replayed on each so far
 }
 
-// after returns the files on a shared volume after the tasks have run in the given order. To save time, it continues in a
-// directory on which the first of those tasks have already run.
+// after returns the files on a shared volume after the tasks have run in the given order. To save time, it reuses a
+// directory on which a prefix of that order has already run.
 func (v *volumes) after(order []int) map[string]string {
 	key := fmt.Sprint(order)
 	if files, known := v.files[key]; known {
@@ -175,8 +175,9 @@ func touch(file string, nanoseconds int64) {
 	_ = unix.UtimesNanoAt(unix.AT_FDCWD, file, []unix.Timespec{at, at}, unix.AT_SYMLINK_NOFOLLOW)
 }
 
-// draw performs random operations. They ignore errors, because a parallel task may have done the same before a replay.
-// Outside a chain, a task does not rename, and does not undo its own operations: parallel tasks would see that on a volume.
+// draw performs random file operations and records them for replay. The operations ignore errors, because in a replay a parallel task may
+// already have done the same. Unless the pipeline is a linear chain, a task neither renames files nor undoes its own operations,
+// because on a shared volume those would affect parallel tasks.
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
 	files := filetest.Describe(t, dir, false)
@@ -184,7 +185,7 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 		before := files
 		op(filepath.Join(dir, name))
 		files = filetest.Describe(t, dir, false)
-		// An operation without effect is no change, so it must not undo a parallel task's in a replay.
+		// With parallel tasks, do not record an operation that changed nothing. In a replay, it could undo another task's change.
 		if task.paths = append(task.paths, name); chain || !maps.Equal(before, files) {
 			task.ops = append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
 		}
@@ -242,7 +243,7 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 			})
 		}
 	}
-	// The directories that changed get a time that a replay repeats.
+	// Give the changed directories a fixed modification time, so that a replay produces the same times.
 	settle := func(dir string) {
 		_ = filepath.WalkDir(dir, func(file string, entry fs.DirEntry, _ error) error {
 			if info, err := entry.Info(); err == nil && info.IsDir() && info.ModTime().After(time.Unix(11e8, 0)) {

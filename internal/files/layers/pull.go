@@ -13,7 +13,7 @@ import (
 
 // State is what Push needs to know about an earlier Pull. It can be encoded with gob.
 type State struct {
-	Inputs    int       // the number of manifests
+	Inputs    int       // the number of manifests that were pulled
 	Created   time.Time // the creation time of the newest manifest
 	Layers    []v1.Descriptor
 	Heads     []string
@@ -30,7 +30,7 @@ type Workspace struct {
 	TempDir string
 	Group   *FSGroup // nil if the pod has none
 	Exclude Exclusion
-	// AllowConflicts makes Pull keep one of the versions of a path that cannot be merged.
+	// AllowConflicts makes Pull succeed when parallel tasks' changes to a path conflict. Pull then keeps one task's version.
 	AllowConflicts bool
 	// IgnoreOwners lets a user other than root pull the files of other users, and become their owner.
 	IgnoreOwners bool

@@ -20,7 +20,7 @@ import (
 )
 
 // Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. It returns ""
-// if the inputs still describe the workspace.
+// if nothing has changed and the task can pass on its input manifests as they are.
 func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
 	err := w.withTempFile(func(file *os.File) (err error) {
 		var descriptor v1.Descriptor
@@ -34,7 +34,7 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 		}
 		if descriptor.Size == 0 {
 			if state.Inputs > maxInputs {
-				digest, err = r.upload(ctx, state.Created, state.Layers) // all tasks with these inputs get the same digest
+				digest, err = r.upload(ctx, state.Created, state.Layers) // merge the inputs into one manifest, with a deterministic digest
 			}
 			return err
 		}

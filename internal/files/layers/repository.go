@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// attempts is how often a request is sent. The delay starts at one second and doubles, so all attempts take about a minute.
+// attempts is the maximum number of tries per request. The retry delay starts at one second and doubles, so all tries take about a minute.
 const attempts = 7
 
 // maxRetryAfter limits the delay that a server can request.
@@ -34,7 +34,7 @@ type Repository struct {
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
 func NewRepository(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) *Repository {
-	// The library's retries are turned off, because they do not cover a broken download, and the library caches a failed login.
+	// Turn off go-containerregistry's retries: they do not cover a broken download, and its client caches a failed login.
 	// Instead, Repository.retry starts over with a new client.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
 	return &Repository{name: repository, opts: opts, logf: logf}
@@ -51,8 +51,8 @@ func (r *Repository) getManifest(ctx context.Context, digest string) (manifest *
 	return manifest, err
 }
 
-// download writes a layer to a file and verifies its digest. Extracting during the download would be faster, but the
-// files from a response that fails verification would outlast the retry.
+// download writes a layer to a file and verifies its digest. Extracting during the download would be faster, but
+// files extracted from a corrupt response would stay in the workspace after the retry.
 func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, file *os.File) error {
 	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
 	if err != nil {
@@ -63,7 +63,7 @@ func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, fil
 		return err
 	}
 	defer blob.Close()
-	// The library verifies the digest only when it reads the end of the response, so the limit is one byte more than the size.
+	// go-containerregistry verifies the digest only when it reaches EOF, so allow reading one byte more than the layer's size.
 	n, err := io.Copy(io.NewOffsetWriter(file, 0), io.LimitReader(blob, descriptor.Size+1))
 	if err == nil && n != descriptor.Size {
 		return fmt.Errorf("the response for layer %s does not have its size, %d bytes", descriptor.Digest, descriptor.Size)
@@ -81,7 +81,7 @@ func (r *Repository) explain(err error, author, digest string) error {
 // put stores blobs and then a manifest, and returns the manifest's digest.
 func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer) (string, error) {
 	sum := sha256.Sum256(manifest)
-	// Some registries soon delete a manifest without a tag, and expiry policies select by tag.
+	// Tag the manifest, because some registries soon delete untagged manifests, and expiry policies select by tag.
 	tag := r.name.Tag("workspace-" + hex.EncodeToString(sum[:16]))
 	digest := "sha256:" + hex.EncodeToString(sum[:])
 	return digest, r.retryOperation(ctx, push, func() error {
@@ -97,8 +97,8 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 		if err = pusher.Put(ctx, tag, rawManifest(manifest)); !isRejection(statusOf(err)) {
 			return err
 		}
-		// If an earlier attempt succeeded but its response was lost, a registry with immutable tags rejects this one. The status
-		// differs between registries, so check whether the tag already has the manifest.
+		// An earlier attempt may have succeeded and lost its response. A registry with immutable tags then rejects the retry,
+		// with a status code that varies by registry. So check whether the tag already points to this manifest.
 		stored, headErr := r.puller.Head(ctx, tag)
 		switch {
 		case headErr == nil && stored.Digest.String() == digest:

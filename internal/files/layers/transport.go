@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// stallTimeout is how long a connection may move no bytes. A registry is silent while it stores a large layer.
+// stallTimeout is how long a connection may transfer nothing before it fails. It is long, because a registry is silent while it stores a large layer.
 const stallTimeout = 3 * time.Minute
 
 // newTransport returns a transport whose requests fail if they stall. Otherwise only the task's timeout would end them.
@@ -24,12 +24,12 @@ func newTransport(dial func(ctx context.Context, network, address string) (net.C
 	}
 }
 
-// A timedConn extends both deadlines on each read or write. A write must extend the read deadline too, because the read of
-// the response is already waiting during an upload.
+// A timedConn extends its read and write deadlines on each read or write. A write must extend the read deadline too, because
+// net/http is already blocked reading the response while it uploads the request.
 type timedConn struct{ net.Conn }
 
 func (c timedConn) Read(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // if it fails, so does the read
+	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // if SetDeadline fails, the Read below fails too
 	return c.Conn.Read(p)
 }
 

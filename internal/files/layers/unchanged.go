@@ -13,8 +13,8 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// restoreUnchanged finds the files whose stat has changed although their content has not, as after a new hard link or a chown
-// to the same owner. It resets their stat in after, so that they are not uploaded and cannot conflict.
+// restoreUnchanged finds files with a changed stat but unchanged content, such as after a new hard link or a chown to the same owner.
+// It restores their old stat in the snapshot after. Those files are then not uploaded and cannot conflict.
 func restoreUnchanged(root *archive.Dir, before *State, after snapshot) {
 	for name, is := range after {
 		was := before.Files[name]
@@ -52,7 +52,7 @@ func readChecksum(root *archive.Dir, name string, size int64) (checksum, error) 
 	}
 	h, rest := sha256.New(), raw.Bytes()
 	for _, e := range staged.Entries {
-		// The library omits the flag assume-unchanged. The byte that holds it and the stage follows the entry's hash.
+		// go-git does not expose the assume-unchanged flag, so read it from the raw index. The flag and the merge stage are in the byte after the hash.
 		_, rest, _ = bytes.Cut(rest, e.Hash[:])
 		_, _ = fmt.Fprintf(h, "%q %s %s %.1x %t %t\n", e.Name, e.Mode, e.Hash, rest, e.SkipWorktree, e.IntentToAdd)
 	}

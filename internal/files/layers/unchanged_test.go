@@ -64,7 +64,7 @@ func TestTaskWithoutChangesMergesManyInputs(t *testing.T) {
 	if must(t, err); len(merged) != 1 || !cmp.Equal(merged, same) {
 		t.Fatalf("got the outputs %v and %v, want one digest", merged, same)
 	}
-	// A change after the merge follows every input, not only the last one.
+	// A task that runs after the merge is a descendant of all merged inputs, so its edit of the first input's file is no conflict.
 	_, got, err := r.script("check", "cat 0 8; ls | wc -l", r.write("edit", "0", "new", merged...)...)
 	if must(t, err); got != "newold9" {
 		t.Errorf("got %q, want newold9", got)

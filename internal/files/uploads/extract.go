@@ -11,7 +11,7 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// Trust says whether the stream's author may choose any mode and symlink target.
+// Trust says whether Extract accepts every file mode and symlink target in a stream.
 type Trust bool
 
 const (
@@ -34,8 +34,8 @@ func Extract(r io.Reader, dir string, trust Trust) (Extracted, error) {
 	return ExtractExcept(r, dir, trust, func(string, string) bool { return false })
 }
 
-// ExtractExcept is like Extract, but omits the entries for which skip returns true. skip receives each name, and the target
-// of a symlink. If it skips a directory, it must also skip the contents.
+// ExtractExcept is like Extract, but omits the entries for which skip returns true. skip receives each entry's name and, for a symlink,
+// its target. If skip returns true for a directory, it must also return true for the directory's contents.
 func ExtractExcept(r io.Reader, dir string, trust Trust, skip func(name, link string) bool) (extracted Extracted, _ error) {
 	stream, err := archive.NewReader(r, archive.Options{})
 	if err != nil {
@@ -76,7 +76,7 @@ func newExtractor(dir string) (*archive.Extractor, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	return archive.NewExtractor(dir+"/.", archive.Policy{}) // the suffix makes the kernel follow that symlink
+	return archive.NewExtractor(dir+"/.", archive.Policy{}) // "/." makes the kernel follow dir if it is a symlink
 }
 
 func (e *Extracted) count(header *tar.Header) {

@@ -28,7 +28,7 @@ type Tree struct {
 type Entry struct {
 	Name string      // slash-separated, and relative to the tree
 	Mode fs.FileMode // the type and the permission bits
-	Size int64       // of a regular file
+	Size int64       // the size of a regular file
 	Link string      // the target of a symlink
 	// Sum is the hash of a regular file. WriteSnapshot sets it.
 	Sum [sha256.Size]byte
@@ -64,7 +64,7 @@ func (e *Entry) ModTime() time.Time { return time.Unix(0, e.modified) }
 // ChangedAfter reports whether the file was created, written, renamed or given another mode after t.
 func (e *Entry) ChangedAfter(t time.Time) bool { return e.changed > t.UnixNano() }
 
-// Scan lists a directory's contents, or a single file. A symlink is followed only if it is the path itself.
+// Scan lists a directory's contents, or a single file. It resolves symlinks in path, but follows none inside the directory.
 // skip receives each slash-separated name relative to the directory, and may be nil.
 func Scan(path string, skip func(name string, entry fs.DirEntry) (bool, error)) (*Tree, error) {
 	resolved, err := filepath.EvalSymlinks(path)

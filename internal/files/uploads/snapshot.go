@@ -16,7 +16,7 @@ const timestampResolution = 3 * time.Second
 // WriteSnapshot streams the tree, and sets each file's Sum. After the last file it calls rescan, and returns a
 // *ChangedError if any file has changed since it was listed.
 //
-// If allowGrowth is true, appending to a file is no error. The stream then holds as much of the file as was listed, and
+// If allowGrowth is true, an append to a file is not an error. The stream then holds the file up to its listed size, and
 // grown includes the file's path.
 func (t *Tree) WriteSnapshot(w io.Writer, rescan func() (*Tree, error), allowGrowth bool) (grown []string, err error) {
 	err = archive.Write(w, archive.Options{}, func(stream *archive.Writer) error {
@@ -49,7 +49,7 @@ func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error
 		switch {
 		case now.Name != e.Name || now.Mode != e.Mode || now.Link != e.Link:
 			return nil, &ChangedError{t.file(now)}
-		case !e.Mode.IsRegular(): // a directory's times also change with the files that are skipped
+		case !e.Mode.IsRegular(): // ignore a directory's times, because skipped files change them too
 			continue
 		case now.inode != e.inode || !grew && (now.Size != e.Size || now.modified != e.modified || now.changed != e.changed):
 			return nil, &ChangedError{t.file(e)}
@@ -58,7 +58,7 @@ func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error
 		case !e.ChangedAfter(t.scanned.Add(-timestampResolution)):
 			continue
 		}
-		// Two writes in quick succession can leave the same timestamps, so only the content shows the second.
+		// Two writes in quick succession can leave the same timestamps, so compare the content to detect the second write.
 		if err := t.checkContent(e, buffer); err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ func TestSnapshotFailsBothEndsAfterAnyChange(t *testing.T) {
 			run("printf old >a; mkdir d; touch d/b; ln -s a l")
 			tree, err := Scan(from, nil)
 			must(t, err)
-			run("until touch tick; [ tick -nt a ]; do :; done; rm tick") // the file system's clock advances in steps
+			run("until touch tick; [ tick -nt a ]; do :; done; rm tick") // wait for the file system's coarse clock to advance
 			if !afterReading {
 				run(script)
 			}

@@ -127,7 +127,7 @@ func TestFileThatChangesDuringTheCopyFailsBothEnds(t *testing.T) {
 	}
 }
 
-// extractUntrusted requires that nothing outside the directory changes, and that no new symlink leads there.
+// extractUntrusted extracts the entries as Untrusted. It fails the test if anything outside the directory changes, or if a new symlink points outside.
 func extractUntrusted(t *testing.T, entries string) (files []string, extracted Extracted, err error) {
 	t.Helper()
 	filetest.Confined(t, func(dir string) {

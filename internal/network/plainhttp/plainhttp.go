@@ -1,4 +1,4 @@
-// Package plainhttp decides which hosts a workspace's files may reach without TLS.
+// Package plainhttp decides which hosts may be contacted without TLS when workspace files are pushed or pulled.
 package plainhttp
 
 import (
@@ -52,7 +52,7 @@ func Parse(text string) (Policy, error) {
 
 var dnsName = regexp.MustCompile(`^([a-z0-9_-]+\.)*[a-z][a-z0-9_-]*$`)
 
-// isHost requires a dot or a port, so that a mistyped keyword does not count as a host.
+// isHost reports whether host is an IP address or DNS name. A name needs a dot or a port, so that a typo of "auto" or "none" is rejected.
 func isHost(host string, hasPort bool) bool {
 	_, err := netip.ParseAddr(host)
 	return err == nil || dnsName.MatchString(host) && (hasPort || strings.Contains(host, "."))

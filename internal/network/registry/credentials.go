@@ -36,8 +36,8 @@ func controllerCredentials(ctx context.Context, repository name.Repository) auth
 	return auth
 }
 
-// helperFor returns the credential helper of a repository's registry. It returns "" if the file is unreadable or has an entry for
-// the repository itself, which takes precedence.
+// helperFor returns the credential helper that dir's config.json sets for a repository's registry. It returns "" if config.json is unreadable.
+// It also returns "" if config.json has an entry for the repository itself, because that entry takes precedence.
 func helperFor(dir string, repository name.Repository) string {
 	var config struct {
 		Auths       map[string]any    `json:"auths"`
@@ -50,8 +50,8 @@ func helperFor(dir string, repository name.Repository) string {
 	return config.CredHelpers[repository.RegistryStr()]
 }
 
-// runHelper gets a login from a Docker credential helper. It does not use the registry library, which cannot stop a helper and holds
-// a global lock while one runs. One hung helper would then block the lookups in every registry.
+// runHelper gets a login from a Docker credential helper. It does not use go-containerregistry, which cannot stop a helper and holds
+// a global lock while one runs. With that library, one hung helper would block the credential lookups for every registry.
 func runHelper(ctx context.Context, helper, host string) (authn.Authenticator, error) {
 	cmd := exec.CommandContext(ctx, "docker-credential-"+helper, "get")
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(host), os.Stderr, time.Second

@@ -83,7 +83,7 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 
 	// Use a UUID as the name, as Tekton does, because an object with the real name may already
 	// exist.
-	fips140.WithoutEnforcement(func() { // SHA-1 only derives a name
+	fips140.WithoutEnforcement(func() { // SHA-1 is not used for security here
 		definition.Metadata.Name = uuid.NewSHA1(uuid.Nil, append([]byte(id.runUID), id.digest[:]...)).String()
 	})
 	changed, err := a.createDryRun(ctx, resource, definition)
@@ -139,7 +139,7 @@ func (a *Admitter) createDryRun(ctx context.Context, resource string, definition
 	return admitted.Spec, nil
 }
 
-// isUnmutated reports whether admission accepts the spec unchanged, apart from any quota.
+// isUnmutated reports whether admission accepts the spec without mutating it. An exceeded quota does not count as a rejection.
 func (a *Admitter) isUnmutated(ctx context.Context, resource string, definition definitionObject) bool {
 	definition.Metadata.Name = validation.UnmutatedName(definition.Spec)
 	request, err := a.newRequest(resource, definition)

@@ -24,8 +24,8 @@ const (
 	markerRevoked   = "@revoked"
 )
 
-// hostKeys holds the keys that a known_hosts file lists for one server, by marker. The matching follows
-// OpenSSH. Package knownhosts rejects a file for one bad line, and matches case and ports more strictly.
+// hostKeys holds the keys that a known_hosts file lists for one server, by marker (such as @revoked). Host names are matched as in OpenSSH.
+// Go's knownhosts package is not used for this, because it rejects a whole file for one bad line and is stricter about case and ports.
 type hostKeys map[string][]ssh.PublicKey
 
 // findHostKeys returns the entries for address, which is a lower-case host:port.
@@ -95,7 +95,8 @@ func matchesHost(patterns string, names []string) (matches bool) {
 	return matches
 }
 
-// hashHostName is exempt from FIPS 140-only mode, because the hash only finds an entry. The entry's key authenticates the server.
+// hashHostName hashes a host name as known_hosts does, with HMAC-SHA1. It is exempt from FIPS 140-only mode, because the hash
+// is used only to look up an entry, not to authenticate the server.
 func hashHostName(name string, salt []byte) (hash string) {
 	fips140.WithoutEnforcement(func() {
 		mac := hmac.New(sha1.New, salt)
@@ -118,7 +119,7 @@ func (k hostKeys) lists(marker string, key ssh.PublicKey) bool {
 	return slices.ContainsFunc(k[marker], func(listed ssh.PublicKey) bool { return bytes.Equal(listed.Marshal(), key.Marshal()) })
 }
 
-// algorithms returns the host key algorithms of the listed keys, so that the server presents one of those.
+// algorithms returns the host key algorithms of the keys in k. Offering only these makes the server present a type of key that known_hosts has.
 func (k hostKeys) algorithms() (names []string) {
 	if len(k[markerAuthority]) > 0 {
 		names = slices.DeleteFunc(ssh.SupportedAlgorithms().HostKeys, func(name string) bool { return !strings.Contains(name, "-cert-") })

@@ -12,13 +12,13 @@ import (
 	"millrace/internal/network/egress"
 )
 
-// findRevision reads the server's advertisement and returns the hash of the revision. In protocol
-// version 0 the advertisement lists all refs. In version 2 it lists none, and a request names the wanted ones.
+// findRevision reads the server's ref advertisement and returns the hash of the revision. In Git protocol version 0,
+// the advertisement lists all refs. In version 2 it lists none, so findRevision sends an ls-refs request for the refs that it needs.
 func (s *Session) findRevision(ctx context.Context) (plumbing.Hash, error) {
 	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // in git's order of precedence
 	found, err := s.readRefs(egress.Limit(s.conn, maxRefsBytes, "list of refs"), names)
 	if err == nil && s.protocolV2 && !plumbing.IsHash(s.revision) {
-		arguments := make([]string, len(names)+1) // the last one stays empty, for the flush packet
+		arguments := make([]string, len(names)+1) // the last element stays empty, which encodes a flush packet
 		for i, name := range names {
 			arguments[i] = "ref-prefix " + name
 		}
@@ -38,8 +38,8 @@ func (s *Session) findRevision(ctx context.Context) (plumbing.Hash, error) {
 	return plumbing.ZeroHash, egress.Errorf("revision %q not found: use a branch, a tag or a full commit hash", s.revision)
 }
 
-// readRefs reads an advertisement or an ls-refs response. It records the protocol version and the
-// capabilities, and returns the hash of the first of names that is listed.
+// readRefs reads a ref advertisement or an ls-refs response, and records the protocol version and capabilities.
+// It returns the hash of the first ref in names that the response lists.
 func (s *Session) readRefs(response io.Reader, names []string) (string, error) {
 	found := make([]string, len(names))
 	lines := &packetReader{reader: response}

@@ -57,8 +57,8 @@ func (a SSHAddress) uploadPackCommand() string {
 
 func (SSH) secrets() []string { return nil }
 
-// connect tries each type of listed host key in turn, because known_hosts may have a stale or revoked
-// key beside a valid one of another type.
+// connect opens an SSH connection. It tries each host key type from known_hosts in turn, because that file may have
+// a stale or revoked key of one type and a valid key of another.
 func (s SSH) connect(ctx context.Context) (connection, error) {
 	config, err := s.clientConfig()
 	if err != nil {
@@ -75,7 +75,7 @@ func (s SSH) connect(ctx context.Context) (connection, error) {
 		attempt.HostKeyCallback = func(address string, _ net.Addr, key ssh.PublicKey) error {
 			err := keys.check(address, key)
 			if err != nil {
-				rejected <- key // the error ends the connection, so this happens once
+				rejected <- key // never blocks: the error ends the connection, so there is at most one send
 			}
 			return err
 		}
