@@ -18,16 +18,15 @@ type disruption struct {
 	kind      string
 	chance    float64       // probability per disruptionInterval
 	low, high time.Duration // range of its duration
-	// trigger, if set, selects an API call. The disruption starts within delay after that call.
+	// trigger, if set, selects the API call that starts the disruption. The delay field is the longest time between that call and the start.
 	trigger func(apiserver.Exchange) bool
 	delay   time.Duration
-	// begin starts the disruption and returns a function that ends the disruption, or nil. If the counted field is true, the fault statistics count
-	// the disruption once. Otherwise they count each affected request.
+	// begin starts the disruption. It returns a function that ends the disruption, or nil.
 	begin   func(episode) (end func())
-	counted bool
+	counted bool // if true, the fault statistics count the disruption once; otherwise they count each affected request
 }
 
-// An episode is one occurrence of a disruption.
+// An episode is one occurrence of a disruption, such as one network partition.
 type episode struct {
 	*World
 
@@ -131,7 +130,7 @@ func podRejections() []disruption {
 	}
 }
 
-// metadataDamages returns disruptions in which another client damages labels or owner references. They never end.
+// metadataDamages returns disruptions in which another client damages labels or owner references. The simulation never undoes the damage.
 func metadataDamages() []disruption {
 	const unknownUID = "00000000-0000-4000-8000-ffffffffffff"
 	damage := func(kind string, chance float64, trigger func(apiserver.Exchange) bool, do func(episode) (done bool)) disruption {
@@ -175,7 +174,7 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 		f.ownerOf(pod).disturb(e.kind)
 		f.disturbNext(run, owner.UID, e.kind)
 	})
-	e.listen(func(x apiserver.Exchange) { // a later run with the same name needs this pod's name, so that run may fail too
+	e.listen(func(x apiserver.Exchange) { // the damaged pod can block the pod name of a later run with the same name, so allow that run to fail too
 		if runCreated(x) && x.Key == run {
 			e.facts.runs[x.After.GetUID()].disturb(e.kind)
 		}
@@ -184,8 +183,8 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 	return err == nil
 }
 
-// damageClaim modifies a PVC that a run still owns, and reports whether it did. collected is true if the change makes the garbage collector delete
-// the PVC. Only then may the run's outcome change.
+// damageClaim modifies a PVC that a run still owns, and reports whether it did. collected is true if the change makes the garbage collector delete the PVC. The
+// run is allowed an unexpected outcome only if collected is true.
 func (e episode) damageClaim(collected bool, change func(*corev1.PersistentVolumeClaim)) bool {
 	claim, ok := e.Server.Object("persistentvolumeclaims", e.trigger.Key)
 	if !ok || metav1.GetControllerOf(claim) == nil {
@@ -215,7 +214,7 @@ func (e episode) counts(matches func(apiserver.Exchange) bool) (over func()) {
 	})
 }
 
-// backUp takes a backup and returns a function that restores it, unless that would roll back runs, pods or Tasks.
+// backUp backs up the API server's store. The returned function restores the backup, unless a run, pod, PVC or Task has changed since.
 func (e episode) backUp() (restore func()) {
 	const bump = 1_000_000 // without a revision bump, clients cannot detect the restore
 	backup := e.Server.Backup()
@@ -285,7 +284,7 @@ func (e episode) removeTasks() (restore func()) {
 	}
 }
 
-// stealLease gives the leader Lease to another holder, whose clock has the given offset.
+// stealLease gives the leader Lease to a fake holder. clock is the offset of that holder's clock from the true time.
 func stealLease(clock time.Duration) func(episode) func() {
 	return func(e episode) func() {
 		now := time.Now().Add(clock).UTC().Format(metav1.RFC3339Micro)

@@ -41,7 +41,8 @@ func descriptionOf(id string) string {
 	return "the model itself"
 }
 
-// relevant returns a filter for the timeline. It keeps faults, violations, process starts and exits, and the lines about runs that a violation names.
+// relevant returns a filter for the lines of the timeline. The filter keeps faults, violations, and process starts and exits. It also keeps every line about a
+// run that is named in a violation.
 func (r *Result) relevant() func(Line) bool {
 	about := r.runsNamedBy(r.Violations...)
 	return func(l Line) bool {

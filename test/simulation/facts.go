@@ -17,7 +17,7 @@ type Facts struct {
 	TaskRuns, PipelineRuns []*Run // in order of creation
 	// Faults counts the injected faults by kind.
 	Faults map[string]int
-	// Counts says how often each feature took effect, so that a test can tell whether the invariants had anything to check.
+	// Counts says how often each notable event, such as a failover, happened. Tests use it to confirm that a simulation exercised a feature.
 	Counts map[string]int
 	// Used counts the requests that each RBAC permission allowed.
 	Used map[Grant]int
@@ -36,7 +36,7 @@ type Facts struct {
 	podsByUID map[types.UID]*Pod
 	pvcExists map[types.NamespacedName]bool
 
-	objectCounts   map[string]int    // final counts by resource; pods count only if labelled with a TaskRun
+	objectCounts   map[string]int    // number of objects of each resource at the end; only pods with a TaskRun label are counted
 	latestVersions map[string]uint64 // each resource's latest resourceVersion at the final metrics scrape
 	samples        []sample
 
@@ -69,10 +69,10 @@ type silentWatch struct {
 	watch apiserver.Request
 }
 
-// An exit is the end of a controller process that was not killed.
+// An exit records that a controller process exited without being killed.
 type exit struct {
 	actor      string
-	terminated time.Time // when it received SIGTERM, or zero if it did not
+	terminated time.Time // when the process received SIGTERM, or zero if it did not
 	at         time.Time
 	err        error
 }

@@ -110,7 +110,7 @@ func (r *Run) interruptedBy(t time.Time) bool {
 	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// sourcesOf returns the PipelineRuns, deleted or not, that have the name of the run that p reruns.
+// sourcesOf returns the possible originals of the rerun p: all PipelineRuns, even deleted ones, with the name in p's rerun-of annotation.
 func (f *Facts) sourcesOf(p *Run) []*Run {
 	key := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.pipelineRun().Annotations[crds.AnnotationRerunOf]}
 	return filtered(f.PipelineRuns, func(other *Run) bool { return other.Key == key })

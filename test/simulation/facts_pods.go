@@ -18,22 +18,22 @@ import (
 
 const labelTaskRun = "tekton.dev/taskRun"
 
-// A Pod is the history of one pod. Its name identifies the attempt.
+// A Pod records the history of one Kubernetes pod. The pod's name tells which attempt of a TaskRun the pod belongs to.
 type Pod struct {
 	key       types.NamespacedName
-	last      *corev1.Pod // the latest version, also after the deletion
+	last      *corev1.Pod // the pod's latest version, kept after the pod is deleted
 	run       *Run        // the TaskRun that created or adopted it, or nil
-	bound     time.Time   // when it got a node, or zero
-	deletedBy string      // the first client that asked for its deletion
+	bound     time.Time   // when the pod was scheduled to a node, or zero
+	deletedBy string      // the first API client that requested the pod's deletion
 	deleted   bool
 	damaged   bool // another API client changed its labels or owner reference
 
-	commands    []kubelet.StepStart  // the commands that its steps have started
+	commands    []kubelet.StepStart  // the step commands that have started in this pod
 	started     bool                 // the kubelet has reported the start of the first step
 	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
 	inStatus    bool                 // the run's status records the start of a step
 
-	// A prestarted pod was created before its TaskRun. It waits until the TaskRun adopts it by becoming its owner.
+	// prestarted is true if the pod was created before its TaskRun. Such a pod waits until the TaskRun adopts it by becoming its owner.
 	prestarted   bool
 	prestartedBy *Run     // the PipelineRun that created it
 	faults       []string // the faults injected into it before the adoption
@@ -57,8 +57,8 @@ func (p *Pod) live() bool {
 // waiting reports whether the pod exists and no TaskRun has adopted it yet.
 func (p *Pod) waiting() bool { return !p.deleted && p.last.Labels[crds.LabelWaiting] != "" }
 
-// startKnownTo reports whether the process that sent request e could have known that the pod's first step had started. It could if the TaskRun's
-// status shows the start, or if a watch event delivered the start before the process sent e.
+// startKnownTo reports whether the sender of request e could have known that the pod's first step had started. That is the case if the TaskRun's status shows
+// the start, or if the sender received a watch event with the start before sending e.
 func (p *Pod) startKnownTo(e apiserver.Exchange) bool {
 	at, delivered := p.deliveredTo[e.Actor]
 	return p.started && (delivered && !at.After(e.Sent) || p.inStatus)
@@ -100,8 +100,8 @@ func (f *Facts) addPod(o *apiserver.Object) {
 	f.pods, f.podsByUID[o.GetUID()] = append(f.pods, pod), pod
 }
 
-// seePodDeletion records who deleted a pod. If the controller deletes a prestarted pod that is still waiting, the pod counts as "replaced" if its
-// TaskRun still needs a pod, and otherwise as "discarded".
+// seePodDeletion records who deleted a pod. It also counts the controller's deletions of prestarted pods that no TaskRun has adopted. Such a pod counts as
+// "replaced" if its TaskRun still needs a pod, and otherwise as "discarded".
 func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
 	needsIt := func(c *Run) bool { return !c.hasEnded() && podName(c.Key.Name, 0) == pod.key.Name }
 	switch {
@@ -177,7 +177,7 @@ func podOf(run *apiserver.Object) types.NamespacedName {
 	return types.NamespacedName{Namespace: run.GetNamespace(), Name: podName(run.GetName(), len(apiserver.As[crds.TaskRun](run).Status.RetriesStatus))}
 }
 
-// runOf returns the TaskRun that a request for a TaskRun or one of its pods concerns.
+// runOf returns the key of the TaskRun that a request is about. The request may name the TaskRun or one of its pods.
 func runOf(r apiserver.Request) types.NamespacedName {
 	name, _, _ := strings.Cut(r.Key.Name, "-pod")
 	return types.NamespacedName{Namespace: r.Key.Namespace, Name: name}

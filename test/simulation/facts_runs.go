@@ -27,14 +27,14 @@ type Run struct {
 	expect   Expect
 	// disturbances lists the faults and user actions that may legitimately change the run's outcome.
 	disturbances []string
-	claims       int // number of PVCs created for it
+	claims       int // number of PVCs created for the run
 
 	created   time.Time
 	cancelled time.Time // when the controller cancelled it, or zero
 	ended     time.Time // when it completed or was deleted, or zero
-	final     runState  // its state when it completed; zero if it was deleted first
+	final     runState  // the run's state at completion; zero if the run was deleted before completing
 
-	parent *Run   // the PipelineRun that created it, or nil
+	parent *Run   // the PipelineRun that created this run, or nil
 	task   string // its pipeline task, as labelled at creation, because faults may remove labels
 	late   bool   // its create request was in flight when the parent completed
 
@@ -55,7 +55,7 @@ func (r *Run) hasEnded() bool                 { return !r.ended.IsZero() }
 // unfinishedAfter reports whether the run had not ended by time t.
 func (r *Run) unfinishedAfter(t time.Time) bool { return r.ended.IsZero() || r.ended.After(t) }
 
-// progress says for a failure message how long the run took, or that it has not completed, and gives its condition.
+// progress describes the run for a failure message: its condition, and either its duration or that it has not completed.
 func (r *Run) progress() string {
 	if r.Completed.IsZero() {
 		return fmt.Sprintf("has not completed (%s)", r.state())
@@ -185,7 +185,7 @@ func (r *Run) disturb(kinds ...string) {
 	}
 }
 
-// isDisturbed reports whether a fault or user action may have changed the outcome of the run or of any run below it.
+// isDisturbed reports whether a fault or user action may have changed the outcome of the run or of any of its descendants.
 func (r *Run) isDisturbed() bool {
 	return len(r.disturbances) > 0 || slices.ContainsFunc(r.children, func(c *Run) bool { return c.Deleted || c.isDisturbed() })
 }
@@ -239,7 +239,7 @@ func (r *Run) allowance() time.Duration {
 	return total
 }
 
-// lostTime returns the extra time allowed for detecting failed nodes.
+// lostTime returns the extra time that the run is allowed because of node faults: three minutes for each fault that affected it.
 func (r *Run) lostTime() time.Duration {
 	return time.Duration(count(r.disturbances, kubelet.IsNodeFault)) * 3 * time.Minute
 }

@@ -7,29 +7,29 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// visibility records what the controller processes could know about a run. The invariants excuse a mistake only if no process had the information
-// to avoid it.
+// visibility records what the controller processes could know about a run. The invariants use it to tolerate a mistake, such as running a task twice, when no
+// process had the information to avoid the mistake.
 type visibility struct {
 	// The first fields apply to a PipelineRun.
 	shownTo map[string]bool // processes that have received any version of the run
-	// failedUnobserved lists the tasks that failed during a controller restart: the controller crashed right after creating the TaskRun, and the
-	// new process marked the TaskRun as failed before receiving the PipelineRun from the API server.
+	// failedUnobserved lists the tasks that failed before a restarted controller had seen the PipelineRun. For each, the old process crashed right after
+	// creating the TaskRun, and the new process marked the TaskRun as failed.
 	failedUnobserved []string
 
 	// The remaining fields apply to a child run.
 	creator         string
-	creatorSurvived bool     // the creator lived to make another write for the PipelineRun
-	responseLost    bool     // the create response was dropped, and the controller did not read or write the PipelineRun while the child ran
-	unlisted        bool     // the create response was dropped, and no list of children or write of the PipelineRun succeeded while the child existed
-	listFailed      bool     // the creator tried to list the children and failed, so reading the PipelineRun did not reveal this child
-	noticed         bool     // the child was updated, or its creator received its watch event
+	creatorSurvived bool     // the process that created this child later made another write for the parent PipelineRun
+	responseLost    bool     // the child's create response was lost, and the controller neither read nor wrote the parent while the child ran
+	unlisted        bool     // the child's create response was lost, and the controller neither listed the children nor wrote the parent while the child existed
+	listFailed      bool     // the process that created this child later tried to list the PipelineRun's children, and the list failed
+	noticed         bool     // the child has been updated, or the process that created it has received a watch event for it
 	met             []string // the other processes that could have seen the child before it was deleted
 	// forgotten is true if a child run was deleted without a trace: status.childReferences never listed the child, and the restarted controller
 	// never saw the child. The controller may then run the task again, which is a documented limitation.
 	forgotten bool
 }
 
-// seeCreation is called before a new child run joins the children of its parent.
+// seeCreation records which process created a child run. Call it before appending the child to parent.children.
 func (f *Facts) seeCreation(child *Run, e apiserver.Exchange) {
 	child.creator, child.responseLost, child.unlisted = e.Actor, e.Lost, e.Lost
 	child.parent.shownTo[e.Actor] = true
@@ -37,7 +37,7 @@ func (f *Facts) seeCreation(child *Run, e apiserver.Exchange) {
 	f.forgetUnseenBy(child.parent, e.Actor)
 }
 
-// seeCompletion is called before the update that completes a run is recorded.
+// seeCompletion records what the controller could not have known when it completed a run. Call it before recording the completing update.
 func (f *Facts) seeCompletion(run *Run, e apiserver.Exchange) {
 	if !isController(e.Actor) {
 		return
@@ -49,7 +49,7 @@ func (f *Facts) seeCompletion(run *Run, e apiserver.Exchange) {
 	}
 }
 
-// seeChange is called after the update or deletion of a run has been recorded.
+// seeChange updates what the controller is assumed to know about a run. Call it after recording the run's update or deletion.
 func (f *Facts) seeChange(run *Run, e apiserver.Exchange) {
 	run.writtenBy(e.Actor)
 	for _, c := range run.children {
@@ -70,7 +70,7 @@ func (f *Facts) seeAccess(e apiserver.Exchange) {
 		return
 	}
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
-	// A reconciler lists the runs of one namespace when its cache may be stale.
+	// A list in one namespace comes from a reconciler that is looking for child runs, because its cache may be stale.
 	listsChildren := e.Verb == "list" && e.Key.Namespace != "" && e.OnlyName == ""
 	accesses := e.Resource == "pipelineruns" && (answered || e.IsWrite())
 	for _, p := range f.PipelineRuns {
@@ -96,8 +96,8 @@ func (r *Run) childrenListedBy(actor string, answered bool) {
 	}
 }
 
-// accessedBy records that a controller process accessed the PipelineRun. The process is then assumed to have seen the existing child runs. listed
-// is true if that is certain, because the process listed the children or wrote the PipelineRun.
+// accessedBy records that a controller process accessed the PipelineRun, and assumes that the process has seen the existing child runs. listed is true if the
+// process has certainly seen them, because it listed the children or wrote the PipelineRun.
 func (r *Run) accessedBy(actor string, listed bool) {
 	for _, c := range r.children {
 		c.responseLost = c.responseLost && c.hasEnded()
@@ -106,8 +106,8 @@ func (r *Run) accessedBy(actor string, listed bool) {
 	}
 }
 
-// writtenBy records that a controller process wrote the PipelineRun or created a child of it. That proves that the process survived the creation of
-// its earlier children.
+// writtenBy records that a controller process wrote the PipelineRun or created a child run. The write proves that the process did not crash right after
+// creating an earlier child.
 func (r *Run) writtenBy(actor string) {
 	for _, c := range r.children {
 		c.creatorSurvived = c.creatorSurvived || c.creator == actor
@@ -129,8 +129,8 @@ func (r *Run) metBy(actor string) {
 	}
 }
 
-// forgetUnseenBy marks the deleted children of p that the given controller process had no way to discover. The invariants allow that process to
-// create these runs again.
+// forgetUnseenBy marks each deleted child of p as forgotten if the given controller process had no way to discover that child. The invariants allow a forgotten
+// child to be created again.
 func (f *Facts) forgetUnseenBy(p *Run, actor string) {
 	for _, c := range p.children {
 		c.forgotten = c.forgotten || c.Deleted && !slices.Contains(c.met, actor) && (f.leftNoRecord(c) || c.looksUncreated())
@@ -156,14 +156,14 @@ func (r *Run) replaced() bool {
 	return slices.ContainsFunc(r.parent.childrenOf(r.task), func(other *Run) bool { return other != r && other.Key == r.Key })
 }
 
-// excusedFromReferences reports whether childReferences may lack the child run, because it was deleted before any process saw it or was
-// created after the PipelineRun completed.
+// excusedFromReferences reports whether the parent's status.childReferences may omit this child run. It may if the child was deleted before any controller
+// process saw it, or was created after the parent completed.
 func (r *Run) excusedFromReferences() bool {
 	return r.forgotten || (r.responseLost && r.hasEnded() || r.late) && !r.referenced()
 }
 
-// excusedTasks returns the tasks that legitimately have no TaskRun, because another task failed during a controller restart and stopped the
-// pipeline. Finally tasks must still run, so they are not included.
+// excusedTasks returns the pipeline tasks that are allowed to have no TaskRun, because another task failed during a controller restart and stopped the
+// pipeline. The result excludes finally tasks, which must still run.
 func (r *Run) excusedTasks() (names []string) {
 	stopped := func(t crds.PipelineTask) bool {
 		return slices.Contains(r.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue

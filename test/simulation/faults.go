@@ -250,7 +250,7 @@ func failedForRejection(c crds.Condition) bool {
 	return strings.HasPrefix(c.Message, "failed to create ") && containsAny(c.Message, finalRejections())
 }
 
-// finalRejections returns message fragments of the pod and PVC rejections that are allowed to fail a TaskRun attempt.
+// finalRejections returns fragments of the API errors for which the controller may fail a TaskRun attempt. Each error rejects a pod or PVC.
 func finalRejections() []string {
 	return []string{limitRange().Error(), webhookDenied().Error(), noServiceAccount().Error(), "because it is being terminated"}
 }

@@ -98,8 +98,8 @@ func (w *World) restarts(at time.Duration) {
 	})
 }
 
-// crashesAfter may kill the controller process that makes the first matching write after the given time. The kill follows after the delay.
-// If the downtime exceeds the Lease duration, another replica takes over.
+// crashesAfter waits until the time at, and then for the controller's next matching write. After a further delay, it may randomly kill the process that made
+// the write. If downtime exceeds the Lease duration, another replica takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, delay, downtime time.Duration) {
 	w.Agenda.After(at, func() {
 		w.afterNext(func(e apiserver.Exchange) bool { return workWritten(e) && matches(e) }, delay, func(e apiserver.Exchange) {

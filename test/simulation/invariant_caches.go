@@ -23,8 +23,8 @@ func cachesConverge(c checker) {
 	})
 }
 
-// shardCachesConverge checks invariant I7s through the metrics: the object counts of all shards add up to the server's, and at least one cache has
-// the latest resourceVersion. Nodes are not sharded, so each replica that watches pods caches them all. A replica without a shard has no caches.
+// shardCachesConverge checks invariant I7s in the final metrics. For each resource, the shards' cache sizes must add up to the server's object count, and at
+// least one cache must have the latest resourceVersion. Nodes are not sharded, so each replica that watches pods must cache every Node.
 func shardCachesConverge(c checker) {
 	total, newest := map[string]float64{}, map[string]float64{}
 	c.onFinalMetrics(func(pod string, m metrics) {
@@ -45,7 +45,7 @@ func shardCachesConverge(c checker) {
 	})
 }
 
-// onFinalMetrics calls do at the end with the metrics of each controller pod, and reports a pod that has none.
+// onFinalMetrics calls do with each controller pod's metrics when the simulation ends. A pod without metrics is a violation.
 func (c checker) onFinalMetrics(do func(pod string, m metrics)) {
 	c.onEnd(func() {
 		for pod, text := range c.Metrics {
@@ -68,7 +68,7 @@ func (c checker) checkCache(holder, resource string, cached, version float64) {
 	}
 }
 
-// checkDrained checks that the FIFOs and the quarantine of a process are empty, and also its work queues if it has workers.
+// checkDrained checks that a controller process has empty informer FIFOs and no quarantined keys. If hasWorkers is set, its work queues must be empty too.
 func (c checker) checkDrained(pod string, m metrics, hasWorkers bool) {
 	for resource := range c.objectCounts {
 		c.checkInformerQueues(pod, m, resource, 0)
@@ -94,7 +94,7 @@ func (c checker) checkInformerQueues(who string, m metrics, resource string, mos
 func memoryIsBounded(c checker) {
 	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
 	var checks []func()
-	boundNewSamples := func() { // computes the size limits for new samples; must run before the next request changes h
+	boundNewSamples := func() { // computes size limits for the new metrics samples; call it before each request is added to the history h
 		for _, s := range c.samples[len(checks):] {
 			cacheable := h.mayBeCached(s, h.version)
 			queueable := cacheable
@@ -119,15 +119,15 @@ func memoryIsBounded(c checker) {
 	})
 }
 
-// leaderAwaitsFirstList reports whether the leader is still waiting for an informer's initial list. Its workers have not started then, so the keys of
-// deleted runs stay in its work queues.
+// leaderAwaitsFirstList reports whether the leader is still waiting for an informer's initial list. Until that list arrives, no workers run, so the keys of
+// deleted runs stay in the work queues.
 func (m metrics) leaderAwaitsFirstList() bool {
 	return m.leading() != 0 && slices.ContainsFunc(m.resources(), func(resource string) bool {
 		return m.value(`informer_relists_total{cause="start",resource="`+resource+`"}`) < 1
 	})
 }
 
-// checkSizes compares a sample with the numbers of objects that may be in its caches and in its work queues.
+// checkSizes checks the cache and work queue sizes in a metrics sample against the per-resource limits cacheable and queueable.
 func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
 	who := fmt.Sprintf("%s, %s after the start,", s.pod, s.at.Sub(c.start).Round(time.Second))
 	for queue, resource := range queues() {
@@ -154,7 +154,7 @@ func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
 	}
 }
 
-// A deletionHistory records every deletion, and what may have kept a controller process from learning of it.
+// A deletionHistory records every deletion. It also records slow reads and process starts, which can delay a controller's view of a deletion.
 type deletionHistory struct {
 	version   int                     // the server's latest resourceVersion
 	deletions map[string][]deletion   // by resource
@@ -192,9 +192,9 @@ func (h *deletionHistory) see(e apiserver.Exchange) {
 	}
 }
 
-// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects, plus objects whose
-// delete event may still be undelivered: those deleted in the last 15 minutes (enough for a network partition), after the given resourceVersion,
-// or during a slow list or watch.
+// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects and deleted objects whose
+// delete event may not have arrived. An event may be missing if the deletion happened in the last 15 minutes (enough for a network partition), after the
+// resourceVersion from, or during a slow list or watch.
 func (h *deletionHistory) mayBeCached(s sample, from int) map[string]int {
 	counts := maps.Clone(s.objects)
 	for resource, all := range h.deletions {

@@ -18,7 +18,7 @@ func deletesRun(e apiserver.Exchange) bool {
 // cleanupFollowsPolicy checks invariant I20: the controller deletes only runs that exceed the TTL or history limit, and no such run remains at the end.
 func cleanupFollowsPolicy(c checker) {
 	c.on(deletesRun, func(e apiserver.Exchange) {
-		if keepingLevels()[e.Key.Namespace] != "" { // invariant I20b checks these namespaces
+		if keepingLevels()[e.Key.Namespace] != "" { // the namespace tests protection from cleanup, which noKeptRunDeleted checks instead
 			return
 		}
 		if run := c.runs[e.Before.GetUID()]; !c.policySelects(run, e.At, true) {
@@ -61,8 +61,8 @@ func (f *Facts) policySelects(run *Run, now time.Time, stale bool) bool {
 	}
 }
 
-// noKeptRunDeleted checks invariant I20b: cleanup never deletes a run that a user tried to protect, or its parent, unless an Event warned at least an
-// hour earlier that the protection is ignored.
+// noKeptRunDeleted checks invariant I20b: cleanup never deletes a run that a user marked to be kept, nor that run's parent. The exception is a mark that the
+// controller ignores, if an Event warned about that at least an hour before the deletion.
 func noKeptRunDeleted(c checker) {
 	const notice = time.Hour
 	warned := map[types.UID]time.Time{} // the first IgnoredSetting Event of each object
@@ -89,8 +89,8 @@ func noKeptRunDeleted(c checker) {
 	})
 }
 
-// checkKeepMarks reports a violation if the deleted run or one of its children has a label or annotation that prevents cleanup. early reports
-// whether an object has had no IgnoredSetting Event yet, or got the first one less than an hour ago.
+// checkKeepMarks reports a violation if the deleted run or one of its children has a label or annotation that prevents cleanup. A mark that the controller
+// ignores counts only while early returns true: until an hour after the IgnoredSetting Event that warns the user.
 func (c checker) checkKeepMarks(e apiserver.Exchange, early func(types.UID) bool) {
 	deleted := c.runs[e.Before.GetUID()]
 	for _, run := range append(filtered(deleted.children, func(child *Run) bool { return !child.Deleted }), deleted) {

@@ -46,7 +46,7 @@ type successCheck struct {
 
 	definitions map[definitionKey]crds.PipelineSpec // the Pipelines that users and resolvers have provided
 	submitted   map[*Run]crds.PipelineRunSpec       // the spec with which a user created each PipelineRun
-	source      map[*Run]*Run                       // the run that each rerun repeats
+	source      map[*Run]*Run                       // maps each rerun to its original run
 }
 
 // A definitionKey identifies a Pipeline by its name, or by a resolver and its first param.
@@ -73,7 +73,7 @@ func (k successCheck) pipelineOf(p *Run) crds.PipelineSpec {
 	return spec
 }
 
-// commandsOf returns the commands that have started for the runs, and for the runs below them.
+// commandsOf returns the step commands that have started for the runs and their descendants.
 func commandsOf(runs []*Run) (all []kubelet.StepStart) {
 	for _, run := range runs {
 		for _, pod := range run.Pods {
@@ -147,8 +147,8 @@ func (k successCheck) failedVisibly(p *Run, t crds.PipelineTask, c combination) 
 	return k.source[p] != nil && k.failedVisibly(k.source[p], t, c)
 }
 
-// requireAllRan reports a violation if any matrix combination of the task never ran. The claim argument is included in the violation message.
-// If mayFail is true, a combination whose TaskRun failed counts as having run.
+// requireAllRan reports a violation if any matrix combination of the task never ran. claim says what the controller reported, such as "the run succeeds", and
+// goes into the violation message. If mayFail is true, a combination whose TaskRun failed counts as having run.
 func (k successCheck) requireAllRan(p *Run, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods

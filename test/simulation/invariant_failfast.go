@@ -15,7 +15,7 @@ func failsFast(c checker) {
 		at    time.Time
 		actor string
 	}
-	began := map[*Run]cancellation{} // each PipelineRun's first cancellation of a child because of fail-fast
+	began := map[*Run]cancellation{} // for each PipelineRun, when and by which process fail-fast first cancelled a child
 	c.on(cancelsRun, func(e apiserver.Exchange) {
 		child := c.runs[e.After.GetUID()]
 		if p := child.parent; p != nil && p.expect.Controls != nil && !p.interruptedBy(e.At) && p.Completed.IsZero() {
@@ -51,7 +51,7 @@ func cancelsRun(e apiserver.Exchange) bool {
 	return workWritten(e) && e.Before != nil && stateOf(e.After).cancelled && !stateOf(e.Before).cancelled
 }
 
-// checkCancellation checks that fail-fast explains the cancellation of a child whose PipelineRun is not ending for another reason.
+// checkCancellation checks that the controller was right to cancel a child run. The caller has ruled out every reason except fail-fast.
 func (c checker) checkCancellation(p, child *Run) {
 	switch why := child.state().why; {
 	case !p.failsFast():
@@ -64,8 +64,8 @@ func (c checker) checkCancellation(p, child *Run) {
 	c.Counts["failed_fast"]++
 }
 
-// checkFailFastOutcome checks that a PipelineRun that failed fast ran its finally tasks, has the reason Failed, and names the first failed task.
-// If a task was invalid, the run must instead report a validation failure that names that task.
+// checkFailFastOutcome checks a PipelineRun that fail-fast has stopped. The run must have run its finally tasks, have the reason Failed, and name the first
+// failed task in its message. If a task was invalid, the run must instead report a validation failure that names that task.
 func (c checker) checkFailFastOutcome(p *Run) {
 	if !p.failsFast() || p.interruptedBy(p.Completed) {
 		return
@@ -83,7 +83,7 @@ func (c checker) checkFailFastOutcome(p *Run) {
 	// Timestamps have one-second precision, so the controller may name any task that failed at about the same time as the first.
 	asEarly := func(child *Run) bool { return child.task == named && child.ended.Sub(first.ended) < 2*promptly }
 	switch {
-	case p.parent != nil && s.Reason == string(crds.PipelineRunReasonWorkspaceFailed): // in a nested run, this reason overrides that of any other failure
+	case p.parent != nil && s.Reason == string(crds.PipelineRunReasonWorkspaceFailed): // allowed: in a nested run, WorkspaceFailed hides other failures
 	case invalid != "":
 		if s.Reason != string(crds.PipelineRunReasonFailedValidation) || !mentions(s.Message, invalid) {
 			c.reportf("%s ends with %s, want a validation failure that names task %s", p, s, invalid)
@@ -142,7 +142,7 @@ func (r *Run) invalidTask() string {
 	return task
 }
 
-// namedFailure returns the failed task that a status message mentions. It returns "" if the message mentions any other task, or none.
+// namedFailure returns the pipeline task that a status message names. It returns "" unless the message names exactly one task and that task failed.
 func (r *Run) namedFailure(message string) string {
 	message, _, _ = strings.Cut(message, `; task "`) // drop the suffix about workspace files, which may name any task
 	named := filtered(r.spec().Tasks, func(t crds.PipelineTask) bool { return mentions(message, t.Name) })
@@ -156,7 +156,8 @@ func mentions(message, task string) bool {
 	return task != "" && strings.Contains(message, `"`+task+`"`)
 }
 
-// statusesSeen reads $(tasks.status) and the matrix task's status from the params of the finally task reportTask. Other tasks yield empty strings.
+// statusesSeen returns the values that this TaskRun received for $(tasks.status) and for the matrix task's status. Both are empty unless the TaskRun belongs to
+// reportTask, the finally task that takes them as a param.
 func (r *Run) statusesSeen() (all, matrix string) {
 	if r.task == reportTask {
 		all, matrix, _ = strings.Cut(r.taskRun().Spec.Params[0].Value.StringVal, " ")

@@ -12,9 +12,9 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// ancestorsFilesArrive checks invariant I31: a step gets the workspace files of every TaskRun that it depends on. The files come from that
-// TaskRun's last attempt that ran a command, even if the attempt failed. Only a finally task may run with missing or conflicting files, and its
-// PipelineRun must then not succeed. Nor may a PipelineRun succeed after one of its TaskRuns failed to transfer files.
+// ancestorsFilesArrive checks invariant I31: a step gets the workspace files of every TaskRun that it depends on. Each TaskRun's files must come from its last
+// attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files. A PipelineRun must not succeed after
+// such a finally task, or after one of its TaskRuns failed to transfer files.
 func ancestorsFilesArrive(c checker) {
 	k := filesCheck{c, map[*Pod]bool{}, map[*Run]string{}}
 	c.onTaskRunUpdate(k.seeStatus)
@@ -39,8 +39,8 @@ func ancestorsFilesArrive(c checker) {
 type filesCheck struct {
 	checker
 
-	// known holds the pods whose TaskRun status has shown that all steps started, or that the pod was deleted. Only their files are required. Any other
-	// attempt may have ended before the kubelet reported its start, so to the controller it looks as if it never started.
+	// known holds the pods whose files later tasks must receive. A pod is added when its TaskRun's status shows that all steps started, or that the pod was
+	// deleted. Other pods are exempt: one may have ended before the kubelet reported its start, so the controller cannot know that it ran.
 	known    map[*Pod]bool
 	mustFail map[*Run]string // why a PipelineRun must not succeed
 }
@@ -62,7 +62,7 @@ func (k filesCheck) forbidSuccess(run *Run, why string) {
 	}
 }
 
-// checkFiles checks that each workspace that a pod gets from a registry has the files of all earlier tasks that used the workspace.
+// checkFiles checks each workspace that the pod pulls from a registry. The workspace must have the files of all earlier tasks that used it.
 func (k filesCheck) checkFiles(pod *Pod) {
 	received := kubelet.Authors(pod.last.Spec)
 	if len(received) == 0 {
@@ -93,7 +93,7 @@ func (k filesCheck) ranOnIncompleteFiles(pod *Pod, problem string) {
 	k.report(problem)
 }
 
-// lastAttempts returns the last pod that ran a command in each of the runs, and in the runs below them.
+// lastAttempts returns, for each of the runs and their descendants, the last pod that ran a command.
 func (k filesCheck) lastAttempts(runs []*Run) (pods []*Pod) {
 	for _, run := range filtered(runs, func(run *Run) bool { return !run.forgotten }) {
 		pods = append(pods, k.lastAttempts(run.children)...)

@@ -66,11 +66,11 @@ func withinLimit(c checker) {
 	})
 }
 
-// oldestStartsFirst checks invariant I17b: the runs of a concurrency group start in creation order. It compares only runs of the same kind that were
-// created in different seconds, because watches of different kinds are unordered and a restart loses sub-second order. It skips groups with a limit
+// oldestStartsFirst checks invariant I17b: the runs of a concurrency group start in creation order. It compares only runs of the same kind, because events from
+// different watches arrive in any order. It ignores the order within one second, which a restarted controller cannot recover. It skips groups with a limit
 // above 1, where runs that are admitted together start in any order.
 func oldestStartsFirst(c checker) {
-	newest := map[[2]string]observation{}  // the newest started run and the process that started it, by resource and group
+	newest := map[[2]string]observation{}  // per resource and concurrency group: the newest run that has started, and the process that started it
 	settled := map[*Run]bool{}             // runs that have started, or left the queue because their labels were removed
 	arrived := map[observation]time.Time{} // when each controller process first received a watch event for each run
 	c.onEvent(func(e apiserver.Event) {
@@ -78,7 +78,8 @@ func oldestStartsFirst(c checker) {
 			arrived[o] = time.Now()
 		}
 	})
-	// The creationTimestamp and the arrival order must agree that a run jumped the queue, because injected faults can distort either one.
+	// overtook reports whether first.run, which has already started, is newer than run. It must be newer both by creationTimestamp and by the order of watch
+	// events, because injected faults can distort either one.
 	overtook := func(first observation, run *Run) bool {
 		known := arrived[observation{first.actor, run}]
 		return first.run != nil && isNewer(first.run.last, run.last) && !known.IsZero() && known.Before(arrived[first])
@@ -132,7 +133,7 @@ func noStarvation(c checker) {
 	})
 }
 
-// groupRunningIn returns the concurrency group whose step the pod is running, or "".
+// groupRunningIn returns the concurrency group of the pod's top-level run. It returns "" unless the pod is running a step.
 func (f *Facts) groupRunningIn(pod *apiserver.Object) string {
 	if pod != nil {
 		if run := f.stepOwner(apiserver.As[corev1.Pod](pod)); run != nil {
@@ -142,8 +143,8 @@ func (f *Facts) groupRunningIn(pod *apiserver.Object) string {
 	return ""
 }
 
-// releases reports whether a write unblocks a queued run that was waiting for an older run to resolve its remote Task or Pipeline. The wait ends when
-// the older run gets its queue label or can no longer join the concurrency group.
+// releases reports whether write e unblocks the queued run. A queued run waits while an older run that may join its concurrency group is resolving a remote
+// Task or Pipeline. The wait ends when the older run gets the label millrace.dev/queue or can no longer join the group.
 func releases(e apiserver.Exchange, queued *apiserver.Object) bool {
 	const label = "millrace.dev/queue"
 	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]
@@ -160,7 +161,7 @@ func mayStillJoin(o *apiserver.Object, group string) bool {
 	if !strings.HasPrefix(s.Reason, "Resolving") || s.cancelled || o.GetDeletionTimestamp() != nil {
 		return false
 	}
-	// A PipelineRun inherits a group only from its Pipeline.
+	// A PipelineRun can inherit the concurrency group annotation from its Pipeline, but not from a Task.
 	inherits := o.GetKind() == crds.KindTaskRun || s.Reason == string(crds.PipelineRunReasonResolvingPipelineRef)
 	named := o.GetAnnotations()[crds.AnnotationConcurrencyGroup]
 	return named == "" && inherits || named == group

@@ -60,7 +60,7 @@ func onlyLeaderWrites(c checker) {
 	})
 }
 
-// An assignment is a namespace range that the holder of a shard Lease owned for some time.
+// An assignment records that one replica held a shard Lease, and so owned a range of namespaces, for a period of time.
 type assignment struct {
 	pod, text string
 	to        time.Time // when the range or the Lease holder changed; zero while the assignment is current
@@ -115,7 +115,7 @@ func noUnexpectedExit(c checker) {
 	begun := map[string]bool{}        // processes that have sent a list or watch
 	c.on(func(e apiserver.Exchange) bool { return listsOrWatches(e.Request) }, func(e apiserver.Exchange) { begun[e.Actor] = true })
 	c.onLeaseWrite(leaseName, func(e apiserver.Exchange, holder string) {
-		if holder != "" && !e.Lost { // otherwise the leader released the Lease, or never received the response
+		if holder != "" && !e.Lost { // count only renewals: skip a release of the Lease, and a write whose response was lost
 			renewals, renewed[e.Actor] = append(renewals, renewal{e.At, holder}), e.Sent
 		}
 	})
@@ -123,12 +123,12 @@ func noUnexpectedExit(c checker) {
 		for _, x := range filtered(c.exits, func(x exit) bool { return x.terminated.IsZero() && begun[x.actor] }) {
 			sent, earlier := renewed[x.actor], filtered(renewals, func(r renewal) bool { return r.at.Before(x.at) })
 			for _, stall := range c.stalls {
-				if stall.to.Equal(renewed[x.actor]) { // the stall delayed this renewal, so the leader may have sent it as early as the stall's start
+				if stall.to.Equal(renewed[x.actor]) { // a network stall delayed this renewal, so the leader may have sent it as early as the stall's start
 					sent = stall.from
 				}
 			}
-			// Allow the leader to exit up to one RetryPeriod plus a second before RenewDeadline. After a delayed request or a lost response,
-			// the leader's own deadline timer starts earlier than the Lease renewal recorded here.
+			// The leader may exit up to RetryPeriod plus one second before RenewDeadline has passed since its last renewal. The slack is needed because, after
+			// a delayed request or a lost response, the leader's own timer starts earlier than the renewal time recorded here.
 			held := len(earlier) > 0 && earlier[len(earlier)-1].holder == replicaOf(x.actor)
 			if age := x.at.Sub(sent); held && age < c.config.RenewDeadline-c.config.RetryPeriod-time.Second {
 				c.reportf("%s exited %s while it held the Lease, %s after its last renewal", x.actor, exitStatus(x.err), age)

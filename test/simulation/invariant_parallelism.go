@@ -7,8 +7,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// slotsTaken counts the siblings of the child run r that were unfinished at some point between since and r's creation. It returns one count for the
-// whole PipelineRun and one for r's pipeline task.
+// slotsTaken counts the siblings of the child run r that were unfinished at any time from the argument since until r was created. inRun counts all such
+// siblings, and inTask only those of r's pipeline task.
 func (r *Run) slotsTaken(since time.Time) (inRun, inTask int) {
 	takes := func(other *Run) bool {
 		return other != r && !other.created.After(r.created) && other.unfinishedAfter(since)
@@ -90,8 +90,8 @@ func (f *Facts) overtook(first, second *Run) bool {
 	return positionOfSecond < positionOfFirst && (second.task != matrixTask || p.expect.Controls.MatrixMaxParallel == 0)
 }
 
-// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded, and only fail-fast stops it early. A task that uses the
-// results of a matrix gets one per combination.
+// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded. A failed combination may keep others from starting only with
+// fail-fast. A task that uses the results of a matrix gets one result per combination.
 func wholeMatrices(c checker) {
 	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
 		if p.expect.Controls == nil {
@@ -120,7 +120,7 @@ func wholeMatrices(c checker) {
 	})
 }
 
-// missingCombinations counts the matrix combinations that have no child run. For a rerun, it omits those that can be reused from the original run.
+// missingCombinations counts the matrix combinations that have no child run. A combination that a rerun can reuse from the original run is not missing.
 func (f *Facts) missingCombinations(p *Run) int {
 	started := map[workKey]bool{}
 	for _, run := range append(f.sourcesOf(p), p) {

@@ -38,7 +38,8 @@ func pipelineRunCompletesLast(c checker) {
 	})
 }
 
-// stopping reports whether a child run is cancelled or being deleted. A graceful stop does not count. For a CustomRun, only cancellation counts.
+// stopping reports whether a child run is cancelled or being deleted. It is false for a PipelineRun that is only being stopped gracefully, and for a CustomRun
+// that is only being deleted.
 func (r *Run) stopping() bool {
 	deleting := r.last.GetDeletionTimestamp() != nil && r.resource != "customruns"
 	if r.resource == "pipelineruns" {
@@ -47,14 +48,14 @@ func (r *Run) stopping() bool {
 	return deleting || r.state().cancelled
 }
 
-// finallyTimesOut checks invariant I30: timeouts.finally expires on time. It counts from the first attempt to create a finally task, because a quota
-// may reject every attempt.
+// finallyTimesOut checks invariant I30: timeouts.finally expires on time. The timeout is measured from the controller's first attempt to create a finally
+// task's run, even a failed attempt, because a quota may reject every attempt.
 func finallyTimesOut(c checker) {
 	const slack = 3 * promptly // allows for one-second timestamp precision and for the time to cancel the child runs
 	c.onEnd(func() {
 		for _, p := range c.PipelineRuns {
 			limits := p.pipelineRun().Spec.Timeouts
-			if limits == nil || limits.Finally == nil || limits.Finally.Duration == 0 || p.Completed.IsZero() { // I2 reports unfinished runs
+			if limits == nil || limits.Finally == nil || limits.Finally.Duration == 0 || p.Completed.IsZero() { // runsComplete checks unfinished runs
 				continue
 			}
 			if start, ok := p.finallyStart(); ok && c.recoveredBy(start) && p.Completed.Sub(start) > limits.Finally.Duration+slack {

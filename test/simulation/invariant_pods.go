@@ -28,8 +28,8 @@ func atMostOneLivePod(c checker) {
 	})
 }
 
-// noOverlappingAttempts checks invariant I1b: a retry gets no pod while the previous pod may still run. Unlike I1, it counts a pod that is being
-// deleted or stopped, because such a pod keeps running on an unreachable node.
+// noOverlappingAttempts checks invariant I1b: a retry gets no pod while the previous pod may still run. A pod that is being deleted or stopped counts as
+// running here, because it does keep running if its node is unreachable.
 func noOverlappingAttempts(c checker) {
 	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
 		if earlier := run.earlierPods(); len(earlier) > 0 && earlier[len(earlier)-1].mayRunSteps() {
@@ -55,7 +55,7 @@ func startedPodNotRecreated(c checker) {
 		}
 	})
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
-		if run.attemptOf(pod) < 0 { // a pod for an earlier attempt is allowed, because a create request can arrive late
+		if run.attemptOf(pod) < 0 { // reject only a pod of a future attempt; the create request for an earlier attempt can arrive late
 			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
 		}
 		for _, earlier := range run.earlierPods() {
@@ -152,8 +152,8 @@ func (r *Run) wasStoppedIn(pod *Pod) bool {
 	return c.Reason == cancelled || outcomeOf(c) == timedOut
 }
 
-// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times
-// out, it must keep waiting, or fail with a message that quotes a permanent rejection. Invariant I2 detects a run that waits forever.
+// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times out, it must
+// keep waiting, or fail with a message that quotes a permanent rejection. runsComplete detects a run that waits forever.
 func rejectionsAreAwaitedOrReported(c checker) {
 	rejected := map[types.NamespacedName]string{} // the last pod creation error of each run that has no pod
 	pods := map[types.NamespacedName]int{}        // number of existing pods, with an entry for each run that ever had one

@@ -19,7 +19,7 @@ import (
 func noEarlyStep(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
 		switch {
-		case !pod.prestarted: // invariant I3 checks the order of normal pods
+		case !pod.prestarted: // tasksRunOnceInOrder covers pods that were not created ahead of their TaskRun
 		case pod.run == nil || pod.run.parent == nil || pod.run.parent != pod.prestartedBy:
 			c.reportf("%s of %s runs before a TaskRun of its PipelineRun has adopted the pod", s.Container, pod)
 		default:
@@ -46,8 +46,8 @@ func noEarlyDeadline(c checker) {
 	})
 }
 
-// sameValues checks invariant I22: a step gets the same arguments and environment in a prestarted pod as in a normal pod. To confirm that the
-// expected values are right, it also checks the normal pods of runs that enable prestart.
+// sameValues checks invariant I22: a step gets the same arguments and environment whether or not its pod was created ahead of its TaskRun. It checks both kinds
+// of pod in PipelineRuns that enable prestart. The normal pods confirm that the test computes the expected values correctly.
 func sameValues(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
 		if pod.run == nil || pod.run.parent == nil || pod.run.parent.pipelineRun().Annotations[crds.AnnotationPrestart] != "true" {
@@ -90,8 +90,8 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 	return append(kubelet.Expand(args, env), strings.Fields(substitute(step.Script))...), env
 }
 
-// noRepeatedStep checks invariant I23: a step that ran in a prestarted pod does not run again in the same attempt. Pods that another API client
-// deleted are left to startedPodNotRecreated.
+// noRepeatedStep checks invariant I23: a step that ran in a prestarted pod does not run again in the same attempt. It ignores pods that a client other than the
+// controller deleted; startedPodNotRecreated checks those.
 func noRepeatedStep(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
 		ranItBefore := func(other *Pod) bool {
@@ -116,8 +116,8 @@ func noLeakedPod(c checker) {
 	})
 }
 
-// waitingPodsGiveWay checks invariant I25: once faults have stopped, an idle prestarted pod must promptly free its quota or node capacity when a
-// TaskRun's pod needs it. Each namespace has its own quota or node.
+// waitingPodsGiveWay checks invariant I25: if an idle prestarted pod holds quota or node capacity that a TaskRun's pod needs, the controller frees it promptly.
+// The check applies once faults have stopped. It treats namespaces separately, because each has its own quota or node.
 func waitingPodsGiveWay(c checker) {
 	const maxDelay = 20 * time.Second
 	blocked := map[string]apiserver.Exchange{} // by namespace: the API call that first showed a TaskRun's pod lacking quota or a node

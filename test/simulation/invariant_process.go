@@ -23,9 +23,9 @@ func noWritesWhenIdle(c checker) {
 	})
 }
 
-// reconcilesAreBounded checks invariant I6b: without faults, the controller reconciles at most 20 times per TaskRun attempt, including resyncs. Each
-// polled ResolutionRequest and each PipelineRun that is nested or in a concurrency group gets the same budget. The budget grows by four per sidecar
-// restart, by two for recording the final state of sidecars, and by four per prestarted pod, to cover the extra watch events.
+// reconcilesAreBounded checks invariant I6b: without faults, the total number of reconciles, including resyncs, stays within a budget. The budget is 20 for
+// each TaskRun attempt, ResolutionRequest, nested PipelineRun and PipelineRun in a concurrency group. Extra watch events add to the budget: four per sidecar
+// restart, four per prestarted pod, and two per status update that records stopped sidecars.
 func reconcilesAreBounded(c checker) {
 	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	budget, restarted := 0, false
@@ -108,8 +108,8 @@ func (c checker) limitRejections() func(apiserver.Exchange, retriedRequest) {
 	}
 }
 
-// backsOff checks invariant I11: rejected lists and watches are retried at most once per second, averaged over 30 s, and connection attempts are
-// limited similarly. Each run backs off separately, so lists are counted per label selector.
+// backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. Lists are counted per label
+// selector, because each run's lists back off separately. backsOff also limits the connection attempts during an API server outage.
 func backsOff(c checker) {
 	rejected := c.limitRejections()
 	c.onExchange(func(e apiserver.Exchange) {
@@ -129,11 +129,11 @@ func backsOff(c checker) {
 
 // retriesAreRateLimited checks invariant I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
 //
-// A run that is less than three seconds old waits for a missing definition, and each edit by another client causes a reconcile that looks for the
-// definition. That lookup is not a retry.
+// One case is exempt. For its first three seconds, a run waits for a missing Task or Pipeline. Each edit of the run in that time causes a reconcile and a new
+// lookup, which does not count as a retry.
 func retriesAreRateLimited(c checker) {
 	rejected := c.limitRejections()
-	edited := map[string]bool{} // namespaces in which a new run was edited and the resulting lookup has not happened yet
+	edited := map[string]bool{} // namespaces where a client edited a new run, and the controller has not yet looked up its Task or Pipeline again
 	c.onExchange(func(e apiserver.Exchange) {
 		missing, ns := e.Code == http.StatusNotFound, e.Key.Namespace
 		switch {
@@ -143,7 +143,7 @@ func retriesAreRateLimited(c checker) {
 			}
 		case missing && e.Verb == "get" && (e.Resource == "tasks" || e.Resource == "pipelines") && edited[ns]:
 			delete(edited, ns)
-		case missing && e.Resource == "serviceaccounts": // many runs look up the same ServiceAccount, which would look like one run retrying too fast
+		case missing && e.Resource == "serviceaccounts": // not counted: many runs look up the same ServiceAccount, which would resemble fast retries
 		case e.Code >= 400 && !listsOrWatches(e.Request) && e.Resource != "leases" && e.Resource != "events":
 			rejected(e, retriedRequest{e.Actor, e.Resource, e.Verb + " " + e.Subresource, e.Key})
 		}

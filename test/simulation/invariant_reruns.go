@@ -12,7 +12,7 @@ import (
 // reusedOnce checks invariant I19: a rerun reuses the original run's PVC, and does not repeat a task that already succeeded unless the rerun's status
 // says that the task is repeated.
 func reusedOnce(c checker) {
-	reusable := map[*Run]map[workKey]bool{} // for each rerun, the work that had succeeded in the original run
+	reusable := map[*Run]map[workKey]bool{} // for each rerun, the tasks and matrix combinations that succeeded in the original run
 	c.onPipelineRunUpdate(func(p *Run, _, after *crds.PipelineRun) {
 		reuses := after.Status.Annotations["millrace.dev/origin"] != ""
 		if after.Labels[labelCopy] != "" && (reuses || after.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
@@ -44,7 +44,8 @@ func (r *Run) announcesRepeatOf(task string) bool {
 	return slices.Contains(repeats, repeat{task})
 }
 
-// succeededWork returns the work that the PipelineRuns completed successfully or reused, even if their TaskRuns are deleted.
+// succeededWork returns the tasks and matrix combinations that succeeded in the source PipelineRuns, or that those runs themselves reused. Tasks whose TaskRuns
+// have been deleted are included.
 func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workKey]bool {
 	all := map[workKey]bool{}
 	for _, p := range sources {
@@ -57,7 +58,7 @@ func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workK
 	return all
 }
 
-// hasSucceededWork reports whether a child run has succeeded. For a nested PipelineRun, it reports whether any run below it has.
+// hasSucceededWork reports whether a child run has succeeded. For a nested PipelineRun, it reports whether any descendant has succeeded.
 func (r *Run) hasSucceededWork() bool {
 	if r.resource == "pipelineruns" {
 		return !r.forgotten && slices.ContainsFunc(r.children, (*Run).hasSucceededWork)

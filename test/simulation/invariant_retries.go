@@ -13,8 +13,8 @@ import (
 
 // retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
 //
-// The exception is an attempt that fails because its pod has lost its owner reference. The controller may not stop that pod, so a retry could
-// run beside it.
+// An attempt need not be retried if it failed because its pod lost its owner reference. The controller is not allowed to stop such a pod, so the retry's pod
+// could run at the same time.
 func retriesListedCauses(c checker) {
 	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
 		if run.expect.Controls == nil {

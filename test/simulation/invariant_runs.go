@@ -15,7 +15,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// runsComplete checks invariant I2: every run completes soon after the faults stop. The time of a nested PipelineRun counts as part of its parent's.
+// runsComplete checks invariant I2: every run completes soon after the faults stop. For a nested PipelineRun, only the parent's duration is checked.
 func runsComplete(c checker) {
 	c.onEnd(func() {
 		for _, run := range slices.Concat(c.TaskRuns, c.PipelineRuns) {
@@ -156,7 +156,7 @@ func timestampsAreConsistent(c checker) {
 // completedRunIsFinal checks part of invariant I5: the controller does not update a completed run.
 func completedRunIsFinal(c checker) {
 	c.onRunUpdate(func(e apiserver.Exchange, run *Run) {
-		if stateOf(e.Before).done && e.Verb != "delete" && !onlySidecarsStopped(e) { // with a finalizer, a delete updates the object
+		if stateOf(e.Before).done && e.Verb != "delete" && !onlySidecarsStopped(e) { // a delete is allowed; it appears as an update if the run has a finalizer
 			c.reportf("%s was modified after completion by %s", run, e.Request)
 		}
 	})
@@ -196,7 +196,7 @@ func completedTaskRunGetsNothing(c checker) {
 	})
 	c.onEvent(func(e apiserver.Event) {
 		if run := c.runs[e.Object.GetUID()]; run != nil && run.resource == "taskruns" && stateOf(e.Object).done {
-			learn(observation{e.Watch.Actor, run}, time.Now().Add(time.Second)) // the process needs time to receive and handle the event
+			learn(observation{e.Watch.Actor, run}, time.Now().Add(time.Second)) // give the controller process a second to receive and handle the event
 		}
 	})
 	c.on(func(e apiserver.Exchange) bool { return givesPodToRun(e) || pvcCreated(e) }, func(e apiserver.Exchange) {
@@ -282,8 +282,8 @@ func (c checker) checkChildCounts(p *Run) {
 	}
 }
 
-// outcomeOf returns the reason that a TaskRun would have had with a PVC instead of a registry. The two differ if a run times out and also fails to
-// transfer its files: the condition then has the reason of the failed transfer.
+// outcomeOf returns the reason in a TaskRun's condition, with one exception. If the run timed out and also failed to transfer its workspace files, the
+// condition's reason names the failed transfer, but outcomeOf returns the timeout reason.
 func outcomeOf(c crds.Condition) string {
 	if crds.IsWorkspaceFailure(c.Reason) && strings.HasPrefix(c.Message, `TaskRun "`) && strings.Contains(c.Message, "failed to finish within") {
 		return timedOut

@@ -21,7 +21,8 @@ const (
 	queued     = "taskrun a ours; set a is=Queued; "
 	dequeued   = "set a image=x is=Running"
 
-	// The old leader creates task a. Its successor marks a as failed, starts finally and fails the PipelineRun without running b.
+	// In beforeFailover, the old leader creates the TaskRun of task a. In afterFailover, the new leader marks that TaskRun as failed, starts the finally task
+	// c, and fails the PipelineRun without running task b.
 	beforeFailover = "pipeline failing; set p tasks=a,b finally=c; create a; "
 	afterFailover  = "successor: fail a; successor: create c; successor: set p children=a,c end=9 is=Failed"
 
@@ -58,10 +59,10 @@ var scripts = map[string][]string{
 		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
 		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
 		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
-		// It may also recreate a child if the create response was lost and the child was deleted before its watch event arrived.
+		// The controller may recreate a child run if the create response was lost and the child was deleted before its watch event arrived.
 		afterA + "unanswered: create b; {|show b}; delete b; create b",
 		afterA + "unanswered: create b; {|succeed b}; delete b; create b",
-		// Reading the PipelineRun does not reveal a child to the controller if the following list of children fails.
+		// Reading the PipelineRun does not tell the controller that a child exists. Only a successful list of the children does.
 		afterA + "unanswered: create b; get-pipeline; list-children 403; {|list-children 200}; delete b; create b",
 		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
 		sequence + "create a; crash; delete a; {|set p children=a,b}; create a",
@@ -134,28 +135,28 @@ var scripts = map[string][]string{
 	"I13": {"grant {pods|persistentvolumeclaims}; " + withPod},
 	"I16": {
 		"taskrun a; {succeed a|fail a end=9}",
-		"taskrun a; {|" + retried + "}; succeed a", // no fault explains the retry
+		"taskrun a; {|" + retried + "}; succeed a", // a retry is a violation here, because no fault was injected
 		// A fault affected the pod of a deleted run. A new run with the same name needs the same pod name, so the new run is allowed to fail.
 		"taskrun a; delete a; taskrun a; damage-pod a {0|1}; set a end=9 is=PodCreationFailed",
 		afterA + "{create b; succeed b|}; set p children=a,b; " + succeeds,
 		afterBoth + "{set p children=a,b|}; " + succeeds,
 		afterBoth + "set p children=a,b; {" + succeeds + "|" + fails + "}",
 		afterBoth + "set p children=a,b; set p end=9 {result=r|} is=Succeeded",
-		// childReferences may omit b, or list it, if its create response was lost and it was deleted before the controller saw it.
+		// childReferences may either omit or list child b, if b's create response was lost and b was deleted before the controller saw it.
 		afterA + "{unanswered:|} create b; delete b; set p children=a; " + fails,
 		afterA + "unanswered: create b; {|set p is=Running}; delete b; set p children={a,b|a}; " + fails,
 		afterA + "unanswered: create b; {|successor: list-children 200}; delete b; set p children=a; " + fails,
 		// childReferences may omit a child whose create request was in flight when the PipelineRun completed.
 		afterA + "set p children=a; " + succeeds + "{slow:|} create b",
-		// If task a fails during a controller restart, task b need not start. This excuse does not apply if the new leader had already seen the
-		// PipelineRun, or if the old leader made another write after creating a.
+		// If task a fails during a controller restart, task b need not start. But b must start if the new leader had already seen the PipelineRun, or if the
+		// old leader made another write after creating task a.
 		beforeFailover + "{|successor: show p}; " + afterFailover,
 		beforeFailover + "{|successor: list-pipelines}; " + afterFailover,
 		beforeFailover + "{|set p is=Running}; " + afterFailover,
 		beforeFailover + "successor: fail a; {successor: create c|}; successor: set p children={a,c|a} end=9 is=Failed",
 		"pipeline failing; set p tasks=a,b finally=c {|ignoring-first}; create a; " + afterFailover,
 	},
-	// A queued run may wait for another run's remote Task only if that run is older and could join the same concurrency group.
+	// A queued run may wait for another run to resolve a remote Task only if the other run is older and could join the same concurrency group.
 	"I18": {
 		queued + "clock {-1m|1m}; taskrun r; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
 		queued + "clock -1m; taskrun r {ours|another}; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,

@@ -22,10 +22,10 @@ type manifest struct {
 	finalizers          []string
 }
 
-// A template returns one kind of run, whose durations it draws at random.
+// A template builds the manifest of one kind of run. It gets the run's random durations from its draw argument.
 type template func(draw) manifest
 
-// A draw returns a random duration that depends only on the seed, the run's name and the label what, which names the duration's purpose.
+// A draw returns a random duration between low and high. The result depends only on the seed, the run's name and what, a label for the duration's purpose.
 type draw func(low, high time.Duration, what string) time.Duration
 
 // taskRun returns a TaskRun with an embedded Task.
@@ -175,7 +175,7 @@ func scriptStep(script string) crds.Step {
 	return crds.Step{Name: "script", Image: "registry.example.com/busybox", Script: "#!/bin/sh\n" + script + "\n"}
 }
 
-// countsAttempts is the argument that passes the retry count to a simulated step. With "until=N", the step stops failing when the count reaches N.
+// countsAttempts is the argument that passes the retry count to a simulated step. A step that also has "until=N" stops failing when the count reaches N.
 const countsAttempts = "attempt=$(context.task.retry-count)"
 
 func sleeping(d time.Duration) string { return "sleep=" + d.Round(time.Millisecond).String() }

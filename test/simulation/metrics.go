@@ -44,7 +44,7 @@ func (m metrics) sum(prefix string) (total float64) {
 	return total
 }
 
-// inCache adds up a metric of a resource's cache over its compressed and uncompressed objects.
+// inCache returns the named informer cache metric for a resource, summed over compressed and uncompressed objects.
 func (m metrics) inCache(name, resource string) (total float64) {
 	for _, tier := range []string{"plain", "packed"} {
 		total += max(0, m.value(name+`{resource="`+resource+`",tier="`+tier+`"}`))

@@ -9,7 +9,7 @@ import (
 	"millrace/test/simulation/schedule"
 )
 
-// withholder implements Plan.MissedEvent. It stalls one watch at the chosen event, and delivers later events once the watch resumes.
+// withholder injects the fault that Plan.MissedEvent describes. It stalls one watch at the chosen event, and delivers later events once the watch resumes.
 type withholder struct {
 	plan *MissedEvent
 	seed schedule.Seed
@@ -26,8 +26,8 @@ func newWithholder(p Plan, note func(string, ...any)) *withholder {
 	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see numbers each committed change. A stalled watch normally resumes when the change MissedEvent.Until is delivered. If that change is queued
-// on the stalled watch itself, it could never be delivered, so the watch resumes as soon as the change is committed.
+// see numbers each committed change, and may resume the stalled watch. The watch normally resumes when the change MissedEvent.Until is delivered. If that
+// change belongs to the stalled watch itself, it can never be delivered, so see resumes the watch when the change is committed.
 func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -64,8 +64,8 @@ func (b *withholder) resumeLocked() {
 	}
 }
 
-// hides holds back the watch event that Plan.MissedEvent selects until the watch resumes. It then tells the server to drop the versions of that
-// object that became outdated during the stall. The boolean result is false for unaffected events.
+// hides blocks on the watch event that Plan.MissedEvent selects, until the stalled watch resumes. Its verdict tells the server to skip the versions of that
+// object that became outdated during the stall. due is false for unaffected events.
 func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {

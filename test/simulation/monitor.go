@@ -8,8 +8,8 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// A monitor records the Facts of a simulation, and then calls the callbacks that the invariants have registered with its on… methods.
-// It is not safe for concurrent use.
+// A monitor records each event of a simulation in Facts, and then calls the callbacks that the invariants have registered for the event. It is not safe for
+// concurrent use.
 type monitor struct {
 	*Facts
 
@@ -116,7 +116,7 @@ func (m *monitor) onPipelineRunCompleted(do func(p *Run)) {
 	})
 }
 
-// onChildCreated calls do when the PipelineRun p has got a child run of any kind.
+// onChildCreated calls do when a child run of any kind is created. p is the parent PipelineRun.
 func (m *monitor) onChildCreated(do func(e apiserver.Exchange, p, child *Run)) {
 	m.on(anyRunCreated, func(e apiserver.Exchange) {
 		if child := m.runs[e.After.GetUID()]; child.parent != nil {
@@ -125,7 +125,7 @@ func (m *monitor) onChildCreated(do func(e apiserver.Exchange, p, child *Run)) {
 	})
 }
 
-// onPodCreated calls do when a TaskRun has got a pod. The adoption of a prestarted pod counts too, so that the same invariants apply.
+// onPodCreated calls do when a TaskRun's pod is created, or when a TaskRun adopts a pod that was created ahead of it.
 func (m *monitor) onPodCreated(do func(e apiserver.Exchange, run *Run, pod *Pod)) {
 	m.on(givesPodToRun, func(e apiserver.Exchange) {
 		if pod := m.podsByUID[e.After.GetUID()]; pod.run != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// The simulation limits connection attempts per outage. Without merging, attempts would be attributed to the wrong one of two overlapping outages.
+// An invariant limits the connection attempts per outage. If overlapping outages were recorded separately, attempts could count against the wrong one.
 func TestOverlappingAPIServerOutagesAreRecordedAsOne(t *testing.T) {
 	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Config{})
 	first, second := w.takeDown(), w.takeDown()

@@ -40,7 +40,7 @@ type process struct {
 	transport  *http.Transport
 	listener   *pipeListener
 	stop       context.CancelFunc
-	terminated time.Time // when it received SIGTERM, or zero
+	terminated time.Time // when the process received SIGTERM, or zero
 	dead       bool
 }
 
@@ -71,7 +71,7 @@ func (w *World) start(pod string) {
 			Handling:   func(resource string) { w.handling(ctx, p, resource) },
 		})
 		stop()
-		_ = p.listener.Close() // the program may have exited before using its listener
+		_ = p.listener.Close() // close it here, because the controller may have exited without ever serving on it
 		p.link.Disconnect()
 		p.transport.CloseIdleConnections()
 		w.Agenda.After(0, func() { w.onExit(p, err) })
@@ -79,8 +79,8 @@ func (w *World) start(pod string) {
 	})
 }
 
-// reseedJitter reseeds client-go's global source of jitter after a controller process has exited. An event recorder that is shutting down draws a
-// nondeterministic number of values, which would affect later processes. The caller lets virtual time pass first, so that the recorder has finished.
+// reseedJitter reseeds the global random source that client-go uses for jitter. While a controller process exits, its event recorder consumes an unpredictable
+// number of random values, which would make later processes nondeterministic. Call it once the recorder has finished.
 func (w *World) reseedJitter(dead string) {
 	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // Only the deprecated Seed controls the global random source.
 }
@@ -98,7 +98,7 @@ func (w *World) onExit(p *process, err error) {
 	w.scheduleRestart(p)
 }
 
-// exitStatus says in a message how a controller process ended.
+// exitStatus describes how a controller process ended, for use in a message.
 func exitStatus(err error) string {
 	if err == nil {
 		return "without an error"

@@ -87,8 +87,8 @@ func (g Grant) Allows(r apiserver.Request) bool {
 		(g.Name == "" || g.Name == cmp.Or(r.Key.Name, r.OnlyName))
 }
 
-// requestsArePermitted checks invariant I13: the RBAC rules permit every request of the controller. It also fills Facts.Used, with which tests find
-// unused permissions across many plans.
+// requestsArePermitted checks invariant I13: the RBAC rules permit every request of the controller. It also counts the uses of each permission in Facts.Used,
+// so that tests can find permissions that no simulation needs.
 func requestsArePermitted(c checker) {
 	reported := map[Grant]bool{}
 	c.onExchange(func(e apiserver.Exchange) {

@@ -12,11 +12,11 @@ import (
 	"millrace/test/simulation/schedule"
 )
 
-// filesWorkspace is the workspace that Plan.Registry adds to pipelines.
+// filesWorkspace names the workspace that is added to pipelines when Plan.Registry is set.
 const filesWorkspace = "files"
 
-// A user is the API client that creates a workload's objects. With Plan.Registry, it makes each run pass workspaces through a registry, and enables
-// reserve-largest-step on about half of the runs.
+// A user is the API client that creates a workload's objects. If Plan.Registry is set, the user configures each run to pass its workspaces through a registry,
+// and turns on the reserve-largest-step setting for about half of the runs.
 type user struct {
 	apiserver.Actor
 

@@ -15,13 +15,14 @@ import (
 // This file simulates the other controllers that a run may wait for: remote resolvers and the controller of custom tasks.
 
 const (
-	gitResolver      = "git"      // answers from a repository with the files task.yaml and pipeline.yaml
+	gitResolver      = "git"      // a fake resolver whose repository has the files task.yaml and pipeline.yaml
 	unsteadyResolver = "unsteady" // answers slowly with task.yaml, and randomly fails requests whose "fails" param is true
 
 	resolutionFailed = `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"ResolutionFailed","message":"no such file"}]}}`
 )
 
-// resolves answers each ResolutionRequest that has the reference's resolver and first param. answer returns a delay and a status patch.
+// resolves fakes a remote resolver. It handles each ResolutionRequest that matches ref's resolver name and first param. The answer callback returns how long to
+// wait, and the status patch to apply then.
 func (w *World) resolves(ref crds.ResolverRef, answer func(*crds.ResolutionRequest) (time.Duration, string)) {
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource != "resolutionrequests" || !created(e) {
@@ -39,7 +40,7 @@ func hasParamValue(request *crds.ResolutionRequest, value string) bool {
 	return slices.ContainsFunc(request.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == value })
 }
 
-// definitionOf returns the embedded Task or Pipeline of a run as an object of its own.
+// definitionOf returns a standalone Task or Pipeline object with the spec that is embedded in the run m.
 func definitionOf(m manifest, ns, name string, annotations map[string]string) any {
 	meta := metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: annotations}
 	if m.task != nil {

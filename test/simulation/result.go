@@ -40,8 +40,8 @@ func (w *World) reporter(id string) func(message string) {
 	}
 }
 
-// reportPanic turns a panic of an invariant into a violation. Otherwise the API server's HTTP handler would recover from it, so that the
-// remaining invariants would miss the request and the simulation would pass. It must be deferred, with w.mu held.
+// reportPanic turns a panic in an invariant into a violation. Otherwise the API server's HTTP handler would swallow the panic, and the simulation would pass.
+// Call reportPanic with defer, while holding w.mu.
 func (w *World) reportPanic() {
 	if cause := recover(); cause != nil {
 		w.reporter("the model")(fmt.Sprintf("panic: %v\n%s", cause, debug.Stack()))
@@ -54,7 +54,7 @@ func (w *World) result() *Result {
 	w.monitor.finish()
 	fired := slices.Sorted(maps.Keys(w.draws.first))
 	for _, name := range fired {
-		if kind, _, _ := strings.Cut(name, ": "); strings.HasPrefix(kind, "user ") { // faults are already counted, but user actions are not
+		if kind, _, _ := strings.Cut(name, ": "); strings.HasPrefix(kind, "user ") { // count only user actions here, because faults were counted when injected
 			w.facts.Faults[kind]++
 		}
 	}

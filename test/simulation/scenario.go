@@ -23,7 +23,7 @@ func Scenarios() []Workload {
 		refusal("LimitRange", limitRange(), 90*time.Second, failsAndSaysWhy("maximum cpu", time.Minute)),
 		refusal("webhook", webhookDenied(), 90*time.Second, failsAndSaysWhy("denied the request", time.Minute)),
 		refusal("webhook away", webhookUnavailable(), time.Minute, waitsAndSaysWhy("failed calling webhook")),
-		// This rejection is shorter, because a run fails if its ServiceAccount is missing for a minute.
+		// The pod is rejected for only 45 s, because a run fails if its ServiceAccount is missing for a minute.
 		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")),
 		refusal("namespace", namespaceTerminating("blue"), time.Minute, failsAndSaysWhy("being terminated", 0)),
 		{Name: FloodScenario, Duration: soon + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
@@ -163,7 +163,7 @@ func settingBecomesInvalid(w *World) {
 
 const fixedAt = soon + time.Minute
 
-// invalidSettingAtStartup starts the controller with an invalid default timeout, and corrects it at fixedAt.
+// invalidSettingAtStartup starts the controller with an invalid default timeout, and corrects the setting at the time fixedAt.
 func invalidSettingAtStartup(w *World) {
 	w.submits(soon, "blue", "waits", lasting(2*time.Second))
 	w.setsDefaults(0, "soon")
@@ -192,7 +192,7 @@ func reportsInvalidSetting(wrong string, until time.Duration) func(checker) {
 	}
 }
 
-// createsSteadily creates n TaskRuns, in two namespaces by turns.
+// createsSteadily creates n TaskRuns, one per interval, alternating between two namespaces.
 func (w *World) createsSteadily(prefix string, n int, interval time.Duration) {
 	for i := range n {
 		w.creates(soon+time.Second+time.Duration(i)*interval, []string{"blue", "green"}[i%2], fmt.Sprint(prefix, i), fromTask)
@@ -265,9 +265,9 @@ func stallsPodHandlers(w *World) {
 	w.createsSteadily("a", 20, 28*time.Second)
 }
 
-// progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created
-// promptly, because the TaskRun informer still works. Runs must complete within a minute, because a worker reads from the API server when its own pod
-// create or update has not reached the cache for 30 s.
+// progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created promptly,
+// because the TaskRun informer still works. Runs may complete at most a minute late: if a worker's own pod write has not reached the cache after 30 s, the
+// worker reads the pod from the API server.
 func progressesWithoutPodEvents(c checker) {
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
 		if took := e.At.Sub(run.created); took > 5*time.Second {
@@ -279,7 +279,7 @@ func progressesWithoutPodEvents(c checker) {
 			c.reportf("got %d handler stalls and %d metric samples, want exactly 1 and at least 1", c.Faults[stalls], len(c.samples))
 		}
 		for _, run := range c.TaskRuns {
-			// Each run must complete within its allowance plus a minute, and no later than 30 s after the stall ends.
+			// A run may take a minute longer than it is normally allowed. It must also complete no later than 30 s after the pod handlers are unblocked.
 			limit := min(run.allowance()+time.Minute, c.start.Add(soon+stallsFor+30*time.Second).Sub(run.created))
 			if !run.completedWithin(limit) {
 				c.reportf("%s %s while pod handlers were stalled, want it to complete within %s", run, run.progress(), limit)

@@ -41,7 +41,7 @@ type script struct {
 
 const leader = "millrace-0.1"
 
-// play runs a script in virtual time, as if fault injection had already ended. The returned script holds the violations of the invariant id.
+// play runs a script in virtual time, as if fault injection had already ended. It checks only the invariant named id, and collects the violations in s.
 func play(t *testing.T, id, commands string) (s *script) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -85,7 +85,7 @@ func (s *script) userCommands(name, arg string, _ []string) map[string]func() {
 	}
 	edit := func(patch string) { s.must(user.Patch(resourceOf(name), "", runKey(name), patch)) }
 	return map[string]func(){
-		"taskrun": func() { // creates a TaskRun with one retry and one volumeClaimTemplate, in the concurrency group arg if there is one
+		"taskrun": func() { // creates a TaskRun with one retry and one volumeClaimTemplate; arg, if set, names its concurrency group
 			m := lasting(time.Second).withWorkspace(crds.WorkspaceBinding{VolumeClaimTemplate: minimalPVC()}).with(crds.AnnotationConcurrencyGroup, arg)
 			m.task.Retries = 1
 			create(runKey(name).Name, m)
@@ -230,7 +230,7 @@ func (s *script) podCommands(name, arg string, words []string) map[string]func()
 			}
 			s.must(s.server.Actor("kubelet").Patch("pods", "status", podKey(name), `{"status":`+text(status)+`}`))
 		},
-		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the step with arg as its argument; the rest is the value of $LATE
+		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the step with the argument arg; any further words become $LATE
 		"run": func() { // creates the child if it is missing, and starts its step with the child's param
 			if s.object(name) == nil {
 				s.must(s.controller().Create("taskruns", s.child(name, nil)))
@@ -255,8 +255,8 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"show-pod":       func() { show("pods", s.pod(subject)) },
 		"get-pipeline":   func() { s.request("get", "pipelineruns", runKey("p"), 200, "") },
 		"list-pipelines": func() { s.request("list", "pipelineruns", keyOf("", ""), 200, "") },
-		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the response's status code
-		"rejected": func() { // subject is a verb, and arg is how often the server rejects it within 30 s
+		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the HTTP status code to fake
+		"rejected": func() { // sends arg requests within 30 s, with subject as their verb; each gets a 503
 			for range number(arg) {
 				s.request(subject, "taskruns", runKey("a"), 503, "")
 				time.Sleep(29 * time.Second / time.Duration(number(arg)))
@@ -264,7 +264,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		},
 		"grant": func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
 		"lease": func() { s.lease(leaseName, "") },
-		// The acquired shard includes the namespace blue only if subject is "blue".
+		// "assign" acquires a shard Lease. The shard includes the namespace blue only if the command's first argument (subject) is "blue".
 		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
 		"stall": func() { // records a 20 s network stall that ended d ago, and renews the Lease
 			s.stalls = []period{{time.Now().Add(-d - 20*time.Second), time.Now().Add(-d)}}
@@ -273,7 +273,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
 		"crash":   func() { s.gone[s.actor()] = true },
 		"exit":    func() { s.exits = []exit{{actor: s.actor(), at: time.Now()}} },
-		"stop":    func() { s.exits = []exit{{actor: s.actor(), terminated: time.Now().Add(-d), at: time.Now()}} }, // exits d after SIGTERM
+		"stop":    func() { s.exits = []exit{{actor: s.actor(), terminated: time.Now().Add(-d), at: time.Now()}} }, // d is the time from SIGTERM to exit
 		"leak":    func() { s.leaks = "goroutine 7 [select]" },
 		"log":     func() { _, _ = s.logs.Write([]byte("the token is " + messages[subject])) },
 		"exist":   func() { s.objectCounts[arg] = number(subject) },
@@ -281,7 +281,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"sample": func() {
 			s.samples = []sample{{metrics(metricsOf(append(words, subject))), "millrace-0", time.Now(), map[string]int{}}}
 		},
-		// arg is the index in s.TaskRuns of the damaged pod's owner.
+		// "damage-pod" records that a pod lost its owner reference. arg is the index of that owner in s.TaskRuns.
 		"damage-pod": func() { s.disturbNext(runKey(subject), s.TaskRuns[number(arg)].UID, "pod loses its owner") },
 	}
 }
@@ -292,7 +292,7 @@ var messages = map[string]string{
 	"vague": "forbidden", "secret": canary,
 }
 
-// statusOf turns words of the form key=value into a status patch. Times are seconds of a fixed minute.
+// statusOf turns words of the form key=value into a status patch. A time, as in start=5, is in seconds after 2026-01-01T00:00:00Z.
 func statusOf(words []string) map[string]any {
 	status, condition, spec := map[string]any{}, map[string]any{"type": "Succeeded"}, map[string]any{}
 	for _, word := range words {
@@ -424,7 +424,8 @@ func (s *script) setStatus(name string, status map[string]any) {
 	s.must(s.controller().Patch(resourceOf(name), "status", runKey(name), patch))
 }
 
-// child returns a TaskRun of the PipelineRun. The names b-again and t-matrix-0 stand for a second child of task b, and for combination 0.
+// child builds a child TaskRun of the PipelineRun. name is normally the pipeline task's name. "b-again" means a second TaskRun of task b, and "t-matrix-0"
+// means combination 0 of the matrix task.
 func (s *script) child(name string, values []string) *crds.TaskRun {
 	task, spec := strings.TrimSuffix(name, "-again"), *taskRun(stepOf("only")).task
 	spec.Retries, spec.Params = 2, params("p", strings.Join(values, " "))

@@ -23,8 +23,8 @@ func Shrink(ctx context.Context, failing *Result, violation Violation, breaks Re
 	return restricted(s.plan, s.needed)
 }
 
-// guesses returns subsets of the faults and user actions that are likely to reproduce the violation, smallest first. It prefers those that involve
-// the runs named in the violation and that happened before it.
+// guesses returns subsets of the faults and user actions that are likely to reproduce the violation, smallest first. It prefers faults and actions that precede
+// the violation, or that involve a run named in its message.
 func (s *shrinking) guesses(failing *Result, violation Violation) [][]string {
 	about := failing.runsNamedBy(violation)
 	others := slices.DeleteFunc(failing.runs(), func(run string) bool { return slices.Contains(about, run) })

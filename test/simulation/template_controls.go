@@ -40,8 +40,8 @@ func newControlledPipeline(d dice) *controlledPipeline {
 	return &controlledPipeline{manifest: pipelineRun().expecting(expect), dice: d, controls: map[string]string{}}
 }
 
-// drawControlled returns a pipeline with all kinds of task. If endless is set and fail-fast is certain to
-// trigger, the pipeline may include a task that runs until it is cancelled.
+// drawControlled returns a random pipeline that can mix every kind of task. If the endless argument is true and fail-fast is certain to trigger, the pipeline
+// may include a task that runs until it is cancelled.
 func drawControlled(d dice, endless bool) *controlledPipeline {
 	p := newControlledPipeline(d)
 	p.drawLimits()
@@ -67,7 +67,8 @@ func drawControlled(d dice, endless bool) *controlledPipeline {
 	return p
 }
 
-// drawMatrixPipeline returns a pipeline with a matrix whose outcome is used by a later task, and possibly by finally tasks and results.
+// drawMatrixPipeline returns a random pipeline with a matrix task and a later task that depends on it. Finally tasks and pipeline results may also use the
+// matrix's outcome.
 func drawMatrixPipeline(d dice) *controlledPipeline {
 	p := newControlledPipeline(d)
 	if d.happens(0.5, "has controls") {
@@ -84,7 +85,7 @@ func drawMatrixPipeline(d dice) *controlledPipeline {
 		p.push(pipelineTask("t-deploy").after(matrixTask))
 	}
 	p.addFinally()
-	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // a failed matrix has unpredictable results
+	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // no result if a combination fails: its value would be unpredictable
 		p.manifest = p.withResult("all", matrixResults)
 		p.expect.Results = "all="
 	}
@@ -116,7 +117,7 @@ func (p *controlledPipeline) push(t taskBuilder) {
 	}
 }
 
-// add is like push, but may randomly make the task run after the first task, and may give a failing task onError: continue.
+// add adds a task to the pipeline. At random, the task runs after firstTask. If fails is true, the task may randomly get onError: continue.
 func (p *controlledPipeline) add(t taskBuilder, fails bool) {
 	if p.expect.Runs[firstTask] > 0 && p.happens(0.5, t.Name+" follows") {
 		t = t.after(firstTask)
@@ -167,7 +168,7 @@ func flakyWords(d dice, policy RetryPolicy, work time.Duration) (words []string,
 	return []string{sleeping(work + time.Second), failure, countsAttempts, fmt.Sprint("until=", until)}, until > flakyRetries || !policy.retries(causes...)
 }
 
-// matrixOf returns a matrix task with one combination for each simulated step argument, such as "sleep=1s".
+// matrixOf returns a matrix task with one combination per word. Each word is an instruction for the simulated step, such as "sleep=1s".
 func matrixOf(words ...string) taskBuilder {
 	return pipelineTask(matrixTask, "$(params.word)", "result=r=x").withMatrix("word", words...)
 }

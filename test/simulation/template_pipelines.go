@@ -21,7 +21,7 @@ func prestartTemplates() []template {
 	}
 }
 
-// fromPipeline refers to the Pipeline "release" in the run's namespace.
+// fromPipeline returns a PipelineRun that refers to the Pipeline "release" in its namespace.
 func fromPipeline(draw draw) manifest {
 	work := draw(0, 4*time.Second, "work")
 	spec := crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "release"}, Params: params("words", sleeping(work), "token", canary)}
@@ -106,8 +106,8 @@ func chainOfResults(draw draw) manifest {
 	).withResult("r", "$(tasks.c.results.r)").expecting(Expect{Reason: succeeded, Work: 2 * work, Runs: once("a", "b", "c"), Results: `r="$$abc`})
 }
 
-// resultWithReference passes a result containing $(VAR) to the next task. The kubelet expands $(VAR) only in a pod's spec,
-// so the controller must replace the pod that it created before the result was known.
+// resultWithReference returns a PipelineRun that passes a result containing $(VAR) to the next task. That task's pod is created before the result is known. The
+// controller must replace the pod, because the kubelet expands $(VAR) only in a pod's spec.
 func resultWithReference(draw draw) manifest {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return pipelineRun(pipelineTask("a", sleeping(work), "result=r=$$(FIXED)"), consumer("b", "$(tasks.a.results.r)", 0)).
@@ -124,14 +124,14 @@ func fanIn(draw draw) manifest {
 		expecting(Expect{Reason: succeeded, Work: left + right, Runs: once("left", "right", "join"), Results: "r=lrjoin"})
 }
 
-// failureBeforeTwoTasks has a first task that fails after the pods of two later tasks have been created in advance.
+// failureBeforeTwoTasks returns a PipelineRun whose first task fails after the pods of two later tasks have been created in advance.
 func failureBeforeTwoTasks(draw draw) manifest {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return pipelineRun(pipelineTask("bad", sleeping(work), "exit=3"), pipelineTask("never").after("bad"), consumer("neither", "$(tasks.bad.results.r)", 0)).
 		expecting(Expect{Reason: "Failed", Work: work, Runs: once("bad")})
 }
 
-// retriedSuccessor has a task that fails in its prestarted pod and is retried, while the next task's prestarted pod waits.
+// retriedSuccessor returns a PipelineRun whose pods are created in advance. One task fails and is retried while the next task's pod is waiting.
 func retriedSuccessor(draw draw) manifest {
 	return secondTry(draw).between(consumer("last", "$(tasks.shaky.results.r)", 0))
 }
@@ -140,7 +140,7 @@ func matrixSuccessor(draw draw) manifest {
 	return smallMatrix(draw).between(pipelineTask("last").after("each"))
 }
 
-// between makes the only task of a Pipeline follow a new task "top", and adds a last task.
+// between turns a one-task Pipeline into three tasks: a new task "top", the existing task, which runs after "top", and the task last.
 func (m manifest) between(last taskBuilder) manifest {
 	middle := taskBuilder{m.spec().Tasks[0]}.after("top")
 	m.spec().Tasks, m.expect.Runs = nil, merged(m.expect.Runs, once("top", last.Name))

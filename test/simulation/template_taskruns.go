@@ -62,7 +62,7 @@ func withResults(draw draw) manifest {
 	return m.expecting(Expect{Reason: succeeded, Work: work, Results: "colour=red,token=" + canary})
 }
 
-// fromTask refers to the Task "build", which simulated users edit during the simulation.
+// fromTask returns a TaskRun that refers to the Task "build", which simulated users edit during the simulation.
 func fromTask(draw draw) manifest {
 	work := draw(0, 6*time.Second, "work")
 	spec := crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "build"}, Params: params("words", sleeping(work), "token", canary)}
@@ -126,7 +126,7 @@ func greetAction(ns string) *crds.StepAction {
 	}}
 }
 
-// withRetries sets the retries of a TaskRun. Its first step stops failing when the retry count reaches until, and writes that count as a result.
+// withRetries sets spec.retries of a TaskRun. The first step writes the retry count as a result, and stops failing when the count equals the argument until.
 func (m manifest) withRetries(retries, until int) manifest {
 	first := &m.task.TaskSpec.Steps[0]
 	first.Args = append(first.Args, countsAttempts, "result="+countsAttempts, fmt.Sprint("until=", until))
@@ -146,15 +146,15 @@ func exhaustsRetries(draw draw) manifest {
 		expecting(Expect{Reason: failed, Work: 2 * work, Attempts: 2, Results: "attempt=1"})
 }
 
-// twiceTooSlow times out, is retried, and times out again. Each attempt gets the full timeout.
+// twiceTooSlow returns a TaskRun that times out, is retried, and times out again. Each attempt gets the full timeout.
 func twiceTooSlow(draw draw) manifest {
 	m := tooSlow(draw)
 	m.task.Retries = 1
 	return m.expecting(Expect{Reason: timedOut, Work: 2 * m.expect.Work, Attempts: 2})
 }
 
-// stepTimesOutOnce exceeds a step timeout in the first attempt and then succeeds. A TaskRun timeout would not work
-// here, because injected faults could make the second attempt time out too.
+// stepTimesOutOnce returns a TaskRun that exceeds a step timeout in its first attempt and succeeds in the second. It uses a step timeout because injected
+// faults could make the second attempt exceed a TaskRun timeout too.
 func stepTimesOutOnce(draw draw) manifest {
 	step := stepOf("try", "hang")
 	step.Timeout = duration(draw(time.Second, 4*time.Second, "limit").Round(time.Second))
@@ -175,7 +175,7 @@ func (m manifest) withNativeSidecar(words ...string) manifest {
 	return m
 }
 
-// withSidecar has two sidecars. The second one has no readiness probe.
+// withSidecar returns a TaskRun with two sidecars. The second sidecar has no readiness probe.
 func withSidecar(draw draw) manifest {
 	work, ready := draw(0, 4*time.Second, "work"), draw(0, 4*time.Second, "ready")
 	m := taskRun(stepOf("first", sleeping(work)), stepOf("second", sleeping(work))).withSidecar("ready=" + ready.String())
@@ -213,7 +213,7 @@ func (m manifest) withWorkspace(to crds.WorkspaceBinding) manifest {
 	return m
 }
 
-// ownClaim has a volumeClaimTemplate. Both attempts of the run share the PVC.
+// ownClaim returns a TaskRun with a volumeClaimTemplate. The run has two attempts, which share the PVC.
 func ownClaim(draw draw) manifest {
 	work, claim := draw(0, 4*time.Second, "work"), minimalPVC()
 	if draw(0, 2, "class") == 1 {

@@ -48,7 +48,7 @@ func (w *World) does(at time.Duration, kind, name string, do func()) {
 	})
 }
 
-// A userRun names a run for the actions that a user takes on it.
+// A userRun identifies one run. Its methods schedule user actions on that run, such as cancelling it.
 type userRun struct {
 	w        *World
 	resource string
@@ -67,7 +67,7 @@ func (w *World) creates(at time.Duration, ns, name string, what template) userRu
 	return w.submits(at, ns, name, w.drawn(ns, name, what))
 }
 
-// submits schedules the creation of a run, followed by the callbacks. It prepares the namespace at once.
+// submits schedules the creation of a run. The callbacks in then run right after the creation. The namespace is set up immediately.
 func (w *World) submits(at time.Duration, ns, name string, m manifest, then ...func()) userRun {
 	w.namespace(ns)
 	w.does(at, "user run", ns+"/"+name, func() {
@@ -154,7 +154,7 @@ func (r userRun) deletesPod(at time.Duration) {
 	})
 }
 
-// afterUpdate calls do once, some time after the controller has written a state of the run that matches.
+// afterUpdate waits for the controller's next update of the run for which matches returns true. It then calls do once, after the delay wait.
 func (r userRun) afterUpdate(matches func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
 	r.w.afterNext(func(e apiserver.Exchange) bool {
 		return e.Resource == r.resource && e.Key == r.key && runUpdated(e) && matches(e)
@@ -189,7 +189,7 @@ func (w *World) definitions(namespaces ...string) {
 	}
 }
 
-// provides schedules the creation of an object that runs refer to. Plan.Only does not apply to it.
+// provides schedules the creation of an object that runs refer to. Unlike other user actions, the creation cannot be excluded with Plan.Only.
 func (w *World) provides(at time.Duration, what, ns, resource string, object any) {
 	w.Agenda.After(at+w.dice(ns).delay(0, time.Millisecond, what), func() { _, _ = w.user.Create(resource, object) })
 }

@@ -29,13 +29,13 @@ const (
 
 const namespacePolicy = "tekton-pruner-namespace-spec"
 
-// setCleanupPolicy creates the global cleanup policy, with the TTL of the namespace "expiring" and the entries for other namespaces.
+// setCleanupPolicy creates the ConfigMap with the global cleanup policy. It sets a TTL for the namespace "expiring". others are entries for more namespaces.
 func (w *World) setCleanupPolicy(others ...string) {
 	entries := append([]string{fmt.Sprintf("%s: {ttlSecondsAfterFinished: %d}", expiring, cleanupTTL/time.Second)}, others...)
 	w.configMap(namespace, "tekton-pruner-default-spec", map[string]string{"global-config": "namespaces: {" + strings.Join(entries, ", ") + "}"})
 }
 
-// creationTime returns a random time for a run of the cleanup workload, not before from.
+// creationTime picks a random time at which to create a run. The argument from is the earliest possible time.
 func (w *World) creationTime(from time.Duration, ns, name string) time.Duration {
 	return w.Plan.Seed.Between(from, w.workload.Duration-3*time.Minute, "created", ns, name)
 }

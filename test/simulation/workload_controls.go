@@ -115,9 +115,8 @@ func (w *World) createsControlled(at time.Duration, ns string, d dice) {
 	}
 }
 
-// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases,
-// the fail-fast, parallelism and retry annotations go on the Pipeline. Sometimes they go on the run and the Pipeline gets different values, to
-// test that the run's annotations take precedence.
+// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases, the fail-fast,
+// parallelism and retry annotations go on the Pipeline. Sometimes the run and the Pipeline get conflicting annotations, to test that the run's take precedence.
 func (w *World) publishes(ns string, p *controlledPipeline) manifest {
 	m, source, ofPipeline := p.manifest, p.below(4, "source"), p.controls
 	if source > 1 {
@@ -152,7 +151,7 @@ func otherValues(controls map[string]string) map[string]string {
 	return other
 }
 
-// rerunsAs reruns a PipelineRun soon after it completes. The outcome depends on which tasks succeeded in the original run.
+// rerunsAs submits m as a rerun of the PipelineRun, soon after that run completes. The rerun may have any outcome.
 func (r userRun) rerunsAs(m manifest) {
 	m.expect.Reason = ""
 	r.afterCompletion(r.w.dice(r.key.Name).delay(0, 5*time.Second, "after"), func(apiserver.Exchange) {

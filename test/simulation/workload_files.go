@@ -41,8 +41,8 @@ func ignoredFailureUsers(w *World) {
 	}
 }
 
-// ignoredFailure returns a pipeline whose first task has onError: continue. word, such as "hang" or "exit=3", sets how that task's step ends. The
-// PipelineRun is expected to succeed, because even a failed task saves its files.
+// ignoredFailure returns a pipeline whose first task has onError: continue. The word argument, such as "hang" or "exit=3", sets how that task's step ends. The
+// PipelineRun is expected to succeed, because even a failed task saves its workspace files.
 func ignoredFailure(word string, hasNext, hasFinally bool) manifest {
 	first := pipelineTask("first", "sleep=8s", word).ignoringFailure()
 	if word == "hang" {

@@ -61,7 +61,7 @@ func group(limit int, policy string) map[string]string {
 	}
 }
 
-// randomPolicy returns the policy of a workload that uses only one concurrency group.
+// randomPolicy picks a concurrency policy from the seed: queue or cancel. Every call in one simulation returns the same policy.
 func (w *World) randomPolicy() string {
 	return []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}[w.Plan.Seed.Below(2, "policy")]
 }

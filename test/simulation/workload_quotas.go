@@ -42,7 +42,7 @@ func (w *World) createsUnderQuota(at time.Duration, ns string) {
 	p := drawMatrixPipeline(d)
 	resource, limit := p.drawQuota()
 	wait := time.Duration(20+d.below(30, "wait")) * time.Second
-	lifted := resource != "persistentvolumeclaims" || limit == 0 // a quota of one PVC is enough for the run and need not be raised
+	lifted := resource != "persistentvolumeclaims" || limit == 0 // whether to raise the quota later; a limit of one PVC already suffices
 	if d.below(8, "ending") < 2 {
 		wait = d.delay(0, wait, "lifted early")
 	} else {

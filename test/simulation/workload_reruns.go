@@ -52,8 +52,8 @@ func (w *World) reruns(at time.Duration, ns, name string, annotations map[string
 	})
 }
 
-// mixedPipeline returns a pipeline for testing reruns. It has a matrix with an ignored failure, a retried task and a remote Task, followed by a
-// nested pipeline and a task that both fail.
+// mixedPipeline returns a pipeline for testing reruns. Its first tasks are a matrix with an ignored failure, a retried task and a task with a remote Task.
+// After those, a nested pipeline and an ordinary task both fail.
 func mixedPipeline(resolverFails bool) manifest {
 	remote := remoteTask("remote", unsteadyResolver)
 	remote.TaskRef.Params = append(remote.TaskRef.Params, params("fails", strconv.FormatBool(resolverFails))...)

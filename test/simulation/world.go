@@ -86,7 +86,7 @@ func Simulate(p Plan, c Config) *Result {
 	w.runPhases()
 	w.stopAll()
 	stop()
-	sleep(time.Millisecond) // virtual time advances only after exiting goroutines have finished
+	sleep(time.Millisecond) // let exiting goroutines finish: synctest advances the clock only when all goroutines are blocked or done
 	if w.facts.leaks = leakedGoroutines(); w.facts.leaks != "" {
 		sleep(24 * time.Hour) // let sleeping goroutines exit, so that the synctest bubble can end
 	}
@@ -239,7 +239,7 @@ func (w *World) onEvent(e apiserver.Event, v apiserver.EventVerdict) {
 	w.lines.event(w.now(), e, v.Fault)
 }
 
-// A listener is notified of every API call, with w.mu held, until it reports that it is done. It must not call the server.
+// A listener is notified of every API call until its notify function returns true. notify runs with w.mu held, and must not call the API server.
 type listener struct {
 	notify func(apiserver.Exchange) (done bool)
 }

@@ -109,8 +109,8 @@ func corruptJSON(o *Object, how Corruption) []byte {
 	}
 }
 
-// appendToMetadata adds a JSON field at the end of an object's metadata. In that position it overrides an existing field
-// with the same key, and a decoder has already read metadata.name when it reaches the new field.
+// appendToMetadata adds a JSON field at the end of an object's metadata. Because the field comes last, it overrides any field with the same key, and a decoder
+// reads it after metadata.name.
 func appendToMetadata(raw []byte, member string) []byte {
 	at := bytes.Index(raw, []byte(`"metadata":{`)) + len(`"metadata":`)
 	d := json.NewDecoder(bytes.NewReader(raw[at:]))

@@ -57,7 +57,7 @@ type Server struct {
 	compacted uint64          // older resourceVersions get 410 Gone
 	asked     map[Request]int // request counts, for Request.Nth
 	watches   map[*watcher]bool
-	changed   map[*Resource]chan struct{} // closed to wake a resource's watches; absent if none is waiting
+	changed   map[*Resource]chan struct{} // per resource, a channel that is closed to wake its watches; no entry if no watch is waiting
 }
 
 // change is one entry of the store's history.

@@ -37,7 +37,7 @@ type watcher struct {
 	began   uint64
 	marks   bool                          // allowWatchBookmarks is set
 	broken  *apierrors.StatusError        // if set, sent as the only event
-	skipped map[types.NamespacedName]bool // objects whose ADDED event was skipped
+	skipped map[types.NamespacedName]bool // objects whose ADDED event an injected fault dropped
 
 	bookmarkNow atomic.Bool // set by SendBookmarks
 
@@ -181,8 +181,8 @@ func (f *watcher) deadlines() *deadlines {
 	}
 }
 
-// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence.
-// If the periodic and final bookmarks are both due, only one is sent. pause is the interval until the next periodic bookmark.
+// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence. If a periodic bookmark is due
+// together with the last bookmark before the timeout, only one is sent. pause is the interval between periodic bookmarks.
 func (a *deadlines) take(now time.Time, pause time.Duration) (over, bookmark bool) {
 	if !now.Before(a.over) {
 		return true, false
@@ -251,7 +251,7 @@ func (f *watcher) pause() time.Duration {
 func (f *watcher) staySilent() {
 	since := time.Now()
 	<-f.r.Context().Done()
-	if !f.link.disruptedSince(since) { // a network fault would distort the measured time until the client closed the watch
+	if !f.link.disruptedSince(since) { // OnSilentWatch measures how long the client waited, and a network fault would distort that time
 		f.server.cfg.OnSilentWatch(f.Request, since)
 	}
 }

@@ -259,8 +259,8 @@ func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apier
 	return apierrors.NewInvalid(kind, u.GetName(), errs)
 }
 
-// admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. It is skipped if the store has no
-// Namespace objects.
+// admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. If the store has no Namespace objects at all, admitLocked accepts every
+// create.
 func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	if len(s.objects["namespaces"]) == 0 || w.resource.global || w.trusted {
 		return nil

@@ -75,7 +75,7 @@ func (m *mask) learnMeta(x map[string]any) {
 	}
 }
 
-// name assigns a value the next placeholder of its kind, such as uid2.
+// name assigns a placeholder, such as uid2, to a server-generated value. Placeholders of each kind are numbered in order.
 func (m *mask) name(generated, kind string) {
 	if m.names[generated] != "" {
 		return

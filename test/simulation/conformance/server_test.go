@@ -33,9 +33,9 @@ var update = flag.Bool("update", false, "record the responses again")
 
 const scriptDir = "testdata"
 
-// TestRealAPIServerMatchesRecordedResponses checks that the recorded responses still match a real API server. It applies the CRDs
-// itself. Millrace must not be installed, because the simulated server has no webhooks or CEL rules. The scripts run in parallel,
-// because they mostly wait.
+// TestRealAPIServerMatchesRecordedResponses checks that the recorded responses still match a real API server. Millrace must not be installed in the cluster:
+// its webhooks and CEL rules would change the responses, and the simulated server has neither. The test applies the CRDs itself, and runs the request scripts
+// in parallel because they mostly wait.
 func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 	server := connect(t)
 	applyCRDs(t, server)

@@ -99,17 +99,17 @@ type podState struct {
 	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
 	killing  bool
-	saving   bool          // the pod is being stopped, but its push container keeps running during the grace period
+	saving   bool          // the pod is being stopped, but the container that pushes its workspaces runs on during the grace period
 	stopping bool          // the steps have finished, and the sidecars have received SIGTERM
 	lost     bool          // the node is down, so nothing runs or is reported
 	clock    time.Duration // offset of the node's clock
 	reported bool          // a status update is already scheduled
 	draws    int
 
-	registryFault string // one of the faults in transfer.go, or empty
+	registryFault string // the injected workspace transfer fault, such as PullFails, or empty
 
 	node        string
-	partitioned bool // its containers run, but the kubelet and the API server cannot reach each other
+	partitioned bool // the pod's containers run, but its kubelet and the API server cannot reach each other
 }
 
 // OnExchange notifies the kubelet of an API request and must be called for each one. It only schedules work, and never calls the server.

@@ -34,7 +34,7 @@ type step struct {
 	timeout  time.Duration
 	words    []string // the command, its arguments and the words of the script
 	env      map[string]string
-	marker   string  // prefix of references to the results of earlier steps
+	marker   string  // a reference to an earlier step's result has the form $(MARKER=...)
 	program  program // the simulated behaviour; parsed again after step results are substituted
 	maxBytes int
 

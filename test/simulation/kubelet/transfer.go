@@ -20,8 +20,8 @@ const (
 	PushIsSlow    = "pushes slowly"
 )
 
-// TransferError is the termination message of a failed pull or push, unless the pod is being stopped. Conflict is the message of a pull that finds
-// two versions of a file and, because of -allow_conflicts, succeeds anyway.
+// TransferError is the termination message of a failed workspace pull or push, unless the pod is being stopped. Conflict is the termination message of a pull
+// that finds two versions of a file but succeeds because of -allow_conflicts.
 const TransferError, Conflict = "the registry refuses the transfer", "parallel tasks changed a path differently"
 
 // A slow transfer takes between slowFrom and slowTo, so it may outlast the pod's termination grace period.
@@ -32,8 +32,8 @@ func registryFault(kind string) faultType {
 	return faultType{kind, 0.03, time.Millisecond, pushes, func(_ *Kubelet, m *podState) { m.registryFault = kind }}
 }
 
-// Authors returns, for each workspace that a pod gets from a registry, the pods whose files it receives. A simulated
-// digest is the list of those pods, joined by "+".
+// Authors maps each workspace that the pod pulls from a registry to the names of the pods that wrote its files. The names come from the workspace's digest: in
+// the simulation, a digest is a list of pod names joined by "+".
 func Authors(pod corev1.PodSpec) map[string][]string {
 	authors := map[string][]string{}
 	for _, c := range pod.Containers {
@@ -75,7 +75,7 @@ func (k *Kubelet) transferFiles(m *podState, c *container) (code int32, reason, 
 	return 0, "Completed", message
 }
 
-// runningPush returns the container that pushes the workspaces, if it runs.
+// runningPush returns the container that pushes the workspaces to the registry, or nil if that container is not running.
 func (m *podState) runningPush() *container {
 	if i := slices.IndexFunc(m.main, func(c *container) bool { return c.spec.Name == pushContainer && c.running != nil }); i >= 0 {
 		return m.main[i]
@@ -83,7 +83,7 @@ func (m *podState) runningPush() *container {
 	return nil
 }
 
-// pushTime returns how long the push takes. A failing push is slow too, to simulate its retries.
+// pushTime returns how long the pod takes to push its workspaces to the registry. A failing push is slow, to simulate retries.
 func (k *Kubelet) pushTime(m *podState) time.Duration {
 	if m.registryFault == PushIsSlow || m.registryFault == PushFails {
 		return k.cfg.Seed.Between(slowFrom, slowTo, "push", m.name)
@@ -108,7 +108,7 @@ func (k *Kubelet) awaitPush(m *podState) {
 	})
 }
 
-// stop sends SIGTERM to all containers, and runs the callback once they have exited. A running push may use the grace period to finish.
+// stop sends SIGTERM to all containers, and runs the callback once they have exited. A running workspace push may use the grace period to finish.
 func (k *Kubelet) stop(m *podState, code int32, then func()) {
 	push := m.runningPush()
 	if push == nil {
