@@ -20,7 +20,7 @@ type visibility struct {
 	creator         string
 	creatorSurvived bool     // the process that created this child later made another write for the parent PipelineRun
 	responseLost    bool     // the child's create response was lost, and the controller neither read nor wrote the parent while the child ran
-	unlisted        bool     // the child's create response was lost, and the controller neither listed the children nor wrote the parent while the child existed
+	unlisted        bool     // the child's create response was lost, and the controller neither listed children nor wrote the parent while the child existed
 	listFailed      bool     // the process that created this child later tried to list the PipelineRun's children, and the list failed
 	noticed         bool     // the child has been updated, or the process that created it has received a watch event for it
 	met             []string // the other processes that could have seen the child before it was deleted
