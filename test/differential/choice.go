@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// A chooser makes deterministic random choices, each identified by a path such as "build/s1/env/A".
+// A chooser makes the generator's pseudo-random choices. Each choice depends only on the seed and on a path that names it, such as "build/s1/env/A".
 type chooser struct {
 	path string
 	*choiceLog
@@ -17,7 +17,7 @@ type chooser struct {
 type choiceLog struct {
 	seed    int
 	allowed func(path string) bool
-	taken   []string // identifies each random choice that added something to the generated YAML
+	taken   []string // the paths of the choices that added something to the generated YAML
 }
 
 func (c chooser) at(name any) chooser { return chooser{fmt.Sprint(c.path, "/", name), c.choiceLog} }
@@ -31,7 +31,7 @@ func (c chooser) take() bool {
 	if !c.allowed(c.path) {
 		return false
 	}
-	if !slices.Contains(c.taken, c.path) { // Shrink could never remove a choice that is listed twice
+	if !slices.Contains(c.taken, c.path) { // record a path only once: Shrink disables a choice by deleting one entry from this list
 		c.taken = append(c.taken, c.path)
 	}
 	return true
@@ -57,8 +57,8 @@ func (c chooser) atLeastOne(percent uint64, names ...string) []string {
 	return names[len(names)-1:]
 }
 
-// pick returns a pseudo-random option. List the simplest option first, because shrinking a failing input falls back to it.
-// Options are ranked by hash instead of by position, so removing other options does not change the result.
+// pick returns a pseudo-random option. List the simplest option first, because Shrink falls back to the first option when it minimizes a test
+// case. Options are ranked by hash, not by position, so removing an option that was not picked does not change the result.
 func pick[T any](c chooser, name string, options ...T) T {
 	c = c.at(name)
 	best := 0

@@ -1,6 +1,6 @@
 package differential
 
-// addEnv adds random env variables. Steps, templates and ConfigMaps all use the same few names, which tests their precedence.
+// addEnv adds random env variables. Steps, templates and ConfigMaps all use the same few variable names, to test which definition takes precedence.
 func (g *generator) addEnv(c chooser, to object, s scope, percent uint64) {
 	c = c.at("env")
 	for _, name := range c.some(percent, "A", "B", "C") {
@@ -11,7 +11,7 @@ func (g *generator) addEnv(c chooser, to object, s scope, percent uint64) {
 		case c.chance("empty", 12):
 			to.add("env", object{"name": name, "value": ""})
 		case c.chance("extends", 20):
-			text := s.withoutNUL().text(c).content.(string) //nolint:forcetypeassert // text always returns a string
+			text := s.withoutNUL().text(c).content.(string) //nolint:forcetypeassert // the content from text is always a string
 			to.add("env", object{"name": name, "value": "$(" + name + ") " + text})
 		default:
 			to.add("env", object{"name": name, "value": s.withoutNUL().text(c).content})

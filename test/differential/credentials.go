@@ -5,7 +5,7 @@ import "strings"
 // An account is a generated ServiceAccount.
 type account struct {
 	name              string // empty if the run uses the default account
-	hasGit, hasDocker bool   // whether its Secrets produce git config files in HOME, and a Docker config
+	hasGit, hasDocker bool   // whether the account's Secrets give a step git config files and a Docker config, respectively
 }
 
 func (g *generator) account(c chooser) (a account) {
@@ -52,8 +52,8 @@ func (g *generator) account(c chooser) (a account) {
 	return a
 }
 
-// addHome randomly sets HOME to a directory that is shared or private, and that exists or is missing. workspace is the
-// path of a writable workspace that the container mounts, or "".
+// addHome sometimes sets the HOME env variable. The chosen directory may not exist yet, and may or may not be shared between
+// containers. If workspace is not "", it is the mount path of a writable workspace, and HOME may be placed there.
 func (a account) addHome(c chooser, to object, workspace string, percent uint64) {
 	if !c.chance("home", percent) {
 		return
@@ -62,7 +62,7 @@ func (a account) addHome(c chooser, to object, workspace string, percent uint64)
 	if workspace != "" {
 		homes = append(homes, workspace, workspace+"/.home", workspace+"/.users/ci")
 	}
-	// With git credentials but no Docker config, do not generate a missing HOME outside the workspaces: Tekton and Millrace differ there.
+	// These HOME directories do not exist yet. Skip them if the account has git credentials but no Docker config: Tekton and Millrace differ there.
 	if !a.hasGit || a.hasDocker {
 		homes = append(homes, "/tmp/home", "/tekton/home/ci", "/data/home")
 	}

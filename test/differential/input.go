@@ -33,17 +33,18 @@ type Options struct {
 	Profile       Profile
 	PipelinesOnly bool // never generate a standalone TaskRun
 	GenerateName  bool // give the run a generateName instead of a name, as millrace run does
-	Claims        bool // bind a volumeClaimTemplate, let steps write to it, and annotate the run with KeepsClaims
+	Claims        bool // bind a writable volumeClaimTemplate workspace, and add the KeepsClaims annotation to the run
 }
 
-// KeepsClaims is the annotation, as a line of YAML, that makes a generated run use PVCs. To use a registry instead, replace "none".
+// KeepsClaims is a YAML annotation line that keeps a generated run's workspaces on PVCs. To store the workspaces in an OCI registry
+// instead, replace "none" with a repository.
 const KeepsClaims = "millrace.dev/workspace-repository: none"
 
 // An Input is a generated test case: one TaskRun or PipelineRun, and the objects that it refers to.
 type Input struct {
 	YAML []byte
-	// HidesWorkspace is set if a container mounts a workspace at the same path as another of its mounts. Releases up to 0.4.0 ran
-	// such a container without the workspace, so a run that succeeded on those releases need not succeed now.
+	// HidesWorkspace is set if a container mounts a workspace and another volume at the same path. Millrace 0.4.0 and earlier left the
+	// workspace out of such a container. The run may therefore succeed on those releases but fail on the current one.
 	HidesWorkspace bool
 
 	seed    int
@@ -124,7 +125,7 @@ func (o object) add(field string, items ...any) {
 type generator struct {
 	alpha      bool
 	claims     bool // see Options.Claims
-	enums      bool // declare enums at every level, because Tekton and Millrace differ if only the Task's param has one
+	enums      bool // declare a param's enum everywhere, because Tekton and Millrace differ if only the Task declares it
 	explicit   bool // give every param a type, because Tekton and Millrace differ on untyped params in an embedded nested Pipeline
 	objects    []object
 	usesConfig bool // the generated run refers to ConfigMaps, so they must be created too

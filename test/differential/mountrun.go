@@ -5,18 +5,18 @@ import (
 	"strings"
 )
 
-// A mountRun generates the run of the profile Mounts: a TaskRun, or a PipelineRun with two tasks in sequence.
+// A mountRun generates a run that tests volume mounts. The run is a TaskRun, or a PipelineRun with up to two tasks in sequence.
 type mountRun struct {
 	*generator
 
 	account    account
 	workspaces []boundWorkspace // the first is "src", which is always bound and writable
 	podVolumes []volume         // the pod template's volumes
-	oneUser    bool             // all steps have the pod's user
-	inPipeline bool             // pipeline tasks may add a subPath to each binding
+	oneUser    bool             // no step sets its own runAsUser
+	inPipeline bool             // the run is a PipelineRun, whose tasks may add a subPath to a workspace binding
 }
 
-// A boundWorkspace is a workspace as the run binds it.
+// A boundWorkspace is a workspace name with the volume binding that the generated run gives it.
 type boundWorkspace struct {
 	name     string
 	readOnly bool
@@ -64,7 +64,7 @@ func (r *mountRun) bindWorkspaces(c chooser) {
 		case usesTemplate:
 			s.fields = object{"volumeClaimTemplate": object{"spec": claimSpec()}}
 		default:
-			// Do not generate bindings of one PVC that disagree on readOnly: Tekton and Millrace differ there.
+			// Never set readOnly here. If two bindings of one PVC disagree on readOnly, Tekton and Millrace differ.
 			s.fields = object{"persistentVolumeClaim": object{"claimName": r.claim("workspaces")}}
 		}
 		if i > 0 {
@@ -130,7 +130,7 @@ func addSubPath(c chooser, to object) {
 	}
 }
 
-// longName sometimes pads a name to the given length. It puts a hyphen near where a controller truncates the name after adding a prefix.
+// longName sometimes pads a name to the given length, to test how controllers truncate names. The padded name has a hyphen near the truncation point.
 func longName(c chooser, name string, length int) string {
 	if !c.chance("longName", 12) {
 		return name

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// printView prints a container's user, mounts and files. It then writes a file to each mount, so that the output of later containers shows
-// which mounts share a volume. It omits the controllers' own mounts. Every workingDir that does not exist yet is named "wd", and the
-// script omits the mode and owner of such a directory, because Tekton and Millrace differ there.
+// printView is a script that prints a container's user, mounts and files, except for the controller's internal mounts. It then
+// writes a file to each mount, so that the output of later containers shows which mounts share a volume. The script omits the mode
+// and owner of directories named "wd". That name is used for a workingDir that does not exist yet, where Tekton and Millrace differ.
 const printView = `set +e; exec 2>/dev/null
 echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
 mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" ` +
@@ -23,9 +23,9 @@ files ! -type d ! -name token | xargs grep -Hs ''
 mounts | while read -r dir rest; do echo "$dir" >>"$dir/from-$ME" || echo "cannot write to $dir"; done
 `
 
-// parentPaths returns the mount paths that may have other mounts below them, unlike leafPaths. Only writable volumes are mounted
-// there, because a container cannot start if its mount point is missing in a read-only volume, and Tekton and Millrace differ there.
-// The two controllers also differ on two spellings of one path.
+// parentPaths returns the mount paths that may have other mounts below them. The generator mounts only writable volumes at these
+// paths, because Tekton and Millrace differ if a nested mount point is missing in a read-only volume. It also never spells one path
+// in two ways, because the controllers differ on that too.
 func parentPaths() []string { return []string{"/data", "/workspace", "/tekton/home"} }
 func leafPaths() []string {
 	return []string{"/config", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
@@ -51,7 +51,7 @@ type mountTask struct {
 	// unshared holds the paths at which the steps may mount different volumes.
 	unshared []string
 
-	showsImplicit  bool     // a sidecar mounts the volume of /workspace without the workspaces in it
+	showsImplicit  bool     // a sidecar mounts Tekton's implicit /workspace volume at another path
 	templateMounts []string // the paths of the stepTemplate's volumeMounts
 }
 
@@ -59,10 +59,10 @@ type declaredWorkspace struct {
 	boundWorkspace
 
 	path     string
-	isolated bool // only the containers that list the workspace mount it; if none lists it, all do
+	isolated bool // the workspace is mounted only in the containers that list it under workspaces, or in all containers if none does
 }
 
-// addTask generates a task, and embeds it in the caller or refers to it.
+// addTask generates a Task and sets it as the taskSpec or taskRef of caller, which is a TaskRun spec or a pipeline task.
 func (r *mountRun) addTask(c chooser, name string, caller object) {
 	t := &mountTask{mountRun: r, name: name, spec: object{}, volumes: slices.Clone(r.podVolumes)}
 	embedded := !c.chance("ref", 25)
@@ -102,7 +102,7 @@ func (t *mountTask) declareWorkspaces(c chooser, embedded bool) {
 		if c.chance("mountPath", 30) {
 			dir := pick(c, "parent", "/mnt/", "/data/", "/tekton/home/", "") + short
 			declaration["mountPath"], w.path = dir, path.Join("/", dir)
-			if !path.IsAbs(dir) && short != "src" { // a relative mountPath resolves from /, where printView covers /src but not the other names
+			if !path.IsAbs(dir) && short != "src" { // a relative path resolves from /, and the printView script would not list /cache or /cfg
 				declaration["mountPath"], w.path = "mnt/"+short, "/mnt/"+short
 			}
 		}
@@ -187,12 +187,12 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 	container := object{"name": longName(c, name, 63), "image": image, "script": "ME=" + t.name + "-" + name + "\n" + printView}
 	t.addSecurityContext(c, container)
 	var alsoAt []string
-	if isSidecar { // admission rejects a step's mount at a workspace's path
+	if isSidecar { // only a sidecar may mount a volume at a workspace's path; admission rejects this for a step
 		alsoAt = t.shared
 	}
 	taken := t.addMounts(c, container, alsoAt)
-	// If a step inherits any mount, do not give one of its workspaces the same path as one of its own or the stepTemplate's
-	// volumeMounts: Tekton and Millrace differ there.
+	// A step can inherit mounts from the stepTemplate or from the Task's workspaces. For such a step, do not mount a workspace at the
+	// path of a volumeMount: Tekton and Millrace differ there.
 	lists := func(w declaredWorkspace) bool {
 		return w.isolated && c.at("workspaces").at(w.name[:3]).chance("listed", 65)
 	}
@@ -214,8 +214,8 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 	return container
 }
 
-// differsAt reports whether Tekton and Millrace differ if the container mounts w at the given path. They differ if w's volume is
-// already mounted there, or if another workspace at that path is read-only, uses a PVC or may have a subPath.
+// differsAt reports whether mounting workspace w at the given path would make Tekton and Millrace differ. That happens if w's volume
+// is already mounted at the path. It also happens if another workspace at the path is read-only, uses a PVC or may have a subPath.
 func (t *mountTask) differsAt(container object, w declaredWorkspace, at string) bool {
 	mounts, _ := container["volumeMounts"].([]any)
 	usages, _ := container["workspaces"].([]any)
@@ -228,7 +228,7 @@ func (t *mountTask) differsAt(container object, w declaredWorkspace, at string) 
 	})
 }
 
-// addMounts mounts some of the volumes at distinct paths, and returns these paths.
+// addMounts adds volumeMounts for a random subset of the Task's volumes, and returns the mount paths. The paths are distinct.
 func (t *mountTask) addMounts(c chooser, to object, alsoAt []string) (paths []string) {
 	for _, v := range t.volumes {
 		c := c.at("mounts").at(v.name[:2])
@@ -260,7 +260,7 @@ func (t *mountTask) addMounts(c chooser, to object, alsoAt []string) (paths []st
 	return paths
 }
 
-// mountPath returns one of the usual paths, or sometimes one that is in use.
+// mountPath returns a random mount path. It sometimes picks one from inUse, so that two mounts collide.
 func (t *mountTask) mountPath(c chooser, readOnly bool, inUse []string) string {
 	paths := leafPaths()
 	if !readOnly {
@@ -289,7 +289,7 @@ func (t *mountTask) addSecurityContext(c chooser, to object) {
 	}
 }
 
-// sourcePath returns a reference to the path of the workspace "src" if the step mounts it at a parent path, or else "".
+// sourcePath returns "$(workspaces.src.path)" if the step can use the "src" workspace for its HOME or workingDir. Otherwise it returns "".
 func (t *mountTask) sourcePath(step object) string {
 	usages, _ := step["workspaces"].([]any)
 	listed := len(usages) > 0 && slices.ContainsFunc(append([]string{""}, parentPaths()...), func(at string) bool {
@@ -297,7 +297,7 @@ func (t *mountTask) sourcePath(step object) string {
 		mountPath, _ := usage["mountPath"].(string)
 		return usage["name"] == "src" && mountPath == at
 	})
-	// Do not generate a relative workingDir: Tekton and Millrace differ there.
+	// The path /src comes from a relative mountPath, so it would produce a relative workingDir. Tekton and Millrace differ there.
 	if src := t.declared[0]; src.path != "/src" && (!src.isolated || listed) {
 		return "$(workspaces.src.path)"
 	}
@@ -309,7 +309,7 @@ func (t *mountTask) addWorkingDir(c chooser, step object, onlyStep bool) {
 		return
 	}
 	dirs := []string{"/tmp/wd", "/data", "/data/wd", "/tekton/home/wd"}
-	// Do not generate a workingDir below /workspace in a volume that another container lacks: Tekton and Millrace differ there.
+	// Use /workspace/wd only if all steps mount the same volumes at /workspace and /workspace/src. Otherwise Tekton and Millrace differ.
 	if onlyStep || !slices.ContainsFunc(t.unshared, func(at string) bool { return at == "/workspace" || at == "/workspace/src" }) {
 		dirs = append(dirs, "/workspace/wd")
 		if src := t.sourcePath(step); src != "" && !t.showsImplicit {
@@ -323,7 +323,7 @@ func appendScript(container object, line string) {
 	container["script"] = fmt.Sprint(container["script"], line, "\n")
 }
 
-// moveScript sometimes moves a container's script to one of the given fields. With only args, the image's command runs it.
+// moveScript sometimes replaces a container's script field with "sh -c SCRIPT" in one of the given fields, command or args.
 func moveScript(c chooser, container object, fields ...string) {
 	if field := pick(c, "field", append([]string{"script"}, fields...)...); field != "script" {
 		container[field] = []any{"sh", "-c", container["script"]}

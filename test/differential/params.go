@@ -39,7 +39,7 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
-			delete(declared, "default") // Do not generate an array step result that replaces a StepAction's default: Tekton and Millrace differ there.
+			delete(declared, "default") // Tekton and Millrace differ if an array result of a step overrides a StepAction param's default.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)
@@ -56,7 +56,7 @@ func forAll(s scope) func(string) scope { return func(string) scope { return s }
 func (g *generator) when(c chooser, s scope) []any {
 	c, s = c.at("when"), s.withoutNUL()
 	if g.alpha && c.chance("cel", 60) {
-		// Substitute only ConfigMap names, because Tekton and Millrace differ on substituted values that contain CEL syntax.
+		// Use only a ConfigMap name as the CEL operand. If a substituted value contains CEL syntax, Tekton and Millrace differ.
 		name := s.configName(c.at("input"))
 		return []any{object{"cel": pick(c, "expression",
 			"'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}

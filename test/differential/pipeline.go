@@ -123,13 +123,13 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
 		child.generate(c.at("nested"), params)
 		child.addTo(pt)
-		return pt // Do not generate a finally task that reads the status of a nested Pipeline: Tekton and Millrace differ there.
+		return pt // Return early, so that no finally task reads the nested Pipeline's status: Tekton and Millrace differ there.
 	}
 
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Do not generate an artifact reference in a param, or in a task that does not run after the producer: Tekton and Millrace differ there.
+		// Refer to another task's artifacts only inside the taskSpec, and only if this task runs after that task. Otherwise Tekton and Millrace differ.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -160,14 +160,14 @@ func (p *pipeline) scopeOfParam(name string, embedded bool) scope {
 	if !embedded || !p.runParams.has("params."+name) {
 		return p.scope
 	}
-	// This param shadows a pipeline param. Exclude task statuses and whole array or object results from its value,
-	// because Tekton and Millrace differ on them.
+	// This task param has the same name as a pipeline param. Its value must not refer to a task status, or to a whole array or object
+	// result: Tekton and Millrace differ there.
 	return p.scope.without(func(v variable) bool {
 		return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
 	})
 }
 
-// inheritedScope returns the params of an embedded task, including those of the pipeline.
+// inheritedScope returns the params that an embedded task can refer to: its own and the Pipeline's.
 func (p *pipeline) inheritedScope(own params) scope {
 	s := p.runParams.with(own.variables...)
 	for _, outer := range p.runParams.variables {
@@ -192,7 +192,7 @@ func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
 	if os.minLength == 0 && len(p.tasks) > 1 && !strings.Contains(fmt.Sprint(os.content), ".results.") {
-		os = value{content: []any{"linux"}} // Do not generate an empty matrix after another task: Tekton and Millrace differ there.
+		os = value{content: []any{"linux"}} // Tekton and Millrace differ on an empty matrix in any task but the first.
 	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
@@ -219,7 +219,7 @@ func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {
 		case !fansOut:
 			p.scope, p.results = p.scope.with(v), p.results.with(v)
 		case !slices.ContainsFunc(t.results, func(r variable) bool { return r.kind != stringType }):
-			v.kind = arrayType // Do not generate a matrix task's result in a pipeline result: Tekton and Millrace differ there.
+			v.kind = arrayType // Keep v out of p.results: Tekton and Millrace differ if a pipeline result uses a matrix task's result.
 			p.scope = p.scope.with(v)
 		}
 	}

@@ -18,7 +18,7 @@ printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
 // step generates a step, and adds its results to the task.
 func (t *task) step(c chooser, name string) object {
 	step := object{"name": name}
-	runtime := t.scope.with(t.stepResults...) // a script cannot refer to step results
+	runtime := t.scope.with(t.stepResults...) // variables for fields such as env and args, which unlike script can refer to step results
 	guarded := c.chance("guarded", 15)
 	if guarded {
 		step["when"] = t.stepWhen(c, runtime)
@@ -38,12 +38,12 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // Do not generate a securityContext on a step that refers to a StepAction: Tekton and Millrace differ there.
+	addUser(c, container, 20) // Set the user on the StepAction, if any. Tekton and Millrace differ if the referring step has a securityContext.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
-	if !guarded { // Do not generate a result that is missing because its step was skipped: Tekton and Millrace differ there.
+	if !guarded { // A step with a when expression writes no results: Tekton and Millrace differ on the results of a skipped step.
 		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
 	}
 	asCommand := c.chance("command", 30)
@@ -62,7 +62,7 @@ func (t *task) stepWhen(c chooser, s scope) []any {
 	if c.chance("whenEnv", 15) {
 		return []any{object{"input": "$(KUBERNETES_SERVICE_PORT)", "operator": "in", "values": []any{"443"}}}
 	}
-	// Do not generate a step's when expression that refers to an env variable containing JSON: Tekton and Millrace differ there.
+	// Exclude artifacts and values with "$(". Tekton and Millrace differ if a step's when expression refers to an env variable that holds JSON.
 	return t.when(c, s.without(isArtifact).withoutText("$("))
 }
 
@@ -72,7 +72,7 @@ func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
 	}
-	if t.hasWorkspace && t.claims { // the file is hidden so that no step prints it: parallel tasks see each other's files only on a PVC
+	if t.hasWorkspace && t.claims { // write a dotfile, which no step prints, because parallel tasks share files on a PVC but not through a registry
 		script += fmt.Sprintf("touch $(workspaces.w.path)/.%s-%s 2>/dev/null || echo unwritable\n", t.name, step)
 	}
 	if t.sharedDir != "" && c.chance("share", 80) {
@@ -101,7 +101,7 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 		}
 	}
 	if isAction {
-		return script // Do not generate a StepAction's script that writes a task result: Tekton and Millrace differ there.
+		return script // Stop here: Tekton and Millrace differ if a StepAction's script writes a task result.
 	}
 	for _, name := range c.at("results").some(35, resultNames()...) {
 		if slices.Contains(stepResults, name) {
@@ -117,8 +117,8 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 
 func resultNames() []string { return []string{"a", "b", "list", "obj"} }
 
-// taskResultScope returns the strings from which task results are generated. It excludes those that contain "$(",
-// because Tekton and Millrace differ on such results.
+// taskResultScope returns the strings that a generated task result may contain. It excludes strings with "$(", because
+// Tekton and Millrace differ on results that contain it.
 func taskResultScope(name string) scope {
 	s := literalScope().withoutLiterals("$(")
 	if typeOf(name) == stringType {

@@ -25,7 +25,7 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 	t.spec = object{}
 	t.spec.add("params", declaredParams...)
 	context := []string{"context.taskRun.name", "context.taskRun.namespace", "context.task.name"}
-	if embedded || !t.retries { // Do not generate the retry count in a referenced Task: Tekton and Millrace differ there.
+	if embedded || !t.retries { // Tekton and Millrace differ on $(context.task.retry-count) in a retried task that uses taskRef.
 		context = append(context, "context.task.retry-count")
 	}
 	t.scope = t.scope.withStrings(pick(c, "context", context...))
@@ -64,7 +64,7 @@ func (t *task) declareResult(name string, v value) bool {
 	return true
 }
 
-// addTo embeds the spec in a TaskRun or pipeline task, or creates a Task and refers to it.
+// addTo sets the generated Task as the taskSpec or taskRef of caller, which is a TaskRun spec or a pipeline task.
 func (t *task) addTo(caller object, embedded bool) {
 	if embedded {
 		caller["taskSpec"] = t.spec

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A valueType is the type of a param or result. A configName is a string that names a ConfigMap.
+// A valueType is the type of a param or result. Besides Tekton's three types there is configName, a string whose value is a ConfigMap's name.
 type valueType string
 
 const (
@@ -20,7 +20,7 @@ func paramNames() []string { return []string{"a", "b", "list", "obj", "cfg"} }
 
 func configNames() []string { return []string{"dev", "prod", "test"} }
 
-// typeOf returns the type of a param or result, which follows from its name.
+// typeOf returns the type of a generated param or result. Each name always has the same type.
 func typeOf(name string) valueType {
 	switch name {
 	case "list":
@@ -119,7 +119,7 @@ func (s scope) has(name string) bool {
 	return slices.ContainsFunc(s.variables, func(v variable) bool { return v.name == name })
 }
 
-// variableOfType returns a variable with the given probability, if the scope has one of that type.
+// variableOfType returns a random variable of type t with the given probability. Otherwise, or if the scope has no such variable, it returns false.
 func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable, bool) {
 	s = s.without(func(v variable) bool { return v.kind != t })
 	if len(s.variables) == 0 || !c.chance("variable", percent) {
@@ -193,7 +193,7 @@ func (s scope) list(c chooser) value {
 	return value{items, minLength, literals}
 }
 
-func (s scope) items(c chooser) []any { return s.list(c).content.([]any) } //nolint:forcetypeassert // list always returns []any
+func (s scope) items(c chooser) []any { return s.list(c).content.([]any) } //nolint:forcetypeassert // the content from list is always []any
 
 func (s scope) array(c chooser) value {
 	if v, ok := s.withoutNUL().variableOfType(c.at("whole"), 50, arrayType); ok {

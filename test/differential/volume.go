@@ -8,7 +8,7 @@ type source struct {
 	readOnly bool
 }
 
-// bindingSource returns a source that a workspace binding accepts. It is writable unless mayBeReadOnly is set.
+// bindingSource returns a random volume source that is valid in a workspace binding. The volume is writable unless mayBeReadOnly is set.
 func (g *generator) bindingSource(c chooser, mayBeReadOnly bool) source {
 	kinds := []string{"emptyDir", "memory"}
 	if mayBeReadOnly {
@@ -39,7 +39,7 @@ func (g *generator) bindingSource(c chooser, mayBeReadOnly bool) source {
 	}
 }
 
-// volumeSource returns a source of any kind that a devcluster supports.
+// volumeSource returns a random volume source for a pod or Task. It uses only the volume types that the local test cluster supports.
 func (g *generator) volumeSource(c chooser, name string) source {
 	if !c.chance("volumeOnly", 35) {
 		return g.bindingSource(c, true)
@@ -48,7 +48,7 @@ func (g *generator) volumeSource(c chooser, name string) source {
 	case "downwardAPI":
 		items := []any{object{"path": "run", "fieldRef": object{"fieldPath": "metadata.labels['tekton.dev/taskRun']"}}}
 		return source{object{kind: object{"items": items}}, true}
-	case "hostPath": // only mounted read-only, because all runs share it
+	case "hostPath": // all runs share this directory, so containers mount it only read-only
 		return source{object{kind: object{"path": "/run/differential", "type": "DirectoryOrCreate"}}, true}
 	case "ephemeral":
 		return source{fields: object{kind: object{"volumeClaimTemplate": object{"spec": claimSpec()}}}}
@@ -59,7 +59,7 @@ func (g *generator) volumeSource(c chooser, name string) source {
 	}
 }
 
-// withFileOptions randomly selects and renames a key of a ConfigMap or Secret, and sets the files' mode in modeField.
+// withFileOptions sometimes adds items to a ConfigMap or Secret volume source. It also sometimes sets a file mode in the field named by modeField.
 func withFileOptions(c chooser, fields object, modeField string) object {
 	if c.chance("items", 30) {
 		fields.add("items", object{"key": "A", "path": pick(c, "path", "A", "renamed"), "mode": pick(c, "itemMode", 0o644, 0o400)})
@@ -82,7 +82,7 @@ func (g *generator) plainSecret() string {
 	return g.createCore("Secret", "plain", object{"stringData": object{"A": "secret-A", "B": "secret-B"}})
 }
 
-// createCore adds an object of Kubernetes's core API group unless the input has it, and returns its name.
+// createCore adds a core/v1 object to the generated test case, unless the object was already added. It returns the object's name.
 func (g *generator) createCore(kind, name string, fields object) string {
 	exists := func(o object) bool {
 		metadata, _ := o["metadata"].(object)

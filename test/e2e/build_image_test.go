@@ -17,8 +17,8 @@ import (
 	"millrace/test/util/remotes"
 )
 
-// loadBuildahImage makes the example's Buildah image resolve to one with this machine's Buildah. That Buildah pulls
-// Docker Hub's images from the cluster's image server, and uses plain HTTP for every port of the node.
+// loadBuildahImage builds a stand-in for the public Buildah image from this machine's buildah binary, and loads it into the cluster.
+// The stand-in pulls Docker Hub images from the cluster's own registry, and allows plain HTTP for any registry on the node.
 func loadBuildahImage(t *testing.T) {
 	t.Helper()
 	loadImage(t, debianImage(t, []string{"/usr/bin/buildah"}, map[string]string{
@@ -28,7 +28,7 @@ func loadBuildahImage(t *testing.T) {
 	}), "quay.io/buildah/stable:v1.43")
 }
 
-// The page builds one image from a repository and one from the working tree. The registry requires a password.
+// The test runs docs/guides/build-image.md, which builds one image from a git repository and one from local files. The registry requires a password.
 func TestBuildImageGuidePushesImagesAndReportsTheirDigests(t *testing.T) {
 	t.Parallel()
 	loadGitImage(t)

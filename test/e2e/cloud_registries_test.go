@@ -23,14 +23,14 @@ import (
 	"millrace/test/util/remotes"
 )
 
-// The registry has two addresses, and only the first is in credHelpers. The runs have no pull secret.
+// One private registry is served at two addresses, and the Docker config's credHelpers lists only the first. The runs have no image pull secret.
 func TestCloudRegistriesComponentLogsInForCommandsAndBundles(t *testing.T) {
 	s, registry := newSpace(t), remotes.New(t)
 	private := remotes.RequireLogin("cloud", "canary", registry)
 	listed, unlisted := serveOnNode(t, private), serveOnNode(t, private)
 	registry.Push("tasks", remotes.Layer{Kind: "task", Name: "remote", Content: remoteTask})
 
-	// One image holds the helper and serves as the step's image. The nodes pull every name from the cluster's own registry.
+	// This image contains the credential helper and is also the step's image. Load it into the cluster's own registry, from which nodes pull all images.
 	image := helperImage(t)
 	loadImage(t, image, listed+"/app:1")
 	upload := httptest.NewServer(registry)

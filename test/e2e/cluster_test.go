@@ -46,7 +46,7 @@ func newNamedSpace(t *testing.T, name string) space {
 	return s
 }
 
-// deleteNamespaceAndWait frees a fixed namespace name, so that its test can be repeated.
+// deleteNamespaceAndWait deletes a namespace and waits until it is gone, so that a test with a fixed namespace name can run again.
 func deleteNamespaceAndWait(t *testing.T, name string) {
 	t.Helper()
 	space{t: t}.kubectl("delete", "namespace", name, "--ignore-not-found", "--timeout="+patience.String())
@@ -142,7 +142,7 @@ func (s space) get(name string) run {
 	return r
 }
 
-// getRun reads a run without kubectl, because tests poll runs and each start of kubectl takes 0.1 s of CPU time.
+// getRun reads a TaskRun or PipelineRun. It avoids kubectl, because tests call it in polling loops and starting kubectl costs 0.1 s of CPU time.
 func (s space) getRun(resource, name string) (run, error) {
 	s.t.Helper()
 	return testcluster.Get[run](context.Background(), testcluster.FromEnv(s.t).Tekton, s.ns, resource, name)
@@ -170,7 +170,7 @@ func (s space) untilPipelineRun(name, reason string) run {
 	return s.untilRun("pipelineruns", name, reason, func(r run) bool { return r.reason() == reason })
 }
 
-// until is untilRun for a TaskRun.
+// until waits for a TaskRun to exist and to satisfy the predicate, and returns the TaskRun.
 func (s space) until(name, what string, wanted func(run) bool) run {
 	s.t.Helper()
 	return s.untilRun("taskruns", name, what, wanted)

@@ -37,8 +37,8 @@ import (
 	"millrace/test/util/remotes"
 )
 
-// The test follows the pages that need a git server and a registry. The servers use plain HTTP, because this cluster's
-// controller trusts no test CA.
+// The test runs the commands of the docs pages that need a git server and a registry. The test servers use plain HTTP instead of
+// HTTPS, because the installed controller would not trust their certificates.
 func TestResolverAndCredentialPagesWork(t *testing.T) {
 	cli, env := program(t), startPrivateServers(t)
 	t.Run("resolvers", func(t *testing.T) {
@@ -51,14 +51,14 @@ func TestResolverAndCredentialPagesWork(t *testing.T) {
 		loadClientImages(t)
 		shell := newPageShell(t, cli, env...)
 		shell.follow("guides/credentials.md")
-		// The node pulls every image from the cluster's mirror without a login, so a successful run does not prove that the pod has a pull secret.
+		// Check the pod's imagePullSecrets directly. The run would succeed without them, because the node pulls all images from a mirror that needs no login.
 		s := space{t, shell.namespace}
 		s.expectOutput(s.must("get", "pods", "-l", "tekton.dev/task=private-image", "-o", "jsonpath={.items[*].spec.imagePullSecrets[*].name}"),
 			"registry-login")
 	})
 }
 
-// startPrivateServers publishes the pages' Task on each kind of server. It returns the variables that the pages tell the reader to set.
+// startPrivateServers serves an example Task from git, HTTP and registry servers. It returns the environment variables that the docs' commands need.
 func startPrivateServers(t *testing.T) []string {
 	t.Helper()
 	task, err := os.ReadFile("../../examples/shared-task.yaml")
@@ -85,7 +85,7 @@ func noError(t *testing.T, errs ...error) {
 	}
 }
 
-// fakeHub answers as Artifact Hub does, with a stand-in for git-clone that has the same required param and workspace.
+// fakeHub imitates the Artifact Hub API. It serves a stub git-clone Task with the same required param and workspace as the real one.
 func fakeHub() http.Handler {
 	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: git-clone},
   spec: {params: [{name: url}], workspaces: [{name: output}], steps: [{name: clone, image: busybox, command: [echo, $(params.url)]}]}}`
@@ -123,7 +123,7 @@ func inNodeNetwork[T any](open func() (T, error)) (socket T, err error) {
 	return socket, err
 }
 
-// startRegistryWithBundle starts Debian's registry with a password, copies the host's bundle to ci/tasks:1, and returns host:port.
+// startRegistryWithBundle starts a password-protected registry and returns its address. It copies the Tekton bundle from host to ci/tasks:1.
 func startRegistryWithBundle(t *testing.T, host *remotes.Host) string {
 	t.Helper()
 	unpack := exec.CommandContext(t.Context(), "bash", "-ec",
@@ -226,7 +226,7 @@ func uploadPack(ctx context.Context, conn net.Conn, config *ssh.ServerConfig, re
 	}
 }
 
-// loadClientImages makes the credentials guide's images resolve to one with this machine's git and ssh, and with crane.
+// loadClientImages loads stand-ins for the images that docs/guides/credentials.md uses. They contain crane and this machine's git and ssh.
 func loadClientImages(t *testing.T) {
 	t.Helper()
 	build := exec.CommandContext(t.Context(), "sh", "-ec",

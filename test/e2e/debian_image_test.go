@@ -16,18 +16,18 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// gitImageName is the image in which the image guide runs git.
+// gitImageName is the git image that docs/guides/build-image.md uses.
 const gitImageName = "docker.io/alpine/git:v2.49.1"
 
-// loadGitImage makes gitImageName resolve to an image with this machine's git, which can clone over HTTP.
+// loadGitImage loads a stand-in for gitImageName into the cluster. The stand-in contains this machine's git and can clone over HTTP.
 func loadGitImage(t *testing.T) {
 	t.Helper()
 	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http"}
 	loadImage(t, debianImage(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
 }
 
-// debianImage returns an image with busybox, the given programs of this machine and their libraries, and the given files.
-// It stands in for a public image, which the test cluster cannot download. The same arguments give the same digest.
+// debianImage builds a stand-in for a public image, because the test cluster cannot download images. The image contains busybox, the
+// given files, and the given programs from this machine with their libraries. The same arguments give the same digest.
 func debianImage(t *testing.T, programs []string, files map[string]string) v1.Image {
 	t.Helper()
 	check := func(err error) {

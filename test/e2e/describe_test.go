@@ -75,7 +75,7 @@ var describeNormalisers = []struct{ pattern, replacement string }{
 func TestDescribe(t *testing.T) {
 	t.Parallel()
 	const shownName = "e2e-testdescribe"
-	s := newNamedSpace(t, randomName(len(shownName))) // the name's length decides where lines wrap
+	s := newNamedSpace(t, randomName(len(shownName))) // match the namespace length in the expected output, so that lines wrap the same way
 	s.create(describedRuns)
 	cli := program(t)
 	s.must("create", "role", "runs", "--verb=get,list", "--resource=pipelineruns,taskruns,customruns,pods")

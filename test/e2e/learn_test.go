@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The course's last step must work in a namespace with Pod Security "restricted" and a quota, and leave nothing behind.
+// The test runs the solution of the "make learn" course in a namespace with Pod Security "restricted" and a quota. The solution must leave nothing behind.
 func TestCourseSolutionPassesOnARealCluster(t *testing.T) {
 	t.Parallel()
 	s, module := newSpace(t), filepath.Join(t.TempDir(), "my-informer")

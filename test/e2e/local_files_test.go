@@ -40,7 +40,7 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 	s.expectOutput(shell.run(`git remote; git add .; git ls-files | xargs; cat .env both edited .millrace-backup/*/{replaced/.env,downloaded/both} | xargs`),
 		"origin\n.gitignore both ci.log edited svc/main.c\nCI EDIT EDIT MINE CI")
 	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml
-		millrace run -f . -w source=. --dry-run`) // -f must ignore the second run, which is in .millrace-backup
+		millrace run -f . -w source=. --dry-run`) // -f . must ignore old.yaml, because that file is in .millrace-backup
 	s.expectOutput(s.expectExit(shell.command("cat ci.log"), 0), strings.ReplaceAll(out, s.ns, "NS"))
 }
 

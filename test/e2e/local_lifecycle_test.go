@@ -75,7 +75,7 @@ func (s space) pausedStepIsCancelledOrNamed(cli string) {
 	out := s.cliOutput(cli, 0, "describe", name)
 	s.expectParts(out, name+" is paused in step s")
 	_, advice, _ := strings.Cut(out, "To let it fail:")
-	_ = exec.CommandContext(s.t.Context(), "bash", "-c", advice).Run() // the container can end before the command does
+	_ = exec.CommandContext(s.t.Context(), "bash", "-c", advice).Run() // ignore the error: the step's container can exit before this command returns
 	s.completes("taskrun/"+name, "", "exited with code 1")
 }
 
@@ -97,7 +97,7 @@ func (s space) uploadsDoNotPileUp(cli string) {
 	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 
-	// A new upload frees the PVC of an earlier run that succeeded, but not the PVC of one that failed.
+	// Uploading files for a new run deletes the PVC of an earlier run that succeeded. The PVC of a failed run is kept.
 	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused",
 		"script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
 	dir, command := s.project(cli, input, "touch a")
@@ -126,7 +126,7 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
 
-	// Only the cluster can evaluate this when expression. If params alone made it false, the command would fail before creating the run.
+	// This when expression uses a context variable, so the CLI cannot evaluate it. If the CLI could, it would fail before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
 		tasks: [{name: deploy, when: [{input: $(context.pipelineRun.name), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
 	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")

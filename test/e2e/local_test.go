@@ -103,7 +103,8 @@ spec:
 			s.t.Errorf("%s has %q (%v), want %q", name, got, err, want)
 		}
 	}
-	// The PipelineRun and its three TaskRuns have the local-source annotation and chains.tekton.dev/signed=failed. No helper TaskRun remains.
+	// Expect four runs, the PipelineRun and its three TaskRuns, each with the local-source annotation and
+	// chains.tekton.dev/signed=failed. The TaskRuns that the CLI created to transfer files must be gone.
 	s.expectOutput(s.must("get", "pipelineruns,taskruns", "-o", marks), strings.Repeat("source=failed ", 4))
 	s.expectOutput(s.must("get", "pvc", "-o", "jsonpath={.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")
 
@@ -115,7 +116,7 @@ spec:
 func (s space) remoteTaskWorksOnARootOnlyVolume(cli string) {
 	s.create(`{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: shared}, spec: {workspaces: [{name: source}],
 		steps: [{name: s, image: busybox, script: "cd $(workspaces.source.path); umask 077; tr a-z A-Z <app/in >out"}]}}`)
-	// Only root can write to this volume, and the helper's fallback user is not root.
+	// Only root can write to this volume, so the CLI's file transfer, which starts as a non-root user, must fall back to root.
 	s.create(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: ` + s.ns + `}, spec: {storageClassName: root-only, accessModes: [ReadWriteOnce],
 		capacity: {storage: 1Gi}, hostPath: {path: /tmp/hostpath_pv/` + s.ns + `/` + rand.Text() + `, type: DirectoryOrCreate}}}`)
 	s.t.Cleanup(func() { s.kubectl("delete", "pv", s.ns, "--wait=false") })
@@ -185,7 +186,7 @@ func (s space) shellHasTheStepsEnvironment(cli string) {
 		strings.Count(screen, "Opening a shell") != 2 {
 		s.t.Errorf("exit code %d:\n%s", code, screen)
 	}
-	// The runtime logs stdout and stderr independently, so the step's last line can follow the pause message and the shell.
+	// Check these lines in any order. The container runtime logs stdout and stderr independently, so the step's last line can appear late.
 	s.expectParts(screen, "[b : fails] got fixed")
 	s.expectParts(screen, "b failed in step fails with exit code 4")
 	s.expectOutput(s.must("get", "pipelineruns,taskruns", "-o", marks), strings.Repeat("=failed ", 3))

@@ -33,7 +33,7 @@ func (s space) fault(kind, node string) {
 	}
 }
 
-// prefers returns a pod template with a preferred affinity for the given node. The pod tolerates an unreachable node for the given seconds.
+// prefers returns a pod template that prefers the given node. The seconds argument is the pod's tolerationSeconds for an unreachable node.
 func prefers(node string, seconds int) string {
 	return fmt.Sprintf(`{tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: %d}],
   affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution:
@@ -111,7 +111,7 @@ func TestWorkersTaskRunIsRetriedIfItsNodeIsDeleted(t *testing.T) {
 	s.startOn(node, names...)
 	s.fault("delete", node)
 	for _, name := range names {
-		s.wantRetried(name, "") // the pod garbage collector fails and then deletes the pod, so the reason depends on timing
+		s.wantRetried(name, "") // accept any message: the pod garbage collector marks the pod Failed and then deletes it, and the controller may see either
 		t.Log(s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus[0].conditions[0].message}"))
 		s.wantField("taskrun/"+name, ".status.retriesStatus[*].podName", name+"-pod")
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The test runs the commands of the manual's pages that need only a cluster. Pages that also need a server have their own tests.
+// The test runs the commands of each docs page that needs only a cluster. Pages that also need a server, such as a registry, have their own tests.
 func TestManualPagesWork(t *testing.T) {
 	t.Parallel()
 	cli := program(t)
@@ -24,7 +24,7 @@ func TestManualPagesWork(t *testing.T) {
 	}
 }
 
-// These pages change a feature flag, so they do not run beside other tests.
+// The commands on these docs pages change a cluster-wide feature flag, so this test does not run in parallel with other tests.
 func TestManualPagesWithFlagsWork(t *testing.T) {
 	cli := program(t)
 	for _, page := range []string{"use/artifacts.md", "use/breakpoints.md", "use/nested-pipelines.md"} {

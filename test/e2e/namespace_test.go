@@ -82,7 +82,7 @@ func auditRequests(t *testing.T, user, namespace string) (violations func() []au
 				return
 			}
 			total++
-			discovery := r.Path == "/apis/security.openshift.io" // every authenticated user may read it
+			discovery := r.Path == "/apis/security.openshift.io" // every authenticated user may read this discovery path
 			if r.Code == 403 || r.Namespace != namespace && !discovery {
 				outsideRole = append(outsideRole, r)
 			}

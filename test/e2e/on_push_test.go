@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// The cluster has neither Triggers nor Pipelines-as-Code. The test runs the page's other commands, and then creates
-// the TriggerTemplate's PipelineRun itself. A quota keeps every run unfinished until the last push has arrived.
+// The test runs the commands of docs/guides/on-push.md. The cluster lacks Tekton Triggers, so the test simulates each push by creating the
+// PipelineRun from the guide's TriggerTemplate. A quota of zero pods keeps the runs from completing until after the last push.
 func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))

@@ -26,10 +26,11 @@ type pageShell struct {
 	namespace string
 }
 
-// newPageShell returns a shell in an empty directory and a new namespace, with the given millrace binary and variables.
+// newPageShell returns a shell for running the commands of a docs page. The shell has an empty directory, a new namespace, the
+// millrace binary at the path cli, and the environment variables in env.
 func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 	t.Helper()
-	// The name is as long as "default", so that lines wrap and columns align as on the page.
+	// The namespace name is as long as "default", so that command output wraps and aligns as it does in the docs.
 	s := newNamedSpace(t, "p"+randomName(6))
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(kubeconfig, []byte(s.kubectl("config", "view", "--minify", "--flatten")), 0o600); err != nil {
@@ -39,11 +40,11 @@ func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 	return pageShell{t: t, dir: t.TempDir(), bin: filepath.Dir(cli), env: append(env, "KUBECONFIG="+kubeconfig), namespace: s.ns}
 }
 
-// pageBlock matches a fenced code block. A file name can precede it, as in `greet.sh`:, or follow its language.
+// pageBlock matches a fenced Markdown code block, with an optional file name before the block (as in `greet.sh`:) or after the language tag.
 var pageBlock = regexp.MustCompile("(?ms)(?:`([\\w./-]+)`:\n\n)?^```(\\w*) ?(\\S*)\n(.*?)^```\n")
 
-// follow plays a page's fenced code blocks. It runs sh blocks, replays console blocks in a terminal, and saves each other
-// block that has a file name. A block that quotes a file in examples has that file's name, unless the text gives another.
+// follow executes the code blocks of a docs page in order. It runs sh blocks, and replays console blocks in a terminal. It saves any other block under
+// the file name that precedes the block. Without such a name, a block quoted from examples/ is saved under the example's base name.
 func (s pageShell) follow(page string) {
 	s.t.Helper()
 	commands := 0
@@ -111,9 +112,8 @@ var (
 	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
 )
 
-// expectNoWarning fails the test if a command printed a warning or an "is waiting" line that the page does not show. To tolerate a
-// slow machine, it allows the line that says that no controller has reported a status. It also allows every "is waiting" line if
-// the command took at least logs.RoutineWait.
+// expectNoWarning fails the test if output has a warning or an "is waiting" line that the docs page does not show. Two exceptions allow for slow machines. The
+// "no controller has reported a status" line is always allowed. Any "is waiting" line is allowed if the command took at least logs.RoutineWait.
 func (s pageShell) expectNoWarning(command, output, shown string, took time.Duration) {
 	s.t.Helper()
 	stray := warningLine.FindAllString(output, -1)

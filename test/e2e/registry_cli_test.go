@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// testCommandAndUsers runs the subtests of this file.
+// testCommandAndUsers tests workspaces that are stored in a registry: their use with millrace run, and with steps that run as different users.
 func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
 	t.Helper()
 	// This subtest changes the cluster's default workspace repository, so it must not run in parallel with the others.
@@ -27,7 +27,7 @@ func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
 	}
 }
 
-// createPipeline creates a Pipeline with the workspace "w". Build tasks by concatenating calls of fileTask.
+// createPipeline creates a Pipeline with the workspace "w". The tasks argument is the concatenated YAML from calls of fileTask.
 func (s registrySpace) createPipeline(name, repository, tasks string) {
 	annotation := ""
 	if repository != "" {
@@ -43,7 +43,7 @@ func runThatRefers(kind, ref string) string {
   workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]}}`, kind, ref)
 }
 
-// download runs a file with --out, and returns the command's output and the content of the downloaded file "report".
+// download passes the YAML in run to "millrace run --out". It returns the command's output and the content of the downloaded file "report".
 func (s registrySpace) download(cli, run string, exitCode int, args ...string) (output, report string) {
 	s.t.Helper()
 	dir, command := s.project(cli, run, "echo local >report")

@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// registryOutcomes checks that a run ends as it would on a PVC, or fails with a cause and a remedy.
+// registryOutcomes tests failures and cancellations of runs whose workspace is stored in a registry. Each run must either end as it
+// would with a PVC, or fail with a message that gives the cause and the fix.
 func registryOutcomes(t *testing.T, registry testRegistry, cli string) {
 	t.Helper()
 	for name, test := range map[string]func(registrySpace, string){

@@ -25,7 +25,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// A testRegistry is the program DOCKER_REGISTRY, running in the network namespace of the control plane until the test ends.
+// A testRegistry is a running image registry, started from the binary at $DOCKER_REGISTRY in the control plane's network namespace.
 type testRegistry struct{ host, storage string }
 
 // startPlainRegistry starts a registry with plain HTTP and basic authentication.
@@ -38,7 +38,7 @@ func startPlainRegistry(t *testing.T) testRegistry {
 	return startRegistry(t, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", password)})
 }
 
-// startSecureRegistry starts a registry with token authentication, and a certificate from the CA in the file REGISTRY_CA.
+// startSecureRegistry starts an HTTPS registry with token authentication. Its certificate is signed by the CA in the file $REGISTRY_CA.
 func startSecureRegistry(t *testing.T) testRegistry {
 	t.Helper()
 	caFile := os.Getenv("REGISTRY_CA")
@@ -87,7 +87,7 @@ func startRegistry(t *testing.T, port int, httpConfig, authConfig string, files 
 	return r
 }
 
-// A tokenServer grants the user "ci" the requested access, and any other client a token without access.
+// A tokenServer issues registry tokens. The user "ci" gets the access that it requests. Any other client gets a token that allows nothing.
 type tokenServer struct {
 	key         *rsa.PrivateKey
 	certificate []byte

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// A registrySpace is a namespace with a registry that only its default ServiceAccount can use.
+// A registrySpace is a test namespace and a private registry. The namespace's default ServiceAccount has the credentials for the registry.
 type registrySpace struct {
 	space
 	testRegistry
@@ -25,7 +25,7 @@ func newRegistrySpace(s space, registry testRegistry) registrySpace {
 	return registrySpace{s, registry}
 }
 
-// pipelineRun returns the YAML of a PipelineRun with the workspace "w". Build tasks and finally by concatenating calls of fileTask.
+// pipelineRun returns the YAML of a PipelineRun with the workspace "w". The tasks and finally arguments are concatenated YAML from calls of fileTask.
 func (s registrySpace) pipelineRun(name, annotations, tasks, finally string) string {
 	return fmt.Sprintf(`
 apiVersion: tekton.dev/v1
@@ -61,7 +61,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 	t.Run("All", func(t *testing.T) {
 		all := newSpace(t)
 		all.configure("config-defaults", "default-workspace-repository="+secure.host+"/default/$(context.namespace)")
-		all.configure("feature-flags", "enable-api-fields=alpha") // for a nested pipeline
+		all.configure("feature-flags", "enable-api-fields=alpha") // one subtest uses a nested Pipeline, which is an alpha feature
 		for name, test := range map[string]func(registrySpace, string){
 			"Shapes": registrySpace.everyKindOfTaskSeesItsAncestors, "Conflict": registrySpace.conflictNamesThePathAndBothTasks,
 			"Rerun": registrySpace.rerunNeedsTheLayers, "Denied": registrySpace.failedPushFailsTheTask, "Local": registrySpace.localFilesTravelWithoutRoot,
@@ -80,7 +80,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 	})
 	t.Run("RequireTLS", func(t *testing.T) {
 		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
-		// Run the manual's example while TLS is required. Otherwise the registry's private address would cause a warning.
+		// Run the docs example while Millrace is set to require TLS. Without that setting, Millrace would warn about the registry's private IP address.
 		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
 		newPageShell(t, cli, env...).follow("use/registry-workspaces.md")
 	})
@@ -185,11 +185,12 @@ func (s registrySpace) plainHTTPWorksWithWarnings() {
 		s.t.Fatalf("got %q (%v), want a warning", out, err)
 	}
 	s.completes("pipelinerun/r", "", "Succeeded")
-	s.wantOut("r-b", "a\n1") // the 1 shows that steps can read the registry credentials
+	s.wantOut("r-b", "a\n1") // "1" is grep's match count, and shows that the step can read the registry credentials
 	if log := s.must("logs", "r-b-pod", "-c", "workspace-pull"); !strings.Contains(log, "warning: "+s.host+" is reached over plain HTTP") {
 		s.t.Errorf("the log lacks the warning: %q", log)
 	}
-	// config-registry-cert holds the public root certificates, the test CA and the CA's private key. Only the test CA may reach the pod.
+	// The controller must pass only the test CA's certificate to the pod. The config-registry-cert ConfigMap also holds the public root
+	// certificates and the CA's private key.
 	if pod := s.must("get", "pod", "r-b-pod", "-o", "jsonpath={.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
 		s.t.Errorf("want only the CA in %.5000s", pod)
 	}
@@ -207,7 +208,8 @@ func (s registrySpace) settingRequiresTLS() {
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
 }
 
-// The kubelet applies fsGroup to a local volume that no other pod has mounted, but not to the volumes of the default StorageClass.
+// The test compares fsGroup on a registry workspace with fsGroup on a PVC. The PVC uses a local volume that no other pod has
+// mounted, because the kubelet does not apply fsGroup to volumes of the default StorageClass.
 func (s registrySpace) fsGroupActsAsOnAPVC(string) {
 	const write = "mkdir -m 700 dir; touch dir/file; chmod 600 dir/file; chown -R 1000:3000 dir"
 	const show = "echo text >>dir/file; stat -c '%a %u %g' dir dir/file | xargs"
@@ -223,7 +225,7 @@ func (s registrySpace) fsGroupActsAsOnAPVC(string) {
   accessModes: [ReadWriteOnce], local: {path: %s},
   nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}}}`, s.ns, dir, workers[0]))
 	s.t.Cleanup(func() { s.kubectl("delete", "pv", s.ns, "--wait=false") })
-	// A template that names its volume stays a PVC, although the run names a repository.
+	// A volumeClaimTemplate that sets volumeName gets a real PVC, even though the run is annotated to store its workspaces in a registry.
 	onVolume := fmt.Sprintf("volumeName: %s, storageClassName: %[1]s, accessModes:", s.ns)
 	s.create(strings.Replace(s.pipelineRun("pvc", "", fileTask("show", "", show), ""), "accessModes:", onVolume, 1) + user)
 
@@ -238,7 +240,7 @@ func (s registrySpace) filesOutliveTheirNode(lost string) {
 	for task, node := range map[string]string{"clone": lost, "build": others[0], "test": others[1], "join": others[0]} {
 		placement += fmt.Sprintf("  - {pipelineTaskName: %s, podTemplate: {nodeSelector: {kubernetes.io/hostname: %s}}}\n", task, node)
 	}
-	// The quota holds back the other pods until the node is gone.
+	// A quota of one pod keeps the tasks after "clone" from starting until the test has deleted the node that ran "clone".
 	s.must("create", "quota", "gate", "--hard=count/pods=1")
 	s.must("wait", "quota/gate", "--for=jsonpath={.status.used}")
 	s.create(s.pipelineRun("r", "", fileTask("clone", "", "echo source >main")+fileTask("build", "runAfter: [clone]", "cp main binary")+

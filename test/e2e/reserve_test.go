@@ -50,7 +50,8 @@ func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
 		eventually(t, "the pods to be deleted", func() bool { return s.must("get", "pods", others, "-o", "name") == "" })
 	}
 
-	// The OOM killer picks the step with the highest score first. The cluster cannot give a container a lower oom_score_adj than this process has.
+	// Check that the steps get different oom_score_adj values, because the OOM killer picks the highest score first. In the test
+	// cluster, no container can have a lower value than this test process.
 	s.createReservingRun("scores", node, true, 2, 5*gib, "cat /proc/self/oom_score_adj >>$(results.out.path)")
 	s.completes("taskrun/scores", "", "Succeeded")
 	own, err := os.ReadFile("/proc/self/oom_score_adj")

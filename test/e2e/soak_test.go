@@ -17,9 +17,9 @@ import (
 	"millrace/crds"
 )
 
-// soakTask appends its pod's UID to a file once a second, and then "done". Even a partitioned node can write to the
-// shared directory, so the files show which pods really ran. The step keeps running while the file hold-NODE exists,
-// so that the node still has running pods when the test makes it fail.
+// soakTask is a Task that appends its pod's UID to a hostPath file once a second, and finally appends "done". Even a partitioned
+// node can write to the hostPath, so the files show which pods really ran. The step keeps running while the file hold-NODE exists.
+// That ensures that the node still has running pods when the test injects a node failure.
 const soakTask = `
 apiVersion: tekton.dev/v1
 kind: Task
@@ -110,7 +110,7 @@ func TestSoakRunsCompleteCorrectlyWhileNodesFail(t *testing.T) {
 	eventually(t, "every pod to be deleted with its run", func() bool { return s.must("get", "pods", "-o", "name") == "" })
 }
 
-// disruptRuns creates runs, injects a fault once node has some of their pods, and waits until all runs complete.
+// disruptRuns creates runs, and injects a fault into the given node once four pods are running on it. It then waits until all runs complete.
 func (s space) disruptRuns(runs, fault, node, hold string) {
 	s.t.Helper()
 	if err := os.WriteFile(hold, nil, 0o600); err != nil {
@@ -158,7 +158,7 @@ func (s space) checkSoak(dir string, kinds map[string]soakKind) {
 	s.t.Helper()
 	finished, failedAttempts, outcomes := map[string]int{}, map[string]int{}, map[string]int{}
 	for _, run := range listOf[crds.TaskRun](s, "taskruns") {
-		log, _ := os.ReadFile(filepath.Join(dir, run.Name)) // missing if no step started
+		log, _ := os.ReadFile(filepath.Join(dir, run.Name)) // the file is missing if no step started
 		lines := slices.Compact(strings.Fields(string(log)))
 		pods := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line == "done" })
 		if len(slices.Compact(slices.Sorted(slices.Values(pods)))) != len(pods) {

@@ -52,7 +52,7 @@ func startInTerminal(t *testing.T, cmd *exec.Cmd) *terminal {
 	must(cmd.Start())
 	term := &terminal{t: t, cmd: cmd, master: master, closed: make(chan struct{})}
 	go func() {
-		_, _ = io.Copy(term, master) // it ends with EIO when the command exits
+		_, _ = io.Copy(term, master) // the copy ends with EIO when the command exits
 		close(term.closed)
 	}()
 	return term

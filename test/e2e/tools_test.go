@@ -115,7 +115,7 @@ func TestDashboardRerunAndTknCancelWorkInConcurrencyGroups(t *testing.T) {
 		task     = "taskSpec: {steps: [{image: busybox, command: [sleep, '600']}]}"
 		pipeline = "pipelineSpec: {tasks: [{name: a, " + task + "}]}"
 	)
-	cancel := func(name string) { // tkn sends the same patch
+	cancel := func(name string) { // cancel with the same JSON patch that the tkn CLI sends
 		s.must("patch", "pipelinerun", name, "--type=json", "-p", `[{"op":"replace","path":"/spec/status","value":"Cancelled"}]`)
 		s.untilPipelineRun(name, "Cancelled")
 		s.wantField("pipelinerun/"+name, ".status.conditions[0].message", fmt.Sprintf("PipelineRun %q was cancelled", name))

@@ -141,8 +141,8 @@ func (s *testEnv) checkNoPanic(r *replica) {
 	}
 }
 
-// checkRequestRate fails if the controller has exceeded a rate of requests per second, plus a burst, for any resource since the given
-// time. It ignores Leases, which are renewed on a timer, and Events, which are sent asynchronously.
+// checkRequestRate fails the test if the controller sent too many requests for any one resource since from. The limit is perSecond times the
+// elapsed seconds, plus burst. Leases, which are renewed on a timer, and Events, which are sent asynchronously, are exempt.
 func (s *testEnv) checkRequestRate(from time.Time, perSecond, burst int) {
 	s.t.Helper()
 	counts := map[string]int{}
@@ -177,8 +177,8 @@ func (s *testEnv) checkBackoff(from time.Time) {
 	}
 }
 
-// checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run must report the error,
-// retry at a low rate, and succeed after lift removes the cause.
+// checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run's status must show the error, and the
+// controller must retry at a low rate. The lift callback then makes pod creation work again, and the run must succeed.
 func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
 	s.t.Helper()
 	from := time.Now()

@@ -20,9 +20,9 @@ func (s *testEnv) startWithJumpingClock() {
 	s.start()
 }
 
-// clockJumps shifts the controller's wall clock by an hour. Runs from before and after the jump must complete, a
-// timeout must still fire, and the controller must not exit. Intervals use the monotonic clock, but run timeouts
-// compare the stored start time with the wall clock.
+// clockJumps returns a scenario that shifts the controller's wall clock by an hour. Runs created before and after the jump must
+// complete, a run's timeout must still fire, and the controller must not exit. The jump can affect run timeouts, because they
+// compare the stored start time with the wall clock. Other intervals use the monotonic clock.
 func clockJumps(jump syscall.Signal) func(*testEnv) {
 	return func(s *testEnv) {
 		s.startWithJumpingClock()
@@ -32,7 +32,7 @@ func clockJumps(jump syscall.Signal) func(*testEnv) {
 		s.create("c", "timeout: 5s, "+sleeps(600))
 		s.succeeds("a", "b")
 		s.completes("c", "TaskRunTimeout")
-		time.Sleep(renewDeadline + 5*time.Second) // long enough to lose the Lease if renewals had stopped
+		time.Sleep(renewDeadline + 5*time.Second) // long enough for the controller to lose its Lease if the jump had stopped the renewals
 		for _, name := range []string{"a", "b", "c"} {
 			status := s.mustGet(name).Status
 			if status.StartTime == nil || status.CompletionTime == nil || status.CompletionTime.Before(status.StartTime) {

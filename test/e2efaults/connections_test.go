@@ -23,10 +23,10 @@ func refused(s *testEnv) {
 	s.succeeds("a", "b")
 }
 
-// halfOpenHTTP2 expects pings to detect a half-open connection. client-go pings after 30 s and waits 15 s for the reply.
+// halfOpenHTTP2 checks that the controller detects a half-open connection with HTTP/2 pings. client-go pings after 30 s and waits 15 s for the reply.
 func halfOpenHTTP2(s *testEnv) { s.checkHalfOpen(time.Minute) }
 
-// halfOpenHTTP1 expects the reflector's timeout for a silent watch to detect a half-open connection.
+// halfOpenHTTP1 checks that the controller detects a half-open HTTP/1.1 connection. The reflector must time out the watch that receives no data.
 func halfOpenHTTP1(s *testEnv) {
 	s.env = append(s.env, "DISABLE_HTTP2=1")
 	s.checkHalfOpen(90*time.Second + slack)
@@ -85,7 +85,7 @@ func createResponseLost(s *testEnv) {
 	}
 }
 
-// podCreation is the request that creates a pod in the scenario's namespace.
+// podCreation returns the request that the fault proxy sees when the controller creates a pod in the test's namespace.
 func (s *testEnv) podCreation() faultproxy.Request {
 	return faultproxy.Request{Verb: "create", Resource: "pods", Namespace: s.ns}
 }

@@ -63,7 +63,7 @@ func (s *testEnv) stopComponent(component string, signal syscall.Signal) {
 	s.eventually(component+" to exit", func() bool {
 		_, err := s.cluster.Process(component)
 		if err == nil && time.Now().After(killAt) {
-			_ = syscall.Kill(int(pid), syscall.SIGKILL) // it may have just exited
+			_ = syscall.Kill(int(pid), syscall.SIGKILL) // ignore the error: the process may have just exited
 		}
 		return err != nil
 	})

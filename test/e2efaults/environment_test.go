@@ -44,7 +44,8 @@ const (
 	waitLimit = 4 * time.Minute
 	// propagationDelay is how long the API server may take to enforce a new role, LimitRange or webhook configuration.
 	propagationDelay = 2 * time.Second
-	// manyExits allows a controller to exit throughout an outage. The test restarts it without the kubelet's backoff.
+	// manyExits is an effectively unlimited number of allowed controller exits. During an outage the controller can exit very often,
+	// because the test restarts it without the kubelet's backoff.
 	manyExits = 1000
 )
 
@@ -72,8 +73,7 @@ func newTestEnv(t *testing.T, name string, cluster *testcluster.Cluster, pods *p
 	return s
 }
 
-// copyRBAC gives the scenario its own copy of the shipped RBAC objects, so that it can change permissions without
-// affecting the others.
+// copyRBAC copies Millrace's RBAC objects for one test scenario, so that the scenario can change permissions without affecting other scenarios.
 func (s *testEnv) copyRBAC() {
 	s.t.Helper()
 	shipped, err := os.ReadFile(filepath.Join(root, "manifests/base/rbac.yaml"))
@@ -82,7 +82,7 @@ func (s *testEnv) copyRBAC() {
 	s.createObjects(rename.Replace(string(shipped)))
 }
 
-// account returns the name that the scenario's copies of the controller's ServiceAccount and ClusterRole for runs both have.
+// account returns the name of this scenario's copy of the controller's ServiceAccount. The copy of the ClusterRole for runs has the same name.
 func (s *testEnv) account() string { return s.ns + "-controller" }
 
 // createObjects creates the objects of a manifest, and deletes them when the scenario ends.
@@ -136,7 +136,7 @@ func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	})
 }
 
-// awaitWatch waits until the controller has opened a new watch of a resource, within a limit that starts at from.
+// awaitWatch waits until the controller has opened a new watch of a resource. The deadline is from plus limit.
 func (s *testEnv) awaitWatch(resource string, from time.Time, limit time.Duration) {
 	s.t.Helper()
 	testcluster.Eventually(s.t, time.Until(from.Add(limit)), "a new watch of "+resource, func() bool {

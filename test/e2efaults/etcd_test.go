@@ -15,8 +15,8 @@ import (
 	"millrace/crds"
 )
 
-// compacted compacts etcd while the controller is disconnected, so that its watches fail with 410. It also
-// restarts the API server, whose watch cache would otherwise still have the events.
+// compacted compacts etcd while the controller is disconnected, so that the controller's watches fail with 410 Gone. It also
+// restarts the API server, which could otherwise resume the watches from its watch cache.
 func compacted(s *testEnv) {
 	s.startWithoutLease()
 	s.createRunning("deleted", sleeps(600))
@@ -80,8 +80,8 @@ func (s *testEnv) backUpEtcd() {
 	s.restartComponents()
 }
 
-// restoreEtcd replaces etcd's data with the backup. It restarts the control plane twice: etcd must be running to bump
-// its revision, and components that start before the bump would keep stale resourceVersions.
+// restoreEtcd replaces etcd's data with the backup, and then raises etcd's revision above its value before the restore. Raising the revision
+// needs a running cluster, so the Kubernetes components are restarted again afterwards to drop their stale resourceVersions.
 func (s *testEnv) restoreEtcd() {
 	latest := s.etcdRevision()
 	s.killComponents("kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd")

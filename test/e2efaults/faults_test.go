@@ -55,7 +55,7 @@ func TestFaultsDoNotLoseOrDuplicateRuns(t *testing.T) {
 	recording.Go(func() { pods.run(t.Context()) })
 	t.Cleanup(recording.Wait)
 
-	// go test starts the parallel subtests only after the others have finished.
+	// These scenarios run alone, because go test starts the parallel subtests only after the sequential ones have finished.
 	for _, sc := range exclusiveScenarios {
 		t.Run(sc.name, func(t *testing.T) { sc.test(t, cluster, pods) })
 	}
@@ -67,7 +67,7 @@ func TestFaultsDoNotLoseOrDuplicateRuns(t *testing.T) {
 	}
 }
 
-// test runs the scenario. It prints the result at once, because go test reports subtests only when all have finished.
+// test runs the scenario and prints its result immediately. go test itself reports subtests only after all of them have finished.
 func (sc scenario) test(t *testing.T, cluster *testcluster.Cluster, pods *podRecorder) {
 	t.Helper()
 	started := time.Now()

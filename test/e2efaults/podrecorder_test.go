@@ -14,8 +14,8 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// A podRecorder watches the API server directly and records every pod that was created. The proxy's records are
-// not enough, because the proxy can also miss the response to a create.
+// A podRecorder watches the API server directly and records every pod that was created. The fault proxy's request log cannot replace
+// it, because the proxy may never see the response to a create request.
 type podRecorder struct {
 	core typedcorev1.CoreV1Interface
 

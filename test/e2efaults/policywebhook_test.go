@@ -31,7 +31,7 @@ type policyWebhook struct {
 	listener net.Listener
 
 	certificate atomic.Pointer[tls.Certificate]
-	denial      atomic.Pointer[metav1.Status] // nil to allow requests
+	denial      atomic.Pointer[metav1.Status] // the status with which the webhook denies requests; nil allows them
 	hangs       atomic.Bool
 }
 
@@ -119,5 +119,5 @@ func (w *policyWebhook) listen(address string) {
 	runtime.UnlockOSThread()
 
 	s.must(err)
-	go w.server.ServeTLS(w.listener, "", "") //nolint:errcheck // it always returns an error
+	go w.server.ServeTLS(w.listener, "", "") //nolint:errcheck // ServeTLS always returns an error
 }

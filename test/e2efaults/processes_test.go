@@ -31,8 +31,8 @@ func sigtermAtWrite(s *testEnv) {
 	s.succeeds("a")
 }
 
-// leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT the old leader
-// must not write, although its in-flight reconciles resume at the same time as its Lease timer.
+// leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT, the old leader's in-flight
+// reconciles race with the timer that detects the lost Lease. The old leader must not write anything.
 func leaderSuspended(s *testEnv) {
 	s.allowedExits = 1
 	s.start()

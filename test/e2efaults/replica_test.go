@@ -47,7 +47,7 @@ type replica struct {
 // A process is one execution of a replica's command.
 type process struct {
 	cmd        *exec.Cmd
-	terminated atomic.Bool   // the test stopped it
+	terminated atomic.Bool   // the test stopped the process on purpose
 	done       chan struct{} // closed when the process has exited
 	exitedAt   time.Time
 }
@@ -114,7 +114,7 @@ func (s *testEnv) start() {
 	s.awaitLeader(s.replica)
 }
 
-// startWithoutLease starts the first replica without leader election. One process then has to survive a long outage.
+// startWithoutLease starts the first replica without leader election, so that a long outage cannot make it exit by losing its Lease.
 func (s *testEnv) startWithoutLease() {
 	s.t.Helper()
 	s.leaseless = true

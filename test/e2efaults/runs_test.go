@@ -16,8 +16,8 @@ import (
 // quick is a TaskRun spec that succeeds at once.
 const quick = `taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`
 
-// sleeps returns a TaskRun spec whose step sleeps for the given number of seconds. For a fault that needs a running step,
-// use at least 15. On a busy machine, a shorter step could complete before the test sees it start.
+// sleeps returns a TaskRun spec whose step sleeps for the given number of seconds. Use at least 15 seconds if the test injects a
+// fault while the step runs. On a busy machine, a shorter step could complete before the test sees it start.
 func sleeps(seconds int) string {
 	return fmt.Sprintf(`taskSpec: {steps: [{name: s, image: busybox, script: "sleep %d"}]}`, seconds)
 }

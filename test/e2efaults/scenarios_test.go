@@ -9,7 +9,7 @@ import "syscall"
 type scenario struct {
 	name string
 	run  func(*testEnv)
-	// whyReal says why the simulation cannot test this.
+	// whyReal explains why this scenario needs a real cluster instead of the simulated one in test/simulation.
 	whyReal string
 }
 

@@ -67,7 +67,7 @@ func (p *Proxy) connections() []*conn {
 // serveLocked serves a listener's connections until the listener is closed.
 func (p *Proxy) serveLocked(l net.Listener) {
 	p.listener, p.port = l, noPort
-	p.serving.Go(func() { p.server.ServeTLS(trackingListener{l, p}, "", "") }) //nolint:errcheck // it always returns an error
+	p.serving.Go(func() { p.server.ServeTLS(trackingListener{l, p}, "", "") }) //nolint:errcheck // ServeTLS always returns an error
 }
 
 // A trackingListener registers its connections with a Proxy, so that the Proxy can break them.

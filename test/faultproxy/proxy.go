@@ -19,7 +19,7 @@ import (
 type Proxy struct {
 	// URL is the address that the client should use as its API server.
 	URL string
-	// CA signed the proxy's initial certificate.
+	// CA is the certificate authority that signed the proxy's initial serving certificate.
 	CA *CA
 
 	upstream  *url.URL
@@ -94,8 +94,8 @@ func (p *Proxy) currentCertificate(*tls.ClientHelloInfo) (*tls.Certificate, erro
 	return p.certificate, nil
 }
 
-// BeforeResponse calls hook once, for the next request that equals r, after the server responds and before the client receives
-// the response. With [Proxy.Reset] as the hook, the client cannot know that its write was applied.
+// BeforeResponse registers a hook for the next request that equals r. The proxy calls the hook once, after the API server responds
+// and before the client receives the response. With [Proxy.Reset] as the hook, the client cannot know that its write was applied.
 func (p *Proxy) BeforeResponse(r Request, hook func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -133,7 +133,7 @@ func (p *Proxy) forward(w http.ResponseWriter, r *http.Request) {
 		},
 		ErrorHandler: func(http.ResponseWriter, *http.Request, error) {
 			if r.Context().Err() == nil {
-				p.Reset() // the API server is down, so drop the connections as the server itself would
+				p.Reset() // the API server is down, so reset the client's connections to make the outage visible
 			}
 			panic(http.ErrAbortHandler)
 		},

@@ -86,7 +86,7 @@ func (f *fixture) get() error {
 	return err
 }
 
-// wantReachable tries twice, because the first request may use a broken connection.
+// wantReachable checks that a request through the proxy succeeds. It tries twice, because the first request may reuse a broken connection.
 func (f *fixture) wantReachable(when string) {
 	f.t.Helper()
 	if f.get() == nil {
@@ -187,7 +187,7 @@ func TestSilenceAffectsExistingConnectionsAndBlackHoleAlsoNewOnes(t *testing.T) 
 	f.wantReachable("on a new connection after Silence")
 
 	f.BlackHole()
-	f.client.Transport = f.client.Transport.(*http.Transport).Clone() // a clone has no connections
+	f.client.Transport = f.client.Transport.(*http.Transport).Clone() // a cloned Transport has no pooled connections, so the next request opens a new one
 	f.wantNoResponse("on a new connection after BlackHole")
 	must(t, f.AcceptConnections())
 	f.Reset()

@@ -37,7 +37,7 @@ func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The length of the name affects the bytes written to etcd.
+	// Keep the length of this name constant: it affects the benchmark that measures the bytes written to etcd.
 	namespace, err := c.CreateNamespace(ctx, metav1.ObjectMeta{Name: fmt.Sprint("race-", time.Now().Unix())})
 	return &cluster{Cluster: c, version: server.Major + "." + server.Minor, namespace: namespace}, err
 }
@@ -143,7 +143,7 @@ func (s status) succeeded() (bool, error) {
 	}
 }
 
-// exited is like succeeded for a pod's only container. The kubelet updates the pod's phase up to a second later.
+// exited reports whether a pod's only container has exited successfully. This is visible up to a second before the pod's phase becomes Succeeded.
 func (s status) exited() (bool, error) {
 	if state := s.terminated(); state != nil && state.ExitCode == 0 {
 		return true, nil

@@ -24,12 +24,12 @@ const (
 	prestart = "With prestart"
 )
 
-// A comparison runs workloads on several sides. Each controller has its own devcluster.
+// A comparison runs benchmark workloads on several setups ("sides"), such as bare pods, Millrace and Tekton. Each controller has its own local cluster.
 type comparison struct {
 	benchmark.Options
 
 	sides  []side
-	titles map[string]string // the column titles that differ from the side's name
+	titles map[string]string // result column titles by setup name; the default title is the name itself
 	kind   string            // describes the clusters, such as "Kubernetes 1.37"
 }
 
@@ -50,7 +50,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	if *ours == "" {
 		return errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
 	}
-	// Sides are measured in the order below, which avoids using one cluster twice in a row.
+	// The compared setups are measured in the order below, which avoids using one cluster twice in a row.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
 		if each.kubeconfig == "" {
@@ -118,8 +118,8 @@ func (c *comparison) runAll(ctx context.Context, selected []workload) (measured 
 	return measured, nil
 }
 
-// groups splits a workload's sides into groups that run concurrently. Within a group, the sides take turns.
-// A timed workload has a single group. Any other workload has one group per cluster.
+// groups splits the compared setups ("sides") into groups. Groups run concurrently, and the sides within a group take turns. A workload that
+// measures time gets a single group, so that nothing else runs meanwhile. Any other workload gets one group per cluster.
 func (c *comparison) groups(w workload) [][]benchmark.Side {
 	groups := make([][]benchmark.Side, len(c.sides))
 	for i, s := range c.sides {
@@ -130,7 +130,7 @@ func (c *comparison) groups(w workload) [][]benchmark.Side {
 		groups[group] = append(groups[group], benchmark.Side{
 			Name: s.name, Title: c.titles[s.name],
 			Measure: func(ctx context.Context, round int) (benchmark.Sample, error) {
-				// The kubelet polls containers once a second. A random wait keeps the samples from lining up with that.
+				// The kubelet polls containers once a second. Wait a random time, so that the samples do not all start at the same point in that cycle.
 				if err := testcluster.Sleep(ctx, rand.N(time.Second)); err != nil {
 					return nil, err
 				}

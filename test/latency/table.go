@@ -9,7 +9,7 @@ import (
 	"millrace/test/util/benchmark"
 )
 
-// medians returns the table of one kind of cluster, with a column for each of the given sides.
+// medians returns a table of median benchmark results, with a column for each of the given setups ("sides"). All results must be from one kind of cluster.
 func medians(results benchmark.Results, sides ...string) benchmark.Table {
 	header := append(make([]string, 0, 1+len(sides)), results[0].Cluster)
 	for _, side := range sides {
@@ -31,7 +31,7 @@ func medians(results benchmark.Results, sides ...string) benchmark.Table {
 	return table
 }
 
-// title returns the heading of a side's column. For Tekton, it has each version that was measured.
+// title returns the column heading for one benchmarked setup. Tekton's heading lists each version that was measured.
 func title(results benchmark.Results, side string) string {
 	var titles []string
 	for _, r := range results {
@@ -45,7 +45,7 @@ func title(results benchmark.Results, side string) string {
 	return strings.Join(titles, ", ")
 }
 
-// A row is a line of the results table, which shows the median of the named value.
+// A row describes one line of the results table. The line shows the median of the measurement that the value field names.
 type row struct{ value, unit, format string }
 
 func (r row) cell(result benchmark.Result) string {
@@ -58,7 +58,8 @@ func (r row) cell(result benchmark.Result) string {
 	return fmt.Sprintf(r.format, result.Median(r.value))
 }
 
-// targets returns the performance goals. The baseline for prestart is the earlier release if it was measured, and otherwise this checkout.
+// targets returns the performance goals. Runs with prestart (early pod creation) are compared with the earlier Millrace release. If
+// that release was not measured, they are compared with this checkout without prestart.
 func targets(results benchmark.Results) []benchmark.Target {
 	baseline := current
 	if slices.ContainsFunc(results, func(r benchmark.Result) bool { return r.Side == released }) {

@@ -14,8 +14,8 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// compareTaskRun times a bare pod, a TaskRun with a command and one with a script, from the create call until they succeed.
-// For the pod it also times the container's exit, which is reported earlier and is all that a TaskRun waits for.
+// compareTaskRun measures the time from creation to success of a bare pod, a TaskRun with a command, and a TaskRun with a script. For the bare
+// pod it also measures the time until the container exits, because a TaskRun waits only for that and not for the pod's phase.
 func compareTaskRun(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("taskrun", flag.ContinueOnError)
 	rounds := flags.Int("rounds", 20, "number of samples of each side")

@@ -69,7 +69,7 @@ func chainWithoutPulls(ctx context.Context, s side, name string) (benchmark.Samp
 	return chain(ctx, s, name, func(int) string { return busybox })
 }
 
-// chainWithPulls gives each task an image with a new name. A devcluster delays each pull from slow-pull/ by 3 s.
+// chainWithPulls times five sequential tasks that must each pull an image. The test cluster delays each pull of a slow-pull/ image by 3 s.
 func chainWithPulls(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
 }

@@ -25,7 +25,7 @@ import (
 	"millrace/workqueue"
 )
 
-// managed is both the label that selects a ConfigMap and the controller's finalizer.
+// managed is the key of the label by which the controller selects ConfigMaps. It is also the name of the controller's finalizer.
 const managed = "example.com/managed"
 
 var webKey = types.NamespacedName{Namespace: "default", Name: "web"}
@@ -39,8 +39,8 @@ type selectorController struct {
 	queue  *workqueue.Queue[types.NamespacedName]
 }
 
-// startSelectorController creates the labelled ConfigMap webKey, and runs a controller until the test ends. The ConfigMap that fn
-// receives is nil if it is not cached.
+// startSelectorController creates one labelled ConfigMap, and runs a controller until the test ends. Each reconcile calls fn with
+// the cached ConfigMap, or with nil if the ConfigMap is not in the cache.
 func startSelectorController(t *testing.T, selector string, fn func(context.Context, *selectorController, *corev1.ConfigMap) error) *selectorController {
 	t.Helper()
 	server := testserver.Start(t, apiserver.Config{})
@@ -79,7 +79,7 @@ func startSelectorController(t *testing.T, selector string, fn func(context.Cont
 	return c
 }
 
-// patchMetadata patches the metadata of webKey and returns the new resourceVersion.
+// patchMetadata patches the metadata of the test's ConfigMap and returns the new resourceVersion.
 func (c *selectorController) patchMetadata(ctx context.Context, metadata map[string]any) (string, error) {
 	body, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err != nil {
@@ -107,7 +107,7 @@ func TestGateStallsAKeyOnlyForAReportedWriteOutsideTheSelector(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				// The test runs its write inside a reconcile. Other reconciles only report their start time.
+				// A send on write makes the next reconcile patch the ConfigMap. Every other reconcile only sends its start time on reconciled.
 				write, reconciled := make(chan struct{}, 1), make(chan time.Time, 10)
 				c := startSelectorController(t, managed, func(ctx context.Context, c *selectorController, _ *corev1.ConfigMap) error {
 					if len(write) == 0 {

@@ -39,7 +39,8 @@ func declaredKeys(t *testing.T) (keys []declaredKey) {
 	return keys
 }
 
-// keyComment matches the comment of a key that users set: its name, a description, three facts, and the title and path of its page.
+// keyComment parses the doc comment of a label or annotation constant that users set. It captures the kind of key, the description,
+// the "Value", "Default" and "Set on" bullets, and the title and path of the linked docs page.
 var keyComment = regexp.MustCompile(`(?s)^(Annotation|Label)\w+ (.+?)\n(  - Value: .+\n  - Default: .+\n  - Set on: .+\n)  - See: (.+) \(docs/(\S+)\)\n$`)
 
 func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
@@ -72,8 +73,8 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	}
 }
 
-// Admission warns about any annotation that crds/validation does not mention, so that package must mention every annotation that users set.
-// Comparing it with crds/keys.go therefore finds annotations that are declared in the wrong group.
+// crds/keys.go declares the annotations that users set in groups marked "Users write". These must be exactly the annotations that
+// package crds/validation checks, because admission warns about any annotation that the package does not know.
 func TestEveryValidatedAnnotationIsDocumented(t *testing.T) {
 	var validation strings.Builder
 	for name, text := range productCode(t) {

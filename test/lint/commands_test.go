@@ -49,7 +49,7 @@ func TestCommandsInDocsExist(t *testing.T) {
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++
 				if example := "examples/" + m[1]; strings.Contains(text, "```yaml "+example+"\n") {
-					m[1] = example // the page shows this example, and the reader saves it under its base name
+					m[1] = example // the page quotes this file from examples/, and its command uses only the base name
 				}
 				checkPathExists(t, name, m[1])
 			}
@@ -93,7 +93,7 @@ func checkPathExists(t *testing.T, page, path string) {
 	}
 }
 
-// TestCommandsInDocsExist would miss errors if one of its patterns stopped matching.
+// This test guards the regexps of TestCommandsInDocsExist, which would silently miss errors if a regexp stopped matching.
 func TestCommandRegexpsFindCommandsInSampleMarkdown(t *testing.T) {
 	page := "Type `millrace why ci/x`:\n\n    KUBECONFIG=… make demo IMAGE=x\n    make image && go -C internal/image run . push\n\n" +
 		"```sh\ngo test ./examples/foo/...\nkubectl apply -k crds\n```\n"

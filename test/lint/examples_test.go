@@ -27,7 +27,7 @@ func exampleFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// Readers save an example from the page, so the page must show all of it, apart from the comments at its top.
+// A docs page that quotes an example file must show the whole file, because readers copy it from the page. Only the file's leading comments are omitted.
 func TestPagesShowWholeExamples(t *testing.T) {
 	examples := exampleFiles(t)
 	for name, text := range sources(t, ".md") {
@@ -40,7 +40,7 @@ func TestPagesShowWholeExamples(t *testing.T) {
 	}
 }
 
-// make acceptance runs every example, except one whose "# page:" comment names a page. A test in test/e2e must run that page's commands instead.
+// make acceptance runs every example, except those with a "# page:" comment. For those, a test in test/e2e must run the docs page that the comment names.
 func TestEveryExampleIsRunAndListed(t *testing.T) {
 	pages := sources(t, ".md")
 	var clusterTests strings.Builder

@@ -38,7 +38,7 @@ func recipe(t *testing.T, makefile, target string) string {
 	}
 	commands := []string{m[2]}
 	for prerequisite := range strings.FieldsSeq(m[1]) {
-		if !strings.Contains(prerequisite, "$") { // the others are files
+		if !strings.Contains(prerequisite, "$") { // a prerequisite with a make variable names files, not a target
 			commands = append(commands, recipe(t, makefile, prerequisite))
 		}
 	}

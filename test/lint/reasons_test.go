@@ -13,7 +13,7 @@ import (
 
 const reasonsPage = "docs/reference/reasons.md"
 
-// parsedProduct returns the product's files, and its string constants by qualified name, such as crds.ReasonQueued.
+// parsedProduct returns Millrace's parsed Go files, and the values of their string constants by qualified name, such as crds.ReasonQueued.
 func parsedProduct(t *testing.T) (files []*ast.File, constants map[string]string) {
 	t.Helper()
 	all, constants := sources(t, ".go"), map[string]string{}
@@ -32,7 +32,7 @@ func parsedProduct(t *testing.T) (files []*ast.File, constants map[string]string
 	return files, constants
 }
 
-// reasonsInCode returns the reasons that the controller uses, by the heading of their section in the page.
+// reasonsInCode returns the status and Event reasons that the controller uses, keyed by their section heading in docs/reference/reasons.md.
 func reasonsInCode(t *testing.T) map[string][]string {
 	t.Helper()
 	_, constants := parsedProduct(t)
@@ -42,12 +42,12 @@ func reasonsInCode(t *testing.T) map[string][]string {
 	reasons := map[string][]string{}
 	add := func(section, reason string) { reasons[section] = append(reasons[section], reason) }
 	for name, text := range productCode(t) {
-		if strings.HasPrefix(name, "internal/cli/") { // the commands only read reasons
+		if strings.HasPrefix(name, "internal/cli/") { // skip the CLI, which reads reasons but never sets them
 			continue
 		}
 		for _, m := range condition.FindAllStringSubmatch(text, -1) {
 			for kind, section := range sections {
-				if m[1] == kind || m[1] == "" && kind != "Skipping" { // a constant without a kind applies to both kinds of run
+				if m[1] == kind || m[1] == "" && kind != "Skipping" { // a crds.ReasonX constant without a prefix applies to both TaskRuns and PipelineRuns
 					add(section, constants[m[0]])
 				}
 			}
@@ -62,7 +62,7 @@ func reasonsInCode(t *testing.T) map[string][]string {
 	return reasons
 }
 
-// An entry is a heading, or a table row, that starts with the reason in backticks.
+// docs/reference/reasons.md must have an entry for each reason. An entry is a heading or table row that starts with the reason in backticks.
 func TestReasonsPageHasAnEntryForEachReason(t *testing.T) {
 	page, entry := sources(t, ".md")[reasonsPage], regexp.MustCompile("(?m)^(?:### |\\| )`([^`…]+)`")
 	reasons := reasonsInCode(t)
@@ -124,7 +124,8 @@ func fixedText(n ast.Node, pkg string, constants map[string]string) string {
 	return text
 }
 
-// In a quoted message, … stands for text that varies. Each fixed part of the message must occur within one string in the product's source.
+// Each message that docs/reference/reasons.md quotes must occur in Millrace's source. In a quote, … stands for text that varies, and
+// each part between those marks must occur within one Go string.
 func TestMessagesInReasonsPageOccurInTheSource(t *testing.T) {
 	files, constants := parsedProduct(t)
 	var source strings.Builder

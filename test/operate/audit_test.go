@@ -19,7 +19,7 @@ type auditRecorder struct {
 	mu       sync.Mutex
 	renewals []audit.Request // writes to the leader Lease
 	writes   []audit.Request // writes in the test namespaces, excluding Events
-	byTekton []audit.Request // like writes, for Tekton's controller
+	byTekton []audit.Request // writes by Tekton's controller in the test namespaces, excluding Events
 	proxied  []audit.Request // requests that any user sent to a replica through pods/proxy
 }
 
@@ -65,8 +65,8 @@ func (w *auditRecorder) record(r audit.Request) {
 	}
 }
 
-// creations counts the successful create requests in a namespace, by object name. If an object's only create requests got
-// no response because the controller was killed, the object counts as created once.
+// creations counts the successful create requests in a namespace, by object name. A request can go unanswered when the controller is
+// killed. An object that has only unanswered requests counts as created once.
 func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -86,7 +86,7 @@ func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	return counts
 }
 
-// writersOf returns the controllers that wrote to a run or its pod, in order, with one entry for each change of the writer.
+// writersOf returns the controllers that wrote to a run or its pod, in chronological order. Consecutive writes by one controller give one entry.
 func (w *auditRecorder) writersOf(ns, run string) (users []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

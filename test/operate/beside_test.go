@@ -19,7 +19,7 @@ kubectl create namespace tekton-pipelines
 kubectl create clusterrolebinding tekton --clusterrole=cluster-admin --serviceaccount=tekton-pipelines:tekton-pipelines-controller
 for name in pipelines events; do kubectl -n tekton-pipelines create deployment tekton-$name-controller --image=busybox -- sleep 9999; done`
 
-// besideTest acts as a user, and as Tekton by impersonating its ServiceAccount.
+// besideTest tests Millrace when it is installed alongside Tekton. It sends Tekton's requests by impersonating Tekton's ServiceAccount.
 type besideTest struct{ *migration }
 
 func (b besideTest) create(ns, flags, text string) commandResult {
@@ -60,8 +60,8 @@ func (b besideTest) untouched(ns, name string) {
 	}
 }
 
-// awaitEngine waits until admission gives the namespace's new runs to an engine. The API server loads policies, webhooks and
-// namespaces in the background.
+// awaitEngine waits until admission labels the namespace's new runs with the given engine, which selects the controller that runs
+// them. The wait is needed because the API server picks up changes to policies, webhooks and namespaces asynchronously.
 func (b besideTest) awaitEngine(ns, engine string) {
 	b.t.Helper()
 	testcluster.Eventually(b.t, patience, "new runs in "+ns+" to get the engine "+engine, func() bool {
@@ -113,7 +113,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	sh(t, b.dir, "kubectl -n tekton-pipelines rollout status deployment/tekton-pipelines-controller")
 	b.start("team-b", "after", "", "")
 	sh(t, b.dir, `kubectl -n team-b patch pipelinerun copy --type=merge -p '{"spec":{"status":null}}'`)
-	b.succeeds("team-b", "copy") // Millrace took it while Tekton was stopped
+	b.succeeds("team-b", "copy") // Millrace took over the run "copy" while Tekton was stopped
 	b.untouched("team-b", "after")
 
 	b.follow(removeSection)
@@ -124,7 +124,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	}
 }
 
-// checkTektonsWrites impersonates Tekton, and dry-runs the writes that Tekton makes when it reconciles a Millrace run or a run of its own.
+// checkTektonsWrites checks which of Tekton's writes admission allows. It impersonates Tekton and dry-runs writes for both Millrace's runs and Tekton's.
 func (b besideTest) checkTektonsWrites() {
 	b.t.Helper()
 	const as = "--dry-run=server --as=" + tekton

@@ -26,7 +26,7 @@ func (r docRunner) in(dir, tag string) docRunner {
 	return r
 }
 
-// take returns the next code block in a docs section that starts with prefix and has not been used yet, and marks it as used.
+// take returns the next unused code block under a heading of a docs page, and marks the block as used. Only blocks that start with prefix match.
 func (r docRunner) take(page, heading, prefix string) string {
 	r.t.Helper()
 	i := slices.IndexFunc(*r.left, func(b block) bool {

@@ -17,7 +17,7 @@ import (
 
 const helmPage = "docs/operate/helm.md"
 
-// heldRun has two tasks, which append their names to a file on the node. The first task then waits until the file NAME.go exists.
+// heldRun is a PipelineRun with two tasks, which append their names to a file on the node. The first task then blocks until the test creates NAME.go.
 const heldRun = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -44,7 +44,7 @@ spec:
       taskSpec: *task
 `
 
-// standInTekton has the names by which the chart and the controller recognize Tekton. Its pod is never scheduled.
+// standInTekton is a fake Tekton installation, with the object names that the Helm chart and Millrace use to detect Tekton. Its pod is never scheduled.
 const standInTekton = `
 apiVersion: apps/v1
 kind: Deployment
@@ -68,7 +68,7 @@ type helmTest struct {
 	crds string // the UIDs of the CRDs, which must not change
 }
 
-// The test runs every command of the Helm page. A run is in flight during each command that changes an installation.
+// The test runs every command in docs/operate/helm.md. A PipelineRun is in flight during each command that changes an installation.
 func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e WHAT=helm")
@@ -111,7 +111,7 @@ func (h *helmTest) installUpgradeAndUninstall() {
 	}
 	wantState("one", "", "1h30m0s")
 
-	// The next version has another image tag, a changed CRD and a changed setting.
+	// Build a second version of the chart to upgrade to, with a different image tag and a changed CRD. Also change one setting in values.yaml.
 	h.new.run(os.Getenv("LOAD_IMAGE") + " .build/image REGISTRY/millrace:two\n" +
 		`sed -i 's/^    singular: task$/&\n    shortNames: [tsk]/' crds/tekton.dev_tasks.yaml` + "\n" +
 		"make manifests IMAGE=REGISTRY/millrace:two VERSION=2.0.0\n" +
@@ -132,7 +132,7 @@ func (h *helmTest) installUpgradeAndUninstall() {
 	wantState("two", "tsk", "2h0m0s")
 }
 
-// leaveFullMode changes the mode of a release that owns the CRDs.
+// leaveFullMode tests switching a Helm release away from mode=full, in which the release owns the CRDs, and back again.
 func (h *helmTest) leaveFullMode() {
 	const upgrade = "helm upgrade millrace CHART --namespace tekton-pipelines --wait --set mode="
 	h.wantFailure(upgrade+"trial --values values.yaml", "that ConfigMap is Tekton's")
@@ -168,7 +168,7 @@ func (h *helmTest) besideTekton() {
 	full := h.new.take(helmPage, section, "helm upgrade")
 	h.new.run(kubectl + "delete deployment tekton-pipelines-controller")
 	h.protect(full)
-	// The rollback of a failed takeover must not delete the CRDs that Helm could not write.
+	// Make Helm fail to take over Tekton's CRDs, by omitting --force-conflicts. The automatic rollback must not delete those CRDs.
 	h.wantFailure(strings.Replace(full, "--force-conflicts", "--rollback-on-failure", 1), "rolled back")
 	h.checkCRDsKept()
 	h.during("full", full)
@@ -196,7 +196,7 @@ func (h *helmTest) removeAll(namespace string) {
 	h.new.run("kubectl delete -f .build/manifests/crds.yaml")
 }
 
-// during runs commands while a run's first task is running, and checks the run's outcome.
+// during starts a PipelineRun, and runs shell commands while the first task is running. It then checks that the PipelineRun succeeds.
 func (h *helmTest) during(run, commands string) {
 	h.t.Helper()
 	h.start(run)
@@ -215,7 +215,7 @@ func (h *helmTest) start(run string) {
 
 func (h *helmTest) finish(run string) {
 	h.t.Helper()
-	// The replaced replicas must not be the ones that complete the run.
+	// Wait for the old controller pods to exit before unblocking the run, so that the new pods have to complete it.
 	testcluster.Eventually(h.t, 2*time.Minute, "the old replicas to exit", func() bool {
 		return sh(h.t, h.new.dir, "kubectl get pods -A -l app.kubernetes.io/name=millrace -o jsonpath={..deletionTimestamp}") == ""
 	})
@@ -261,7 +261,7 @@ func (h *helmTest) checkCRDsKept() {
 	}
 }
 
-// protect checks that a Helm command fails because objects lack the keep policy. It then runs the kubectl command that the error suggests.
+// protect checks that a Helm command fails because objects lack helm.sh/resource-policy=keep. It then runs the kubectl fix that the error suggests.
 func (h *helmTest) protect(line string) {
 	h.t.Helper()
 	h.new.run(regexp.MustCompile(`kubectl .*=keep`).FindString(h.wantFailure(line, "Protect them")))

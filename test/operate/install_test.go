@@ -71,8 +71,8 @@ func newInstallTest(t *testing.T) *installTest {
 	return p
 }
 
-// registry starts an image registry for the documented push commands and returns its address. Images are only pushed here:
-// the test cluster redirects all pulls to its own registry.
+// registry starts an image registry for the documented push commands and returns its address. Nothing pulls from this registry,
+// because the test cluster redirects all pulls to its own.
 func (p *installTest) registry() string {
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	p.t.Cleanup(server.Close)

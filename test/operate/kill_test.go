@@ -18,7 +18,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// extraRounds is the number of failovers to measure for each secondary way of stopping the leader, such as SIGTERM or pod deletion.
+// extraRounds is the number of failovers to measure for each additional way of stopping the leader, such as SIGTERM or pod deletion.
 const extraRounds = 5
 
 // underway is how long a killed leader's last request may take to reach the API server. A new leader cannot appear
@@ -58,7 +58,7 @@ func kill(t *testing.T, _ *cluster, leader *corev1.Pod) {
 	must(t, syscall.Kill(process(t, leader), syscall.SIGKILL))
 }
 
-// killAndDelete kills the leader and deletes its pod so that it cannot restart, as if its node were lost.
+// killAndDelete simulates the loss of the leader's node. It kills the leader and deletes its pod, so that the process cannot restart.
 func killAndDelete(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
 	kill(t, c, leader)

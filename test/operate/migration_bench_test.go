@@ -13,12 +13,12 @@ import (
 	"millrace/crds"
 )
 
-// BenchmarkTektonCPU compares Tekton's CPU time when Tekton runs pipelines with its CPU time when Millrace runs the same pipelines.
-// It reports the ratios for tasks that take a second and for tasks that take half a minute.
+// BenchmarkTektonCPU measures how much CPU an installed Tekton still uses while Millrace runs the pipelines. It reports the ratio to
+// the CPU time that Tekton uses to run the same pipelines itself, for tasks of 1 s and of 30 s.
 func BenchmarkTektonCPU(b *testing.B) {
 	for _, seconds := range []int{1, 30} {
 		b.Run(fmt.Sprint(seconds, "s"), func(b *testing.B) {
-			var used [2][2]float64 // by engine, then by container
+			var used [2][2]float64 // CPU seconds, indexed by who runs the pipelines (Tekton, Millrace) and by Tekton's process (controller, webhook)
 			for b.Loop() {
 				for i, engine := range []string{"tekton", "millrace"} {
 					before := tektonCPU(b)
@@ -50,7 +50,7 @@ func runPipelines(b *testing.B, engine string, seconds int) {
 	time.Sleep(30 * time.Second)
 }
 
-// tektonCPU returns the CPU seconds of Tekton's controller and webhook, whose processes a devcluster shows in /proc.
+// tektonCPU returns the CPU seconds that Tekton's controller and webhook have used. It reads /proc, because the test cluster's pods run on this machine.
 func tektonCPU(b *testing.B) (seconds [2]float64) {
 	b.Helper()
 	for i, program := range []string{"controller", "webhook"} {

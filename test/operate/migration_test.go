@@ -39,7 +39,7 @@ func templatesWithPVC() templates {
 	return templates{task: task, taskRun: taskRunYAML + claim, pipelineRun: pipelineRun + claim, pipelineEvery: 2}
 }
 
-// A migration runs the commands of the manual's migration page, with runs in flight in the namespaces team-a and team-b.
+// A migration runs the commands in docs/operate/migration.md, with runs in flight in the namespaces team-a and team-b.
 type migration struct {
 	docRunner
 
@@ -70,13 +70,14 @@ func newMigration(t *testing.T) *migration {
 	return m
 }
 
-// follow runs the next code block of a section.
+// follow runs the next unused kubectl code block in a section of docs/operate/migration.md.
 func (m *migration) follow(section string) {
 	m.t.Helper()
 	m.run(m.take(migrationPage, section, "kubectl"))
 }
 
-// expect waits until each team's next PipelineRun has completed, and checks which controller created its children.
+// expect waits for the next PipelineRun in each test namespace to complete. It checks that only the given controller wrote to a
+// child TaskRun of that PipelineRun. If signed is set, it also waits for Tekton Chains to sign both runs.
 func (m *migration) expect(signed bool, engines ...string) {
 	m.t.Helper()
 	names := make([]string, len(m.teams))
@@ -100,8 +101,8 @@ func (m *migration) expect(signed bool, engines ...string) {
 	}
 }
 
-// With the real Tekton, the test runs the page's commands from step 1 to step 3 and back. If the cluster has Chains, it must
-// sign the runs of steps 1 and 2.
+// The test runs steps 1 to 3 of docs/operate/migration.md against a real Tekton installation, and then reverses them. If Tekton
+// Chains is installed, Chains must sign the runs of steps 1 and 2.
 func TestEachMigrationStepAndItsReversalLoseNoRun(t *testing.T) {
 	m := newMigration(t)
 	sh(t, m.dir, `cp "$TEKTON" ../back/tekton-release.yaml`)

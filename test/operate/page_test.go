@@ -99,7 +99,7 @@ func TestInstallDocSectionsEachContainCommands(t *testing.T) {
 	}
 }
 
-// Only the release README's install and uninstall commands are tested against a release, so the manual must show the same commands.
+// The docs must show the same install and uninstall commands as the release's README, because only the README's commands are tested against a release.
 func TestReleaseReadmeAndManualShowTheSameInstallAndUninstallCommands(t *testing.T) {
 	for _, c := range []struct{ page, heading, releaseHeading string }{
 		{installPage, "From a release", "Install"},

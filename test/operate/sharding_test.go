@@ -26,7 +26,7 @@ type shardingTest struct {
 	*installTest
 	audited *auditRecorder
 	work    []*workload
-	worker  audit.Owners // the replicas that wrote in each namespace since the last resharding completed
+	worker  audit.Owners // for each namespace, the replicas that have written to it since the last resharding completed
 }
 
 // scaleShards goes from one replica to four shards, then two, then four, and back to one replica.

@@ -53,7 +53,8 @@ type workload struct {
 	ns     string
 	ledger string // local path of the file to which every step appends a line
 	want   int    // the number of runs to keep in flight
-	// ranOnTekton may be nil. Tekton can write a run's final status twice, with different times, if its cache is stale.
+	// ranOnTekton, if not nil, reports whether Tekton ran the named run. Such a run's status may change after completion, because Tekton
+	// can write the final status twice if its cache is stale.
 	ranOnTekton func(name string) bool
 
 	mu          sync.Mutex
@@ -310,7 +311,7 @@ func (w *workload) names() (names []string) {
 	return names
 }
 
-// checkExactlyOnce uses the file that the steps write and the audit log to check that each step ran once, and that
+// checkExactlyOnce checks that each step ran once, using the file that the steps append to. It also checks in the audit log that
 // each pod and child TaskRun was created once.
 func (w *workload) checkExactlyOnce(t *testing.T, audited *auditRecorder) {
 	t.Helper()

@@ -23,7 +23,7 @@ import (
 
 const user, token = "octocat", "canary"
 
-// standInGH records the release that it is asked to create.
+// standInGH is a script that fakes GitHub's gh CLI. It saves the arguments and release notes of "gh release create" to files.
 const standInGH = `#!/bin/sh
 case "$1 $2" in
   "release view") [ -z "$GH_DOWN" ] || { echo "HTTP 503" >&2; exit 1; }; [ -e "$0.args" ] || { echo "release not found" >&2; exit 1; } ;;
@@ -134,7 +134,7 @@ func TestWorkflowScriptsPublishATaggedRelease(t *testing.T) {
 	c.wantFailure("GITHUB_REPOSITORY=acme/fork hack/publish.sh push", "was not built for")
 	c.wantFailure("GH_TOKEN=wrong hack/publish.sh push", "401")
 	c.wantFailure("GH_DOWN=1 hack/publish.sh push", "cannot check whether v1.2.3 is already published")
-	c.sh("hack/publish.sh push && rm $GITHUB_OUTPUT && hack/publish.sh push") // a failed workflow can be repeated
+	c.sh("hack/publish.sh push && rm $GITHUB_OUTPUT && hack/publish.sh push") // push twice, because a failed workflow must be safe to rerun
 
 	fetch := func(repository string) *remote.Descriptor {
 		ref, err := name.ParseReference(repository + ":1.2.3")
@@ -166,7 +166,8 @@ func TestWorkflowScriptsPublishATaggedRelease(t *testing.T) {
 	c.wantFailure("echo >>dist/release.yaml; hack/publish.sh release", "was changed")
 }
 
-// checkTagsAndAddresses leaves the checkout at the release's commit. publish.sh check contacts no host.
+// checkTagsAndAddresses tests how "publish.sh check" validates the git tag and derives the registry addresses. That command contacts
+// no host. Afterwards, the release's commit is checked out.
 func (c checkout) checkTagsAndAddresses() {
 	const check = "hack/publish.sh check"
 	c.wantFailure(check, "is not a release")
@@ -180,7 +181,7 @@ func (c checkout) checkTagsAndAddresses() {
 	c.want("REGISTRY= GITHUB_SERVER_URL=https://github.com "+check, "ghcr.io/acme/ci-engine:1.2.3\noci://ghcr.io/acme/ci-engine/charts/millrace")
 }
 
-// checkSite checks that the site links to the tag's source files, and has the same JSON Schemas as the release.
+// checkSite checks that the docs website links to source files at the release's tag, and has the same JSON Schemas as the release.
 func (c checkout) checkSite() {
 	c.sh(`hack/publish.sh site
 		grep -q 'href="https://git.example/Acme/CI-Engine/blob/v1.2.3/' .build/site/docs/contribute/architecture.html
@@ -188,7 +189,7 @@ func (c checkout) checkSite() {
 		tar -xzf dist/schemas.tar.gz -C $TMP && diff -r $TMP/schemas .build/site/schemas`)
 }
 
-// checkSBOM checks that the SBOM names the standard library as Trivy and OSV expect, and that its references still resolve.
+// checkSBOM checks that the SBOM names Go's standard library as the Trivy and OSV scanners expect, and that the SBOM's internal references resolve.
 func (c checkout) checkSBOM() {
 	type component struct {
 		Ref                 string `json:"bom-ref"`
