@@ -26,7 +26,7 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 		return nil, err
 	}
 	var out bytes.Buffer
-	out.Grow(512) // enough for a changed condition
+	out.Grow(512) // enough for a patch that changes only the condition
 	out.WriteString(`{"metadata":` + string(metadata) + `,"status":{`)
 	first := true
 	for i := range oldStatus.NumField() {
@@ -92,7 +92,8 @@ func equalFields(a, b reflect.Value) bool {
 	}
 }
 
-// stringFieldsDiffer cheaply detects the usual change of a status: a condition's reason or message.
+// stringFieldsDiffer reports whether the structs a and b differ in a top-level string field. It is a fast check for
+// the most common status change, a new reason or message in a condition.
 func stringFieldsDiffer(a, b reflect.Value) bool {
 	for i := 0; a.Kind() == reflect.Struct && i < a.NumField(); i++ {
 		if f := a.Field(i); f.Kind() == reflect.String && f.String() != b.Field(i).String() {

@@ -12,7 +12,7 @@ const tektonDenial = `"validation.webhook.pipeline.tekton.dev" denied the reques
 // MayBeLifted reports whether a rejected create may succeed later with the same object. Examples
 // are a quota, a webhook denial or a missing ServiceAccount, but not AlreadyExists.
 func MayBeLifted(err error) bool {
-	if strings.Contains(err.Error(), tektonDenial) { // the object is invalid for Tekton, which shares the cluster
+	if strings.Contains(err.Error(), tektonDenial) { // Tekton is also installed, and its webhook will always reject this object
 		return false
 	}
 	return apierrors.IsForbidden(err) || // denied by a LimitRange, a missing ServiceAccount, a terminating namespace or RBAC

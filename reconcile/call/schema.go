@@ -14,9 +14,9 @@ import (
 var addedByTektonsWebhook = regexp.MustCompile(`^(status\.(podName|source|refSource|taskSpec\.(steps|sidecars)\[\d+\]\.name)|` +
 	`spec\.(taskRunSpecs\[\d+\]\.)?(step|sidecar)Specs\[\d+\]\.computeResources)$`)
 
-// asWebhookOutage turns a rejection for a missing addedByTektonsWebhook field into an error for which WebhookAway is true, so that
-// the write is retried. The fields can be missing because Tekton's webhook has no rules for some seconds after it is installed, and
-// is deleted before Tekton's CRDs are replaced.
+// asWebhookOutage turns a "required field" error into a retryable one (see WebhookAway) if Tekton's webhook should
+// have added the field. That webhook has no rules for some seconds after it is installed. It is also deleted before
+// Tekton's CRDs are replaced.
 func asWebhookOutage(err error) error {
 	var status apierrors.APIStatus
 	if !apierrors.IsInvalid(err) || !errors.As(err, &status) || status.Status().Details == nil {

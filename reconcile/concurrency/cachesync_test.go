@@ -77,7 +77,8 @@ func TestConcurrentCallsToAdmitShareOneListRequest(t *testing.T) {
 	})
 }
 
-// Beside Tekton, a copy of a member keeps the group's label but can be Tekton's, and then never reaches the cache.
+// If Tekton is also installed, a user can copy a run, with its concurrency group label, for Tekton to execute. That
+// copy never reaches Millrace's cache, so the group must not wait for it.
 func TestGroupDoesNotWaitForARunOutsideTheCachesSelector(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.Selector = crds.LabelEngine

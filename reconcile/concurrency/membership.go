@@ -84,8 +84,8 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	})
 	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
 	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
-	// Before a run joins its group, only a parent can have cancelled it. Without a parent, the status message was therefore copied from
-	// another run. Admission removes such a message, unless the webhook is unavailable.
+	// Clear a status message that was copied from another run. This run has not joined its group yet and has no parent, so
+	// nothing can have cancelled it. The admission webhook normally removes such a message, but may have been unavailable.
 	if runAnnotations[crds.AnnotationStatusMessage] != "" && !hasParent(run) {
 		annotations[crds.AnnotationStatusMessage] = ""
 	}

@@ -8,8 +8,8 @@ import (
 	"millrace/crds"
 )
 
-// A RetryPolicy holds the values of a TaskRun's retry annotations. An invalid value counts as absent:
-// it fails validation when the run starts, but an older release may have started the run.
+// A RetryPolicy holds the values of a TaskRun's retry annotations. Its methods ignore an invalid value. A new run
+// with such a value fails validation, but an older release may have started the run without that check.
 type RetryPolicy struct{ On, Backoff string }
 
 // A Cause is what a retry policy knows about a failed attempt.

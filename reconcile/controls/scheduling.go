@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 )
 
-// Scheduling holds the controls of a PipelineRun. The zero value schedules tasks as Tekton does.
+// Scheduling holds a PipelineRun's fail-fast setting and parallelism limits. The zero value schedules tasks as Tekton does.
 type Scheduling struct {
 	FailFast     bool
 	MaxParallel  int // zero means no limit
@@ -29,8 +29,8 @@ func schedulingAnnotations() []string {
 	return []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
 }
 
-// Freeze copies the controls of a run that starts to its status annotations, which must not be nil.
-// Later edits therefore have no effect, and a run that an older release started has no controls.
+// Freeze copies a starting run's fail-fast and parallelism annotations to status.annotations, which must not be nil.
+// Only the copies take effect, so later edits are ignored. A run that an older release started has no copies.
 func Freeze(run *crds.PipelineRun) {
 	for _, name := range schedulingAnnotations() {
 		if value, ok := run.Annotations[name]; ok {
@@ -39,7 +39,7 @@ func Freeze(run *crds.PipelineRun) {
 	}
 }
 
-// Of returns the controls that Freeze stored. It ignores an invalid value, because a run with one fails before it starts.
+// Of returns the settings that Freeze stored in the run's status. It ignores invalid values, because they fail a run before it starts.
 func Of(run *crds.PipelineRun) (s Scheduling) {
 	s.FailFast = run.Status.Annotations[crds.AnnotationFailFast] == "true"
 	if value, ok := run.Status.Annotations[crds.AnnotationMaxParallel]; ok {
@@ -51,8 +51,8 @@ func Of(run *crds.PipelineRun) (s Scheduling) {
 	return s
 }
 
-// Inherit corrects the annotations that a child of the given kind copied from run. Only a nested
-// PipelineRun inherits a scheduling control, and only fail fast.
+// Inherit removes the fail-fast and parallelism settings from annotations, which a child of the given kind copied
+// from run. If the child is a nested PipelineRun, it keeps run's fail-fast setting.
 func Inherit(annotations map[string]string, kind string, run *crds.PipelineRun) {
 	for _, name := range schedulingAnnotations() {
 		delete(annotations, name)
@@ -67,7 +67,7 @@ func (s Scheduling) HasLimits() bool {
 	return s.MaxParallel > 0 || s.MatrixLimits.Default > 0 || len(s.MatrixLimits.ByTask) > 0
 }
 
-// MatrixLimit returns the limit of t's matrix, or 0 if it has none.
+// MatrixLimit returns how many of t's matrix combinations may run at once, or 0 if there is no such limit.
 func (s Scheduling) MatrixLimit(t *crds.PipelineTask) int {
 	if t.Matrix == nil {
 		return 0

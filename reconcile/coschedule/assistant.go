@@ -46,7 +46,7 @@ type Config struct {
 	Template *Template
 	NonRoot  bool // the assistant runs as non-root even if its pod template specifies root
 
-	// OpenShift omits the assistant's seccomp profile, which the pipelines SCC forbids, unless NonRoot is set.
+	// OpenShift, if true, omits the affinity assistant's seccomp profile, which the pipelines SCC forbids. NonRoot keeps the profile.
 	OpenShift bool
 }
 

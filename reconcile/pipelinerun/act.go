@@ -87,7 +87,7 @@ func (o *observation) recordRejectedCreate(name string, err error) {
 
 func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error),
 ) (replan bool, _ error) {
-	// Record the attempt first, because the watch event can arrive before the response.
+	// Record the child before creating it, because its watch event can arrive before the create response.
 	var existed bool
 	r.runStates.with(key, func(record *runRecord) { existed = record.addChild(o.Run.UID, c) })
 	if err := r.inFlight.Check(key, o.Run.UID); err != nil {

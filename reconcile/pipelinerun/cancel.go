@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// A cancellation is a request to cancel a child, with its outcome once it has returned.
+// A cancellation holds a request to cancel a child run and, after the API call, its outcome.
 type cancellation struct {
 	planner.CancelChild
 
@@ -34,9 +34,9 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 	return cancels
 }
 
-// cancelChildren cancels children concurrently, and returns the first failure in plan order. After a failure it sends no more
-// requests, and waits for those in flight. If pastConflicts is true, a conflict does not stop it. Otherwise each child that has just
-// changed would delay the remaining cancellations by a backoff.
+// cancelChildren cancels children concurrently, and returns the first failure in plan order. After a failure it sends
+// no more requests, and waits for those in flight. If pastConflicts is true, it keeps sending after a Conflict error,
+// so that one changed child does not delay the other cancellations by a backoff.
 func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, pastConflicts bool,
 ) (failed planner.Action, err error) {
 	returned := make(chan *cancellation)
@@ -57,8 +57,8 @@ func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedNam
 	return r.recordCancels(key, cancels)
 }
 
-// recordCancels reports every write to the gate, including those that follow a failure. It then
-// repeats any panic on the worker's goroutine, where the pool recovers it.
+// recordCancels reports every successful cancellation to the read-your-writes gate, and returns the first failure. If
+// a request panicked, recordCancels panics again on the worker's goroutine, where the worker pool can recover.
 func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancellation) (failed planner.Action, err error) {
 	var panicked string
 	for _, c := range cancels {

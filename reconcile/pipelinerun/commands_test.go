@@ -160,7 +160,7 @@ func (h *harness) doMemory(c transcript.Command) error {
 	return nil
 }
 
-// A remote is what the built-in resolvers return for one reference.
+// A remote is the fake response of the built-in resolvers for one Task or Pipeline reference.
 type remote struct {
 	document, commit string
 	pending          bool
@@ -200,7 +200,7 @@ func (h *harness) verify(_ context.Context, d resolution.Document) (verdict reso
 	return verdict, nil
 }
 
-// doRemoteTask loads Tasks as the TaskRun reconciler does. It reads from the server directly, so no fault applies.
+// doRemoteTask loads Tasks as the TaskRun reconciler does. It calls the fake API server directly, so injected faults do not affect it.
 func (h *harness) doRemoteTask(c transcript.Command) error {
 	for _, name := range c.Words() {
 		run := h.taskRun(name)

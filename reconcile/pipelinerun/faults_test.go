@@ -16,7 +16,7 @@ func TestTranscriptsEndTheSameIfAnyRequestFails(t *testing.T) {
 		return newHarness(t).Cluster
 	}
 	reconciletest.PlayWithFaults(t, "testdata/faults/*.txt", start, "lost-request", "lost-response")
-	// Elsewhere these errors can change the outcome: a run does not retry a forbidden cleanup, for example.
+	// Only one transcript gets these errors, because they can change the outcome of others. For example, a forbidden cleanup is not retried.
 	reconciletest.PlayWithFaults(t, "testdata/faults/one-child-per-task.txt", start, "conflict", "overloaded", "forbidden")
 }
 

@@ -40,7 +40,7 @@ type settings struct {
 	DefaultTimeout    metav1.Duration // replaces the field of Config, so that it can be written as "2h"
 	ExternalResolvers []string        // the resolvers that are called through a ResolutionRequest
 	TrustedKey        string          // if set, a remote definition must have this value in its annotation "signature"
-	OnlyWarn          bool            // a definition without the signature is accepted
+	OnlyWarn          bool            // accept a remote definition even if its signature does not match TrustedKey
 	WithoutPins       bool            // remote definitions are not stored, as in earlier releases
 }
 

@@ -75,7 +75,7 @@ func (m pvcAndAssistantManager) createPVC(ctx context.Context, o *observation, c
 		if found && existing.DeletionTimestamp == nil {
 			return false, nil
 		}
-		if getErr != nil && !apierrors.IsForbidden(getErr) { // without RBAC permissions, report the rejected create
+		if getErr != nil && !apierrors.IsForbidden(getErr) { // if RBAC forbids the read, report the create error instead
 			return false, getErr
 		}
 	}

@@ -329,8 +329,8 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 	}
 }
 
-// prefetchResults reads from the cache the results that the planner is about to request, which saves
-// a plan. The planner still requests any that are missing.
+// prefetchResults reads from the cache the task results that the planner is about to request. That saves one planning
+// pass. The planner still requests any results that are missing.
 func (r *Reconciler) prefetchResults(key types.NamespacedName, o *observation) {
 	for _, child := range o.Index.TakeResultsToPrefetch() {
 		if _, known := o.Results[child.Name]; known || child.Kind != crds.KindTaskRun || child.Child == nil {
@@ -412,7 +412,8 @@ func pipelineResults(ctx context.Context, client Client, run *crds.PipelineRun) 
 	return registryworkspaces.WithRecord(results, record, run.IsFailed()), nil
 }
 
-// lostFilesOfChildren finds the losses in a nested run that an older release completed without recording them.
+// lostFilesOfChildren collects the workspace changes that a nested run's children failed to push. It is needed if an
+// older release completed the nested run, and so did not list them in the run's status.
 func lostFilesOfChildren(ctx context.Context, client Client, run *crds.PipelineRun) (lost []crds.LostFiles, _ error) {
 	for _, ref := range run.Status.ChildReferences {
 		child, err := getChild(ctx, client, types.NamespacedName{Namespace: run.Namespace, Name: ref.Name}, ref.Kind)

@@ -91,7 +91,7 @@ func TestHasUnendedReportsARunningChildOfEachKind(t *testing.T) {
 	}
 }
 
-// A cancelled TaskRun keeps its parent's HasUnended true until it has completed, so that the parent is still reconciled.
+// HasUnended must stay true until a cancelled child TaskRun has completed, so that the parent is still reconciled.
 func TestHasUnendedHoldsUntilACancelledChildCompletes(t *testing.T) {
 	h := newHarness(t, twoTasks)
 	h.Do("reconcile")

@@ -14,7 +14,7 @@ import (
 // A runRecord is all that the reconciler remembers about one PipelineRun. It shrinks to
 // completedVersion when the run completes, and is freed when the run has left the cache.
 type runRecord struct {
-	decoded          *decodedRun    // nil while a reconcile uses it
+	decoded          *decodedRun    // the run as the last reconcile decoded it; nil during a reconcile
 	hasControls      bool           // the run has fail fast or a parallelism limit
 	unrecorded       []createdChild // children that status.childReferences may not list yet
 	completedVersion string         // the resourceVersion at which the run and its children needed no more work
@@ -40,7 +40,7 @@ type runStore struct {
 	records map[types.NamespacedName]*runRecord
 }
 
-// with calls use on a run's record while it holds the lock. It keeps no empty record.
+// with calls the function use on a run's record while holding s.mu. It deletes the record if the record is then empty.
 func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,7 +73,7 @@ func (s *runStore) takeDecoded(key types.NamespacedName, uid types.UID, resource
 func (s *runStore) save(key types.NamespacedName, o *observation) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
-	// No reconcile happens when another controller's run completes, so its decoded copy would leak.
+	// Keep a decoded copy only of runs that this controller manages. Other runs are not reconciled on completion, so their copy would leak.
 	if o.Run != nil && o.isManaged() && !o.Run.IsDone() && o.Unreadable == nil {
 		decoded = &decodedRun{o.Run, o.Index, o.childSnapshots, o.Confirmed, o.Gone, o.AllChildrenKnown, nil}
 		if scheduling = controls.Of(o.Run); scheduling.HasLimits() {
@@ -86,7 +86,7 @@ func (s *runStore) save(key types.NamespacedName, o *observation) {
 	})
 }
 
-// completedAt reports whether the run needed no more work at this version. It forgets any other version.
+// completedAt reports whether the run was recorded as needing no more work at this resourceVersion. If not, it clears the recorded version.
 func (s *runStore) completedAt(key types.NamespacedName, resourceVersion string) (completed bool) {
 	s.with(key, func(record *runRecord) {
 		if completed = resourceVersion != "" && record.completedVersion == resourceVersion; !completed {

@@ -23,7 +23,7 @@ type createdChild struct {
 	createConfirmed bool
 }
 
-// addChild records a child, and reports whether an earlier creation of it is already confirmed.
+// addChild records a child that may be missing from the run's status. It reports whether the child is already known to have been created.
 func (r *runRecord) addChild(parent types.UID, child dag.Child) (confirmed bool) {
 	if i := slices.IndexFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }); i >= 0 {
 		return r.unrecorded[i].createConfirmed
@@ -98,8 +98,8 @@ func (d DeletedChildren) Record(kind string, run *wire.Object) {
 	}
 }
 
-// Forget frees the records of a run that has completed or is deleted. A standby replica needs this, because it does not run the
-// reconcile that would free them. If the run is being reconciled, Forget keeps that reconcile from creating a child.
+// Forget frees the child records of a completed or deleted run. A standby replica has no other way to free them, because
+// it does not reconcile. If the run is being reconciled, Forget also keeps that reconcile from creating a child.
 func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
 	d.inFlight.Invalidate(key, run)
 	d.records.with(key, func(record *runRecord) { record.dropChildren(func(c createdChild) bool { return c.parentUID == run }) })

@@ -8,8 +8,8 @@ import (
 	"millrace/wire"
 )
 
-// deleteUnrecordedChild reconciles a run of one task with a fault that keeps the status from listing the child.
-// It then deletes the child, and returns it as a watch event would carry it.
+// deleteUnrecordedChild reconciles a one-task run and injects fault, so that the child is created but not listed in
+// the status. It then deletes the child, and returns the object that the watch event would carry.
 func deleteUnrecordedChild(t *testing.T, fault string) (*harness, *wire.Object) {
 	t.Helper()
 	h := newHarness(t, runOfTasks("", "    - {name: a, taskSpec: {steps: [{image: x}]}}"))

@@ -55,7 +55,8 @@ spec:
 	}
 }
 
-// A workspace binding uses a param that a nested Pipeline's tasks may not define. The parent passes its default value down in an annotation.
+// A workspace binding refers to a param that a nested Pipeline's tasks might not define. The parent run passes its
+// default for that param to the child in an annotation.
 func TestNestedPipelineWorkspaceBindingsUseTheParentsParamDefaults(t *testing.T) {
 	for name, c := range map[string]struct{ nested, task, want string }{
 		"outer default":  {want: "outer"},

@@ -34,7 +34,7 @@ func (m *Manager) disturbsOthers(ctx context.Context, pod *corev1.Pod) (bool, er
 	switch policy := admitted.Spec.PreemptionPolicy; {
 	case policy != nil && *policy == corev1.PreemptNever:
 		return false, nil
-	case priority > 0, m.parts.PriorityClasses == nil: // a pod without a class has priority 0
+	case priority > 0, m.parts.PriorityClasses == nil: // any priority above 0 can preempt the pods that have no PriorityClass
 		return priority > 0, nil
 	}
 	classes, err := m.parts.PriorityClasses(ctx)

@@ -109,7 +109,7 @@ func (o observation) whyDelete(pod *corev1.Pod) Outcome {
 		return Unneeded
 	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
 		return Failed
-	case isUnschedulable, isGated(pod): // a queued pod would compete with the pods of real TaskRuns for free capacity
+	case isUnschedulable, isGated(pod): // a prestarted pod that waits for a node would compete for capacity with the pods of existing TaskRuns
 		return Unschedulable
 	case !followsPredecessors(pod, o.placementsOf(o.upcoming[i].After), o.claims):
 		return GaveWay

@@ -145,7 +145,7 @@ func (t *task) decideAction(tasks []*task) []Child {
 
 func lostFiles(c Child) bool { return c.LostFiles }
 
-// succeededCombinations returns the children to reuse for a task that runs again.
+// succeededCombinations returns t's successful matrix children, marked as Partial. A rerun reuses them and runs only the other combinations.
 func (t *task) succeededCombinations() []Child {
 	kept := slices.Clone(t.succeededChildren)
 	for i := range kept {

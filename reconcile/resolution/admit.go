@@ -35,8 +35,7 @@ func (s *Scope) setDefaults(definition any) {
 	}
 }
 
-// Supplied returns the value of Reference.Supplied for a referrer that passes these params and
-// binds these workspaces.
+// Supplied returns the names of params and workspaces as a set for Reference.Supplied, with keys such as "params.NAME".
 func Supplied(params crds.Params, workspaces []crds.WorkspaceBinding) map[string]bool {
 	supplied := map[string]bool{}
 	for _, param := range params {
@@ -48,8 +47,8 @@ func Supplied(params crds.Params, workspaces []crds.WorkspaceBinding) map[string
 	return supplied
 }
 
-// validateDefinition applies the admission webhook's validation rules. An error that does not keep
-// this run from using the definition is only a warning.
+// validateDefinition checks a resolved Task, Pipeline or StepAction with the admission webhook's rules. If this run
+// can use the definition despite an error, the error is reported as a warning.
 func (s *Scope) validateDefinition(kind string, definition any, supplied map[string]bool) error {
 	if s.Rules == nil {
 		return nil
@@ -69,7 +68,7 @@ func (s *Scope) validateDefinition(kind string, definition any, supplied map[str
 	return nil
 }
 
-// validateAsStored validates a definition, except for its name, as Tekton does.
+// validateAsStored validates a definition as if it were stored in the cluster. Like Tekton, it does not check the name.
 func validateAsStored(definition any, rules validation.Options) (field.ErrorList, []string) {
 	switch d := definition.(type) {
 	case *crds.Task:
@@ -83,7 +82,7 @@ func validateAsStored(definition any, rules validation.Options) (field.ErrorList
 	}
 }
 
-// warnAboutInvalidAnnotations reports the annotations that [Inherited] leaves out.
+// warnAboutInvalidAnnotations warns about the definition's invalid annotations, which the run does not inherit (see [Inherited]).
 func (s *Scope) warnAboutInvalidAnnotations(kind string, definition any) {
 	if errs := validation.Annotations(kind, metadataOf(definition).GetAnnotations()); len(errs) > 0 && kind != crds.KindStepAction {
 		s.warn(kind, definition, []string{"the run ignores " + summarize(errs)})

@@ -23,8 +23,8 @@ type decodedDocument[T any] struct {
 	warnings []string // the parts of the document that have no effect
 }
 
-// decodeDocument parses a resolved document. It drops a stray field, an overridden key and a second document with a warning. It
-// rejects a misspelt field, and a when or runAfter list that a duplicate key overrides.
+// decodeDocument parses a resolved document. It warns about and ignores unknown fields, all but the last of duplicate keys, and
+// extra YAML documents. It returns an error for a misspelt field, or if a duplicate key would discard a when or runAfter list.
 //
 // Errors quote the document only if it is a Tekton object. Otherwise they could leak the response of any server that the controller can reach.
 func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err error) {
@@ -57,8 +57,8 @@ func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err 
 	return decodedDocument[T]{object, read.JSON, warnings}, nil
 }
 
-// toCurrentVersion removes stray fields from a document whose Go type is t, and converts it to the
-// API version that package crds implements.
+// toCurrentVersion removes unknown fields from a document whose Go type is t, and converts the document to the API
+// version that package crds implements.
 func toCurrentVersion(raw []byte, t reflect.Type, kind, version string) (current []byte, warnings []string, err error) {
 	var tree map[string]any
 	if err := kjson.Unmarshal(raw, &tree); err != nil {

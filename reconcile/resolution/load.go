@@ -25,7 +25,7 @@ type Reference[T any] struct {
 	// PinnedBy is the optional UID of a PipelineRun. If that run stored a copy of the document for
 	// Remote (see [NewPin]), Load uses the copy and does not call the resolver.
 	PinnedBy types.UID
-	// Supplied holds the params and workspaces that the referrer passes; see [Supplied].
+	// Supplied holds the names of the params and workspaces that are passed to the referenced definition; see [Supplied].
 	Supplied map[string]bool
 }
 

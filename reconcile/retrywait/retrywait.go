@@ -17,8 +17,8 @@ import (
 	"millrace/internal/base/pure"
 )
 
-// Hold returns the status of a run that waits after the completed attempt failed. conditions are
-// the run's, with the reason ToBeRetried.
+// Hold returns the status of a run that is waiting to retry. failed is the status of the attempt that just failed.
+// conditions become the run's conditions, and have the reason ToBeRetried.
 func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
 	condition.LastTransitionTime = *failed.CompletionTime

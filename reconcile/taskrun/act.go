@@ -22,7 +22,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// performPlannedRead does the read that p requests: images, a log, pod events or pod.
+// performPlannedRead reads what p requests: image configs, a container's log, the pod's Events, or the pod itself.
 func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan,
 ) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {

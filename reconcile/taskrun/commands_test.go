@@ -163,7 +163,7 @@ func (w *world) doNotify(command transcript.Command) error {
 
 // An interruption is a command that runs in the middle of a reconcile.
 type interruption struct {
-	request string // the first words of the request that it precedes
+	request string // the command runs just before the API request whose description starts with these words
 	command transcript.Command
 }
 
@@ -176,7 +176,7 @@ func (w *world) doBefore(command transcript.Command) error {
 	return err
 }
 
-// interrupt runs and removes the interruptions that wait for a request.
+// interrupt runs and removes the commands that are scheduled to run before the request r.
 func (w *world) interrupt(r *reconciletest.Request) {
 	w.interruptions = slices.DeleteFunc(w.interruptions, func(i interruption) bool {
 		due := strings.HasPrefix(r.String()+" ", i.request+" ")

@@ -102,9 +102,9 @@ type Config struct {
 	ReserveLargestStep bool
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pass workspaces through a registry.
 	RegistryCertificates string
-	// WorkspacePlainHTTP lists the hosts that those pods may reach without TLS (workspace-plain-http). Default: auto.
+	// WorkspacePlainHTTP lists the workspace registries that pods may reach without TLS (workspace-plain-http). Default: auto.
 	WorkspacePlainHTTP string
-	// SurfacePodEvents reports a pending pod's warning event in Tekton's words (surface-pod-events).
+	// SurfacePodEvents makes the condition of a pending run quote its pod's warning Event in Tekton's format (surface-pod-events).
 	SurfacePodEvents bool
 	// Resolver reports whether a resolver is external. An external resolver is called through a
 	// ResolutionRequest, and overrides a built-in one of the same name. Default: none.

@@ -30,7 +30,7 @@ type Image struct {
 	Cmd        []string
 	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.
 	StopSignal string
-	// Architectures holds the images of a multi-platform index that differ in the fields above, by GOARCH.
+	// Architectures holds, by GOARCH, the other images of a multi-platform index whose Entrypoint, Cmd or StopSignal differ from this image's.
 	Architectures map[string]Image
 }
 

@@ -23,11 +23,11 @@ import (
 	"millrace/test/util/reconciletest"
 )
 
-// An scc holds the rules in which OpenShift's pipelines-scc and restricted-v2 differ. violations has their common rules.
+// An scc holds the rules that differ between OpenShift's pipelines-scc and restricted-v2. The method violations also checks their common rules.
 type scc struct {
 	name         string
-	anyUser      bool // otherwise the UID must come from the namespace's range
-	seccomp      bool // RuntimeDefault is allowed; otherwise no profile is
+	anyUser      bool // any UID is allowed; if false, the UID must come from the namespace's range
+	seccomp      bool // the RuntimeDefault profile is allowed; if false, no profile is allowed
 	imageVolumes bool
 	capability   corev1.Capability // the only one that a container may add
 }
@@ -37,8 +37,8 @@ var (
 	restrictedSCC = scc{name: "restricted-v2", seccomp: true, imageVolumes: true, capability: "NET_BIND_SERVICE"}
 )
 
-// violations returns why the SCC rejects a pod. No test sets an ID or an SELinux level from the namespace's range, so any
-// value is a violation. Admission adds the capabilities that must be dropped, so they are not checked.
+// violations returns why the SCC rejects a pod. Any fsGroup or SELinux option counts as a violation, because no test
+// uses a value from the namespace's range. Dropped capabilities are not checked, because admission fills them in.
 func (s scc) violations(pod corev1.PodSpec) (found []string) {
 	forbid := func(violated bool, what string) {
 		if violated {
@@ -122,7 +122,7 @@ func TestPodsStayWithinThePipelinesSCC(t *testing.T) {
 		buildah = "taskSpec: {steps: [{image: x, script: x, securityContext: {runAsUser: 0, capabilities: {add: [SETFCAP]}}}]}"
 		subdir  = "workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}], " +
 			"taskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: /workspace/w/a, securityContext: {runAsUser: 7}}]}"
-		// The step that millrace run uses to copy files if it knows none of the run's steps.
+		// helper is the step that the command "millrace run" adds to copy files, if it cannot see any of the run's own steps.
 		helper = "taskSpec: {steps: [{image: '" + crds.ImageEntrypoint + "', command: [" + crds.PathLocalHelper + "], securityContext: " +
 			"{runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}}]}"
 		rejected = string(crds.TaskRunReasonPodAdmissionFailed)
@@ -220,7 +220,7 @@ func TestPullOnOpenShiftIsRootAndTrustsTheOperatorsCABundles(t *testing.T) {
 	}
 }
 
-// An SCC assigns an fsGroup, so the kubelet would change the files of a PVC that an earlier task still uses.
+// On OpenShift every pod gets an fsGroup. Prestarting a pod would therefore change the file ownership on a PVC that an earlier task still uses.
 func TestPrestartOnOpenShiftStaysWithinThePipelinesSCCAndOffSharedPVCs(t *testing.T) {
 	const onPVC = "workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}]"
 	for run, want := range map[string]bool{
@@ -240,7 +240,7 @@ func TestPrestartOnOpenShiftStaysWithinThePipelinesSCCAndOffSharedPVCs(t *testin
 	}
 }
 
-// A rejected assistant would hang its run, because the StatefulSet controller creates the pod.
+// If an SCC rejected the affinity assistant's pod, the run would hang: only the StatefulSet controller would see the error.
 func TestAffinityAssistantIsAdmittedOnOpenShift(t *testing.T) {
 	for _, test := range []struct {
 		user    *int64

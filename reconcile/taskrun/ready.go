@@ -13,9 +13,9 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// submitPod creates the pod. A pod without sidecars is first submitted with the ready annotation already set, which saves a write.
-// If admission injects a sidecar, crds.PolicySidecars rejects the pod, and submitPod submits it again without that annotation. A
-// webhook cannot set the annotation instead: any change of a pod makes the API server call other webhooks a second time.
+// submitPod creates the pod. If the pod has no sidecars, submitPod sets the ready annotation up front, which saves a later write. If a
+// webhook injects a sidecar, the admission policy crds.PolicySidecars rejects the pod, and submitPod retries without the annotation.
+// Setting the annotation in a mutating webhook is not an option, because the API server would then call the other webhooks a second time.
 func submitPod(ctx context.Context, parts *Parts, pod *corev1.Pod) (*corev1.Pod, error) {
 	first := pod
 	if installed := parts.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {

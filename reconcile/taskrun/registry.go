@@ -157,11 +157,11 @@ func readImageConfig(image v1.Image) (Image, error) {
 	return Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}, nil
 }
 
-// differingArchitectures returns the images of an index that differ from base. It reads only the
-// architectures that the entrypoint is released for, and skips an image that a partial mirror lacks.
+// differingArchitectures returns the images of a multi-platform index whose command or stop signal differs from base's. It checks
+// only amd64 and arm64, which the entrypoint supports. It skips an image that the registry lacks, as a partial mirror may.
 func differingArchitectures(descriptor *remote.Descriptor, base Image) (images map[string]Image, err error) {
 	for _, architecture := range []string{"amd64", "arm64"} {
-		if architecture == runtime.GOARCH { // base is this image
+		if architecture == runtime.GOARCH { // base is already the image for this architecture
 			continue
 		}
 		found := base

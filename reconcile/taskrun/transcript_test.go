@@ -37,8 +37,8 @@ func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
 	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded")
 }
 
-// A conflictReporter returns every conflict of a pod's deletion. APIClient ignores one that means that the pod's UID has changed,
-// but after an injected conflict the pod is still there.
+// A conflictReporter is a client that returns every Conflict error from deleting a pod. APIClient takes that error to
+// mean that the pod was replaced, and ignores it. That is wrong for an injected Conflict, which leaves the pod in place.
 type conflictReporter struct {
 	*APIClient
 

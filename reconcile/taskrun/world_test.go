@@ -49,12 +49,12 @@ type world struct {
 type settings struct {
 	Config
 
-	// These two hide the fields of Config, so that a transcript can write "5m".
+	// These two fields shadow those of Config, so that a test script can write a duration as "5m".
 	DefaultTimeout          metav1.Duration
 	ImagePullBackOffTimeout metav1.Duration
 
 	Resolvers     []string             // the external resolvers
-	GitFiles      map[string]string    // what the built-in git resolver serves, by its first param; a fetch of any other file stays pending
+	GitFiles      map[string]string    // the fake git resolver's files, keyed by the reference's first param; other fetches stay pending
 	Unsigned      bool                 // every remote definition fails verification
 	Images        map[string]fakeImage // the image registry
 	NodeState     string               // of every node, such as "is unreachable"
@@ -128,7 +128,7 @@ func (w *world) showDiscards(_ types.NamespacedName, p Plan) {
 
 func (w *world) newCaches() Caches {
 	runs, pods, accounts := w.NewCache(crds.KindTaskRun), w.NewCache("Pod"), w.NewCache("ServiceAccount")
-	// watchedPod hides a pod without the label that the real pod watch selects.
+	// watchedPod reads the pod cache. Like the real pod watch, it hides pods that lack the label PodSelector.
 	watchedPod := func(key types.NamespacedName) (corev1.Pod, bool, error) {
 		pod, _, err := indexer.Read[corev1.Pod](pods).Get(key)
 		return pod, pod.Labels[PodSelector] != "", err
@@ -188,7 +188,7 @@ func (w *world) gitResolver() resolution.Hooks {
 	return hooks
 }
 
-// respond adds logs, pod admission and the "before" command to the API server.
+// respond answers a request as the fake API server. It runs any "before" commands first, and handles pod creation and logs itself.
 func (w *world) respond(r *reconciletest.Request) ([]byte, error) {
 	w.interrupt(r)
 	switch {
@@ -201,7 +201,7 @@ func (w *world) respond(r *reconciletest.Request) ([]byte, error) {
 	}
 }
 
-// createPod admits and stores a pod. Its UID counts the pods so far.
+// createPod simulates admission and stores a pod. It numbers the pods' UIDs in creation order.
 func (w *world) createPod(r *reconciletest.Request) ([]byte, error) {
 	var pod corev1.Pod
 	fixture.Check(json.Unmarshal(r.Body, &pod))

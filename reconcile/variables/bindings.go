@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// readBindingDefaults returns nil if the annotation is missing or malformed. The references that it would resolve then stay as written.
+// readBindingDefaults decodes the annotation crds.AnnotationBindingDefaults. It returns nil if the annotation is missing or malformed.
 func readBindingDefaults(annotations map[string]string) (defaults map[string]string) {
 	if raw := annotations[crds.AnnotationBindingDefaults]; raw == "" || json.Unmarshal([]byte(raw), &defaults) != nil {
 		return nil
@@ -15,7 +15,8 @@ func readBindingDefaults(annotations map[string]string) (defaults map[string]str
 	return defaults
 }
 
-// SetBindingDefaults annotates a child with its parent's binding defaults, overridden by own.
+// SetBindingDefaults stores param defaults for workspace bindings in the annotations child. It merges the defaults in
+// the annotations parent with own, which takes precedence.
 func SetBindingDefaults(child, parent, own map[string]string) {
 	defaults := map[string]string{}
 	maps.Copy(defaults, readBindingDefaults(parent))
@@ -28,7 +29,8 @@ func SetBindingDefaults(child, parent, own map[string]string) {
 	}
 }
 
-// ApplyBindingDefaults replaces the references in a child's bindings for which v has no string.
+// ApplyBindingDefaults substitutes the enclosing Pipelines' param defaults, read from annotations, in a child run's
+// workspace bindings. It skips the params that have a string value in v.
 func ApplyBindingDefaults(annotations map[string]string, v Set, bindings []crds.WorkspaceBinding) ([]crds.WorkspaceBinding, error) {
 	defaults := readBindingDefaults(annotations)
 	maps.DeleteFunc(defaults, func(name, _ string) bool {

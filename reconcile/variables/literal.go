@@ -53,7 +53,7 @@ func (v Set) stripNoExpandMarkersUnlessKept(s string) string {
 // kubeletReferenceStart matches the dollar signs, the "(" and the name of a possible $(NAME).
 var kubeletReferenceStart = regexp.MustCompile(`(?:\$(?:` + noExpandMarker + `)*)+\([^$()]*`)
 
-// escapeLiteralsForKubelet escapes each $(NAME) that [Literal] text is a part of.
+// escapeLiteralsForKubelet escapes each $(NAME) that overlaps text protected by [Literal], so that the kubelet does not expand it.
 func escapeLiteralsForKubelet(s string) string {
 	return kubeletReferenceStart.ReplaceAllStringFunc(s, func(match string) string {
 		if strings.Count(match, "$")%2 == 1 && hasNoExpandMarker(match[strings.LastIndexByte(match, '$'):]) {

@@ -31,7 +31,7 @@ type noExpandPositions map[string][]int
 // Seal prepares a child run's spec for storage. It removes the no-expand markers (see [Literal]),
 // and records their positions in an annotation on meta so that [Unseal] can restore them.
 func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
-	// A TaskRun usually has results only in its params, and then its embedded Task need not be rewritten.
+	// Fast path: a TaskRun usually has markers only in its params, so the rest of the spec need not be rewritten.
 	if run, ok := any(&spec).(*crds.TaskRunSpec); ok {
 		params := run.Params
 		if run.Params = nil; !jsontree.MayContain(run, noExpandMarker) {

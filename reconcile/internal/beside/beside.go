@@ -23,8 +23,8 @@ type Run interface {
 
 func isShared(run metav1.Object) bool { return run.GetLabels()[crds.LabelEngine] != "" }
 
-// SigningAnnotations returns what crds.PreventSigning would add to a run, or nil. Tekton's webhook removes that
-// annotation from every new run.
+// SigningAnnotations returns the annotation that stops Tekton Chains from signing the run, or nil if the run does not need it
+// (see crds.PreventSigning). The controller must add that annotation, because Tekton's webhook removes it from every new run.
 func SigningAnnotations(run metav1.Object) map[string]string {
 	if !isShared(run) || run.GetAnnotations()[crds.AnnotationChainsSigned] != "" {
 		return nil
@@ -41,8 +41,8 @@ func SigningAnnotations(run metav1.Object) map[string]string {
 // pending must then complete without one.
 func RejectsStartTime(run Run) bool { return isShared(run) && run.IsPending() && !run.HasStarted() }
 
-// WithContainerTimes returns a status whose container states have the Unix epoch in place of each missing time, as containerd
-// reports for a container that did not start. Tekton's webhook turns a missing time into null, which Tekton's CRD rejects.
+// WithContainerTimes returns status with each missing container time set to the Unix epoch. Otherwise Tekton's webhook would
+// turn the time into null, which Tekton's CRD rejects. containerd also reports the epoch for a container that did not start.
 func WithContainerTimes(run metav1.Object, status crds.TaskRunStatus) crds.TaskRunStatus {
 	if !isShared(run) {
 		return status

@@ -16,8 +16,8 @@ type Files struct {
 	Lost    []crds.LostFiles      // the changes of earlier tasks that are missing from Digests
 }
 
-// Store decides which workspaces of a starting run use a registry, and writes that to the run's status. A rerun that reuses
-// tasks keeps the decision of its source run, because the files of those tasks are in that registry.
+// Store decides which workspaces of a starting run pass through a registry, and writes that decision to the run's status.
+// A rerun that reuses tasks keeps the decision of its source run, because those tasks' files are already in that run's registry.
 func Store(run *crds.PipelineRun, isRerun bool) error {
 	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
 	if registry.Repository != "" && !isRerun {
@@ -26,8 +26,8 @@ func Store(run *crds.PipelineRun, isRerun bool) error {
 	return err
 }
 
-// Assign adds the annotation that tells a child which of its bindings use the registry, and which files they start from.
-// A child without such bindings also gets it, so that the parent can distinguish that child from one that lost its outputs.
+// Assign adds an annotation for a child run. It lists the child's bindings that use the registry, and the files that they start from.
+// The annotation is added even if that list is empty, so that the parent does not mistake the child's lack of outputs for lost files.
 func Assign(annotations map[string]string, parent crds.RegistryWorkspaces, files Files, bindings []crds.WorkspacePipelineTaskBinding, isFinally bool) {
 	if parent.Repository == "" {
 		return
@@ -68,8 +68,8 @@ func pipelineWorkspace(b crds.WorkspacePipelineTaskBinding) string {
 	return cmp.Or(b.Workspace, b.Name)
 }
 
-// Bind returns a TaskRun's registry workspaces, and its bindings with an emptyDir for each of them. It omits the workspaces
-// that the run does not bind, which the annotation still lists if the run is an edited copy of a child run.
+// Bind returns a TaskRun's registry workspaces, and a copy of bindings in which those workspaces are emptyDirs. It omits a
+// workspace that is listed in the run's annotation but not bound. That can happen if a user copies a child run and edits it.
 func Bind(run *crds.TaskRun, bindings []crds.WorkspaceBinding) (crds.RegistryWorkspaces, []crds.WorkspaceBinding, error) {
 	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
 	if len(registry.Workspaces) == 0 {

@@ -17,10 +17,10 @@ func Author(run *crds.TaskRun) string {
 	return run.Name
 }
 
-// maxCauseBytes keeps the annotations of later tasks small.
+// maxCauseBytes limits the length of LostFiles.Cause, which is copied into an annotation of each later task that uses the workspace.
 const maxCauseBytes = 400
 
-// Lose describes the changes that a task did not push. writable holds the paths that the task could change.
+// Lose returns a LostFiles entry for each workspace that a task could change but did not push. writable holds the paths that it could change.
 func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) (lost []crds.LostFiles) {
 	if cause, _, _ = strings.Cut(cause, "\n"); len(cause) > maxCauseBytes {
 		cause = strings.ToValidUTF8(cause[:maxCauseBytes], "") + " (and more)"
@@ -33,11 +33,11 @@ func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) 
 	return lost
 }
 
-// maxLosses is how many losses Compact keeps with their exact paths. Each further loss counts as affecting its whole workspace.
+// maxLosses is how many LostFiles entries Compact keeps with their exact paths. Each further entry is widened to its whole workspace.
 const maxLosses = 64
 
-// Compact drops each loss whose paths are all inside those of an earlier loss. The losses of a large matrix then fit
-// into an annotation.
+// Compact drops each entry whose paths are already covered by an earlier entry. This keeps the list small enough for
+// an annotation, even for a large matrix.
 func Compact(all []crds.LostFiles) (kept []crds.LostFiles) {
 	for _, lost := range all {
 		if slices.ContainsFunc(kept, func(earlier crds.LostFiles) bool { return covers(earlier, lost) }) {
@@ -59,8 +59,8 @@ func covers(outer, inner crds.LostFiles) bool {
 
 func contains(dir, name string) bool { return dir == "/" || strings.HasPrefix(name+"/", dir+"/") }
 
-// Missing describes the first loss that overlaps a path that a task mounts, with its cause and remedy. It returns "" if
-// there is none.
+// Missing returns an error message if a task's mounted paths overlap the lost changes of an earlier task, and
+// otherwise "". The message describes the first such entry of all, with its cause and remedy.
 func Missing(all []crds.LostFiles, mounted Paths) string {
 	for _, lost := range all {
 		for _, name := range mounted[lost.Workspace] {

@@ -18,8 +18,8 @@ type Record struct {
 	Inherited []crds.LostFiles `json:"inherited,omitempty"`
 }
 
-// RecordOf returns the problems of a completed TaskRun or nested PipelineRun. ok is false if the run uses no registry, or
-// is a PipelineRun that has children and did not record its problems.
+// RecordOf returns the workspace problems of a completed TaskRun or nested PipelineRun. ok is false if the run uses
+// no registry. It is also false for a PipelineRun that has children but stored no workspace problems in its status.
 func RecordOf(run metav1.Object) (r Record, ok bool) {
 	registry, _ := crds.RegistryWorkspacesOf(run.GetAnnotations(), nil)
 	if _, assigned := run.GetAnnotations()[crds.AnnotationWorkspaceInputs]; !assigned || len(registry.Workspaces) == 0 {
@@ -42,8 +42,8 @@ func RecordOf(run metav1.Object) (r Record, ok bool) {
 	return r, ok
 }
 
-// DescribeFailure returns why the child keeps its pipeline from succeeding, or "". interrupted is true if the child was cancelled
-// but its parent was not. An unfinished pull or push then does not count as a failure.
+// DescribeFailure returns the child run's workspace problem that must fail its pipeline, or "". interrupted is true
+// if the child was cancelled but its parent was not. An unfinished pull or push then does not count as a failure.
 func (r Record) DescribeFailure(task string, interrupted bool) string {
 	switch {
 	case r.Failure != "" && !interrupted:
@@ -55,8 +55,8 @@ func (r Record) DescribeFailure(task string, interrupted bool) string {
 	}
 }
 
-// inferProblems reconstructs the problems of a TaskRun that failed under an older release. That release recorded only the
-// outputs of a successful push.
+// inferProblems reconstructs the workspace problems of a failed TaskRun from its attempts. It is needed for runs of
+// an older release, which recorded only the outputs of a successful push.
 func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.WorkspaceProblems) {
 	final := run.Succeeded()
 	ignoredPull := final.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(final.Message, `workspace "`)

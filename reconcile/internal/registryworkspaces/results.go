@@ -14,7 +14,7 @@ const (
 	recordResult  = "(workspace problems)"
 )
 
-// WithOutputs adds the digests in a child's status annotations to its results.
+// WithOutputs returns a child run's results plus one internal result, which holds the workspace digests from statusAnnotations.
 func WithOutputs(results []crds.TaskRunResult, annotations, statusAnnotations map[string]string) []crds.TaskRunResult {
 	if annotations[crds.AnnotationWorkspaceInputs] == "" {
 		return results
@@ -38,8 +38,8 @@ func OutputsIn(results []crds.TaskRunResult) (_ crds.WorkspaceDigests, found boo
 	return crds.ParseWorkspaceDigests(text), true
 }
 
-// WithRecord adds a child's record to its results. It adds an empty record only for a failed child, to show that the child
-// lost nothing.
+// WithRecord returns a child run's results plus one internal result, which holds record as JSON. An empty record is
+// added only for a failed child, to show that the child lost no files.
 func WithRecord(results []crds.TaskRunResult, record Record, failed bool) []crds.TaskRunResult {
 	raw, err := json.Marshal(record)
 	if err != nil {

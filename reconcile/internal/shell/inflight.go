@@ -15,10 +15,10 @@ import (
 // AnyRun matches every run with a given name in [InFlight.Invalidate].
 const AnyRun types.UID = ""
 
-// InFlight tracks the reconciles in progress. When a run completes or is deleted, a watch handler
-// frees the record of the work that the run has started. A reconcile that read the run earlier would
-// then start that work again, so it must call Check after it reads the record and before it starts
-// any work.
+// InFlight keeps a reconcile from repeating the work of a run that has just completed or been deleted. On those
+// events, a watch handler frees the in-memory record of the work that the run has started. A reconcile in progress
+// would then find no record, and start the work again. So a reconcile must call Check after it reads the record and
+// before it starts any work.
 //
 // The zero value is ready to use. InFlight is safe for concurrent use.
 type InFlight struct {
@@ -43,8 +43,8 @@ func (f *InFlight) End(key types.NamespacedName) {
 	delete(f.invalidated, key)
 }
 
-// Invalidate makes Check fail for the rest of the run's current reconcile, if there is one. Call it
-// before freeing the run's record.
+// Invalidate makes Check fail for the rest of the run's current reconcile, if there is one. Call it before freeing
+// the reconciler's in-memory state for the run.
 func (f *InFlight) Invalidate(key types.NamespacedName, run types.UID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

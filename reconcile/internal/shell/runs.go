@@ -111,7 +111,7 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 		s.Event(after, eventType, reason, message)
 	}
 	if !before.HasStarted() && after.HasStarted() {
-		if warnings := beside.AnnotationWarnings(s.Kind, after); len(warnings) > 0 { // the run has its definition's annotations by now
+		if warnings := beside.AnnotationWarnings(s.Kind, after); len(warnings) > 0 { // a started run has inherited its Task's or Pipeline's annotations
 			s.Event(after, corev1.EventTypeWarning, "InvalidAnnotation", strings.Join(warnings, "; "))
 		}
 		if s.Started != nil {

@@ -34,7 +34,7 @@ type Store interface {
 }
 
 func (t *Tracker) markDeleted(key types.NamespacedName, uid types.UID) {
-	if uid != "" { // otherwise the run is not cached, so there is nothing to skip
+	if uid != "" { // an empty UID means that the run is not cached, so no stale copy needs to be skipped
 		t.Store.SetDeletion(key, &Deletion{uid, time.Now().Add(call.AbsentFor)})
 	}
 }

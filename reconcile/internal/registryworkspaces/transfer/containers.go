@@ -20,23 +20,23 @@ const (
 	PushContainer = "workspace-push" // the container that pushes the changes after the last step
 )
 
-// Dir is the directory below which both containers mount their volumes.
+// Dir is the directory below which the pull and push containers mount their volumes.
 const Dir = "/tekton/transfer"
 
-// LockFlag makes a step's entrypoint hold a lock while it runs, so that the push notices when the step is killed.
+// LockFlag makes a step's entrypoint hold a lock while it runs, so that the push container can detect that the step was killed.
 const LockFlag = "-lock"
 
-// A Pod describes the pod that the containers are added to.
+// A Pod describes a TaskRun's pod, which gets the pull and push containers.
 type Pod struct {
 	Run      *crds.TaskRun
 	Registry crds.RegistryWorkspaces
 	Access   Access
 
-	// Base has the image, environment and security context of both containers.
+	// Base has the image, environment and security context of the pull and push containers.
 	Base            corev1.Container
 	SecurityContext *corev1.PodSecurityContext // may be nil
 
-	StateVolume     string                              // an emptyDir, in which the pull leaves its state for the push
+	StateVolume     string                              // an emptyDir, in which the pull container leaves state for the push container
 	WorkspaceVolume func(crds.RegistryWorkspace) string // returns the name of a workspace's volume
 	StepMounts      []corev1.VolumeMount                // the directories in which the steps signal that they have ended
 }
@@ -44,7 +44,7 @@ type Pod struct {
 // Access holds the settings for connecting to the registry.
 type Access struct {
 	Namespace string // replaces the variable in the repository's name
-	PlainHTTP string // a policy of package plainhttp
+	PlainHTTP string // which registries may be reached without TLS; see package plainhttp
 	// CACertificates holds private CAs, as PEM. The pod gets them as an argument, because it cannot mount a ConfigMap from the
 	// controller's namespace.
 	CACertificates   string
@@ -106,8 +106,8 @@ func sharedContainer(p Pod, registry crds.RegistryWorkspaces) corev1.Container {
 // literal escapes an argument, so that the kubelet does not expand $(NAME) in it.
 func literal(arg string) string { return strings.ReplaceAll(arg, "$", "$$") }
 
-// IsProxyVariable reports whether the containers need an environment variable of the pod template. All others are meant
-// for the steps.
+// IsProxyVariable reports whether an environment variable configures an HTTP proxy. The pull and push containers get
+// only these variables from the pod template.
 func IsProxyVariable(name string) bool {
 	return slices.Contains([]string{"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"}, strings.ToUpper(name))
 }
@@ -116,7 +116,7 @@ func fsGroupFlags(pod *corev1.PodSecurityContext) (flags []string) {
 	if pod == nil {
 		return nil
 	}
-	if pod.FSGroup != nil { // if admission assigns a group later, the program detects it
+	if pod.FSGroup != nil { // if admission sets fsGroup later, the pull container detects the group itself
 		flags = []string{"-fs_group", strconv.FormatInt(*pod.FSGroup, 10)}
 	}
 	if policy := pod.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {

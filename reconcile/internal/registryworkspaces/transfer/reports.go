@@ -27,7 +27,7 @@ func parsePullReport(message string) (report pullReport) {
 	}
 	key, text, _ := strings.Cut(message, `":"`)
 	text += fmt.Sprintf(" (see the log of %q)", PullContainer)
-	if key == `{"warning` { // a conflict would come first
+	if key == `{"warning` { // conflict is encoded first, so a message that starts with warning has none
 		report.Warning = text
 	} else {
 		report.Conflict = text
@@ -35,8 +35,8 @@ func parsePullReport(message string) (report pullReport) {
 	return report
 }
 
-// WithPullReport records how the pulled files may differ from those on a PVC. missing describes the lost changes that the
-// steps run without. A retry keeps what an earlier attempt recorded, because it starts from that attempt's files.
+// WithPullReport adds the pull container's warnings and merge conflicts to the status annotations. missing describes the changes of earlier
+// tasks that never reached the registry. A retry keeps the problems of the previous attempt, because it starts from that attempt's files.
 func WithPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) crds.TaskRunStatus {
 	terminated := PullStatus(pod).State.Terminated
 	if terminated == nil || terminated.ExitCode != 0 {
@@ -63,7 +63,7 @@ type PushReport struct {
 	Seconds float64           `json:"seconds"` // the duration of the pull and the push together
 }
 
-// WithPushReport records the digests that later tasks start from. A workspace that did not change keeps its inputs.
+// WithPushReport stores each workspace's digests in the status, for later tasks to pull. An unchanged workspace keeps its input digests.
 func WithPushReport(run *crds.TaskRun, status crds.TaskRunStatus, report PushReport) (crds.TaskRunStatus, error) {
 	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
 	if err != nil {

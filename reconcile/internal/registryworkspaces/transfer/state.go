@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 )
 
-// UsedBy reports whether a pod has the containers.
+// UsedBy reports whether a pod has the containers that pull and push registry workspaces.
 func UsedBy(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == PushContainer })
 }
@@ -36,10 +36,10 @@ func statusOf(statuses []corev1.ContainerStatus, name string) corev1.ContainerSt
 // PushStarted reports whether the push's container is running.
 func PushStarted(pod *corev1.Pod) bool { return PushStatus(pod).State.Running != nil }
 
-// PushDone reports whether the push has ended, or the pod has none.
+// PushDone reports whether the push container has terminated, or the pod has no push container.
 func PushDone(pod *corev1.Pod) bool { return PushStatus(pod).State.Terminated != nil || !UsedBy(pod) }
 
-// SavesWhenStopped reports whether the push waits for interrupted steps to exit. In the pod of an older release, it does not.
+// SavesWhenStopped reports whether the push container waits for interrupted steps to exit. It does not in pods that an older release created.
 func SavesWhenStopped(pod *corev1.Pod) bool {
 	if !UsedBy(pod) {
 		return false

@@ -11,18 +11,18 @@ import (
 	"millrace/reconcile/controls"
 )
 
-// SaveWait is how long a stopped pod has to report its push: the grace period, after which the kubelet kills it, plus 15 s.
+// SaveWait is how long the controller waits for a stopped pod to push its workspace files: the termination grace period plus 15 s.
 const SaveWait = (corev1.DefaultTerminationGracePeriodSeconds + 15) * time.Second
 
-// A StoppedAttempt is the outcome of a failed attempt whose pod is still pushing its files. The run stores it in the status
-// annotation crds.StatusWorkspaceSaving, because stopping the pod erases these facts from the pod's status.
+// A StoppedAttempt is the outcome of a failed attempt whose pod is still pushing its files. It is saved in the status
+// annotation crds.StatusWorkspaceSaving, because the pod's status no longer shows the original failure once the pod is stopped.
 type StoppedAttempt struct {
 	Pod         string             `json:"pod"`
 	Reason      crds.TaskRunReason `json:"reason"`
 	Message     string             `json:"message"`
 	Cause       controls.Cause     `json:"cause"`
 	CommandsRan bool               `json:"commandsRan,omitempty"`
-	Transfer    string             `json:"transfer,omitempty"` // the container that was moving files
+	Transfer    string             `json:"transfer,omitempty"` // the pull or push container that was unfinished when the attempt failed
 	Until       metav1.Time        `json:"until"`
 
 	// Results and Artifacts move to the status only when the attempt ends, because clients take them as a sign of completion.
@@ -30,7 +30,7 @@ type StoppedAttempt struct {
 	Artifacts *crds.Artifacts      `json:"artifacts,omitempty"`
 }
 
-// ParseStoppedAttempt returns nil if the annotation's text is invalid, or describes another pod.
+// ParseStoppedAttempt decodes the annotation crds.StatusWorkspaceSaving. It returns nil if text is invalid or describes another pod.
 func ParseStoppedAttempt(text, pod string) *StoppedAttempt {
 	var stopped StoppedAttempt
 	if json.Unmarshal([]byte(text), &stopped) != nil || stopped.Pod != pod {

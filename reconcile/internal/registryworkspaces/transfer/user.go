@@ -10,18 +10,18 @@ import (
 	"millrace/crds"
 )
 
-// Users holds the settings that decide which user the containers run as.
+// Users holds the settings that decide which user the pull and push containers run as.
 type Users struct {
 	Pod   *corev1.PodSecurityContext // may be nil
 	Steps []*corev1.SecurityContext  // nil for a step that has none
 
 	ForbidRoot bool  // the cluster has turned on set-security-context
-	Fallback   int64 // the UID to use if the steps run as root but the containers may not
+	Fallback   int64 // the UID to use if the steps run as root but the pull and push containers may not
 }
 
-// SecurityContext sets the user and capabilities in a restricted context, and returns that context. The user is normally root, which
-// can read and restore every user's files. If the pod or a step asks to be non-root, the namespace may forbid root, so the steps'
-// user is chosen instead.
+// SecurityContext sets the user and capabilities of the pull and push containers in context, and returns context. The
+// user is normally root, which can read and restore every user's files. If the pod or a step sets runAsNonRoot, the
+// namespace may forbid root, so the steps' user is chosen instead.
 func (u Users) SecurityContext(context *corev1.SecurityContext) *corev1.SecurityContext {
 	pod := cmp.Or(u.Pod, &corev1.PodSecurityContext{})
 	isTrue := func(value *bool) bool { return value != nil && *value }
@@ -38,7 +38,7 @@ func (u Users) SecurityContext(context *corev1.SecurityContext) *corev1.Security
 	case !nonRoot:
 		context.RunAsUser, context.RunAsNonRoot = new(int64), new(false)
 		context.Capabilities.Add = []corev1.Capability{"CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"}
-	case hasRootStep && !u.ForbidRoot: // a policy that admits that step also admits root with the default capabilities
+	case hasRootStep && !u.ForbidRoot: // a step already runs as root, so admission allows root with the default capabilities
 		context.RunAsUser, context.RunAsNonRoot, context.Capabilities = new(int64), new(false), nil
 	case user != nil && *user == 0:
 		context.RunAsUser = new(u.Fallback)
@@ -46,10 +46,10 @@ func (u Users) SecurityContext(context *corev1.SecurityContext) *corev1.Security
 	return context
 }
 
-// RootHint returns advice to append to the error if OpenShift rejects a run's pod because the containers run as root, which
-// the run's author did not ask for. For other errors it returns "".
+// RootHint returns advice to append to the error if OpenShift rejects a pod because its pull and push containers run
+// as root. For other errors it returns "".
 func RootHint(run *crds.TaskRun, rejection error) string {
-	registry, _ := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces) // valid, because the pod was built from it
+	registry, _ := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces) // the pod was built from these annotations, so they are valid
 	if len(registry.Workspaces) == 0 || !strings.Contains(rejection.Error(), "runAsUser: Invalid value: 0") {
 		return ""
 	}

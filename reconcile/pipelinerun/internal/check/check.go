@@ -98,7 +98,7 @@ func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
 		return nil
 	}
 	rules := c.options.Rules
-	if c.run.Spec.PipelineSpec == nil { // the Pipeline may have been stored under a release that did not validate an annotation
+	if c.run.Spec.PipelineSpec == nil { // an older release may have stored the referenced Pipeline without validating its annotations
 		rules.IgnoreInvalidAnnotations = true
 	}
 	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), rules); len(errs) > 0 {

@@ -171,7 +171,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 	if err := registryworkspaces.CheckCustomTask(b.registry, t.Workspaces); err != nil {
 		return nil, err
 	}
-	// Custom task controllers do not apply the defaults of an outer Pipeline.
+	// Substitute the enclosing Pipelines' param defaults now, because a custom task's controller would not.
 	if cr.Spec.Workspaces, err = variables.ApplyBindingDefaults(b.scope.Run.Annotations, variables.New(), cr.Spec.Workspaces); err != nil {
 		return nil, err
 	}

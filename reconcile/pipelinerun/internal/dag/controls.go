@@ -9,7 +9,7 @@ import (
 	"millrace/reconcile/controls"
 )
 
-// loadControls reads the controls, and the decision to fail fast, from the run's status.
+// loadControls reads from the run's status its fail-fast setting, its parallelism limits, and the task that triggered fail fast.
 func loadControls(d *DAG) {
 	d.Controls, d.FailedFirst = controls.Of(d.Scope.Run), d.Scope.Run.Status.Annotations[crds.StatusFailedFirst]
 	if d.FailedFirst == "" {
@@ -54,7 +54,7 @@ func FirstFailure(d *DAG) (first *Task) {
 	return first
 }
 
-// hasFailure reports whether a failure stops the run. Fail fast does not wait for the other combinations of a failed matrix.
+// hasFailure reports whether a failure stops the run. With fail fast, one failed matrix combination is enough, even while others run.
 func hasFailure(d *DAG) bool {
 	return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
 }
@@ -71,8 +71,8 @@ func (t *Task) firstFailedRun() int {
 	return slices.IndexFunc(t.Runs, t.triggersFailFast)
 }
 
-// stoppedEarly reports whether the task from was cut short: some of its combinations did not start, or fail fast cancelled it.
-// Results that are missing for that reason do not make t, which needs them, invalid.
+// stoppedEarly reports whether the task `from` was cancelled by fail fast, or left some matrix combinations
+// unstarted. If so, its missing results do not count as a validation error of t, which uses them.
 func stoppedEarly(d *DAG, from, t *Task) bool {
 	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
 	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
@@ -109,7 +109,8 @@ func freeSlots(d *DAG, t *Task) (free int, byMatrixLimit bool) {
 	return d.Controls.FreeSlots(t.PipelineTask, d.usedSlots, t.unfinishedChildren())
 }
 
-// unstoredLimitedSize returns the size of a matrix that is about to start under a limit, or 0.
+// unstoredLimitedSize returns the number of t's matrix combinations if t is about to start under a parallelism limit
+// and that number is not in the status yet. Otherwise it returns 0.
 func unstoredLimitedSize(d *DAG, t *Task) int {
 	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.Controls.MatrixLimit(t.PipelineTask) > 0)
 	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
@@ -157,8 +158,8 @@ func mayStartNext(d *DAG, t *Task) bool {
 	return t.State == Ready || t.State == Waiting && !t.Final && !d.anyDependency(t, unstarted)
 }
 
-// DescribeHolds says how many children wait for each parallelism limit. The numbers change only
-// when a task becomes ready, starts or is skipped, so they need no status write of their own.
+// DescribeHolds returns text for the run's condition: how many children wait for each parallelism limit. The numbers
+// change only when a task becomes ready, starts or is skipped, so the text causes no extra status writes.
 func DescribeHolds(d *DAG) string {
 	const maxMatrices = 5 // keeps the message short
 	var parts []string

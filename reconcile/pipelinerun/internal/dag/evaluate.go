@@ -84,9 +84,9 @@ func (d *DAG) resumeState(t *Task) State {
 	return Ready
 }
 
-// recordWithoutStarting handles a task whose children are not yet listed in the status when the run stops. A quota or a crash may
-// have left a matrix incomplete, so the matrix's size is stored first, and the task is then evaluated as a limitedMatrix. If the
-// size is unknown, the task stays Ready and Start rejects it.
+// recordWithoutStarting handles a task that has children missing from the status when the run stops. For a matrix, a quota
+// or a crash may have kept some children from being created. So the number of combinations is stored first, and the task is
+// later evaluated as a limitedMatrix. If that number cannot be computed, the task stays Ready, and Start reports the error.
 func recordWithoutStarting(d *DAG, t *Task) {
 	size := 1
 	if t.Matrix != nil {

@@ -14,8 +14,8 @@ import (
 	"millrace/reconcile/pipelinerun/internal/failure"
 )
 
-// WorkspaceInputs returns the files that t starts from, or the run's final files if t is nil.
-// If NeededResults is not empty afterwards, the caller must read those results and call it again.
+// WorkspaceInputs returns the registry workspace files that t starts from, or the run's final files if t is nil. If
+// d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceInputs again.
 func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure.Failure) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	if registry.Repository == "" {
@@ -23,8 +23,8 @@ func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure
 	}
 	inputs, lost := crds.WorkspaceDigests{}, slices.Clip(registry.Lost)
 	for _, w := range registry.Workspaces {
-		// A task's outputs include its inputs, so the search ends at the nearest tasks that used the workspace. It
-		// continues past a task that a rerun reuses, because a task before that one may have run again.
+		// Search backward from t for the nearest tasks that used the workspace; their outputs include all earlier files. In a
+		// rerun, continue past a reused task, because a task before it may have run again.
 		digests := reusedDescendantOutputs(d, t, w.Name)
 		visited := map[*Task]bool{}
 		for pending := predecessors(d, t); len(pending) > 0; pending = pending[1:] {
@@ -87,7 +87,7 @@ func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used
 		if all, found := registryworkspaces.OutputsIn(results); found {
 			outputs, ok := all[workspace]
 			digests, used = append(digests, outputs...), used || ok
-		} else if r.Child.Status == corev1.ConditionTrue { // continuing would silently drop its files
+		} else if r.Child.Status == corev1.ConditionTrue { // the child succeeded but has no digests, so later tasks would silently lack its files
 			return nil, false, failure.New(crds.PipelineRunReasonFailed,
 				"the workspace files of task %q are unknown, because %s %s was deleted or modified; run the pipeline again", t.Name, r.Kind, r.Name)
 		}
@@ -103,14 +103,14 @@ func lostFiles(d *DAG, t *Task, registry crds.RegistryWorkspaces) (lost []crds.L
 		_, pushed := registryworkspaces.OutputsIn(d.Results[r.Name])
 		unknown := ""
 		switch {
-		case r.Kind == crds.KindCustomRun, r.Child == nil && !d.Gone[r.Name]: // a missing child that is not gone is about to be created
+		case r.Kind == crds.KindCustomRun, r.Child == nil && !d.Gone[r.Name]: // a child that is neither known nor deleted has yet to be created
 		case r.Child == nil:
 			unknown = "was deleted"
 		case !r.Child.Done():
 			unknown = "had not completed when its PipelineRun did"
 		case !recorded && !pushed:
 			unknown = "has no record of them"
-		case reuses(d, t): // skip the inherited losses, because the tasks before t may have run again
+		case reuses(d, t): // t is reused by a rerun: omit record.Inherited, because the tasks before t may have run again
 			lost = append(lost, record.Lost...)
 		default:
 			lost = slices.Concat(lost, record.Inherited, record.Lost)
@@ -150,8 +150,8 @@ func HasUnsavedFiles(d *DAG) bool {
 	})
 }
 
-// WorkspaceFailure describes the first task that could not move its files or ran on incomplete ones, or returns "". The
-// run must then not succeed. If NeededResults is not empty afterwards, the caller must read those results and call it again.
+// WorkspaceFailure describes the first task that failed to pull or push its workspace files, or ran on incomplete files. It returns "" if there is
+// none. Such a task must fail the run. If d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceFailure again.
 func WorkspaceFailure(d *DAG) (first string) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	if len(registry.Workspaces) == 0 {
@@ -168,8 +168,8 @@ func WorkspaceFailure(d *DAG) (first string) {
 				d.neededResults[r.Name] = true
 			}
 			record, _ := registryworkspaces.RecordIn(results)
-			// A child of a cancelled PipelineRun does not count as interrupted. That PipelineRun may be a nested one, which its
-			// own parent cancelled because of a timeout.
+			// An unfinished pull or push is excused only if the child alone was cancelled. If this PipelineRun was cancelled too,
+			// the cause may be a timeout of an outer PipelineRun.
 			interrupted := r.Child.wasCancelled() && !r.Child.TimedOut && !d.Scope.Run.IsCancelled()
 			first = cmp.Or(first, record.DescribeFailure(t.Name, interrupted))
 		}

@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// loadRerun reads from the run's status which children of the source run it reuses.
+// loadRerun reads from a rerun's status which children of the original run are reused.
 func loadRerun(d *DAG) *failure.Failure {
 	if !rerun.IsRerun(d.Scope.Run) {
 		return nil
@@ -65,8 +65,8 @@ func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
 	return nil
 }
 
-// reusedDescendantOutputs returns the outputs of the reused tasks that come after t. Those outputs include the files that t wrote in
-// the source run, where its failure was ignored. t must start from them, or its old and new changes would conflict.
+// reusedDescendantOutputs returns the workspace digests of the reused tasks that come after t. Such tasks exist if t failed in the original run and the
+// failure was ignored. Their digests include the files that t wrote then. t must start from those digests, or its old and new changes would conflict.
 func reusedDescendantOutputs(d *DAG, t *Task, workspace string) (digests []string) {
 	if t == nil || len(d.Rerun.Reused) == 0 {
 		return nil

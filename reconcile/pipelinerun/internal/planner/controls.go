@@ -41,9 +41,9 @@ func (p *planner) afterStatusWrite(actions []Action) []Action {
 	return slices.Insert(actions, 0, Action(PatchStatus{p.Run.Status}))
 }
 
-// lookUpAllChildren plans to list the children from the API server before plan is executed, because the cache may lack a child that
-// a previous leader created. Such a child counts against a parallelism limit, and fail fast must cancel it. In a run that ends
-// early, the child's task would look skipped, so finally tasks would start while the child still runs.
+// lookUpAllChildren returns a Plan that lists the children from the API server, if plan depends on knowing all of them.
+// The cache may lack a child that a previous leader created. Parallelism limits must count that child, and fail fast
+// must cancel it. If the run ends early, finally tasks must wait for that child instead of treating its task as skipped.
 func (p *planner) lookUpAllChildren(plan Plan) Plan {
 	mayHaveUnknownChild := func(t *dag.Task) bool { return !t.Final && (!t.Recorded || t.Matrix != nil) }
 	needsAll := p.dag.FailedFirst != "" ||

@@ -135,7 +135,7 @@ func (p *planner) pendingStatus() crds.PipelineRunStatus {
 	return p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", p.Run.Name)))
 }
 
-// awaitUpload keeps a run pending while millrace run can still complete its upload, and otherwise fails it.
+// awaitUpload keeps a run pending while the command "millrace run" uploads local files. It fails the run if the upload can no longer complete.
 func (p *planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(p.Run.CreationTimestamp.Time, p.now)
 	if left <= 0 || !p.Run.IsPending() {

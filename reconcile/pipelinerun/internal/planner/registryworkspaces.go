@@ -9,12 +9,12 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// reportRepository stores the repository that a pending run would inherit, so that millrace run knows where to upload.
-// left is how much longer the run waits for that upload.
+// reportRepository writes the Pipeline's workspace repository to a pending run's status, so that the command
+// "millrace run" knows where to upload local files. left is how much longer the run waits for that upload.
 func (p *planner) reportRepository(left time.Duration) Plan {
 	if p.Lookup.Pending {
 		waiting := *p
-		waiting.Arrival = "" // a pending run has no place in a queue
+		waiting.Arrival = "" // a pending run must not join a concurrency group's queue
 		return waiting.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", p.Lookup)
 	}
 	if _, f := pipelineSpec(&p.Observation, p.config); f != nil {

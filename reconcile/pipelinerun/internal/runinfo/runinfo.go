@@ -114,7 +114,7 @@ func PVCOwnerUID(run *crds.PipelineRun) types.UID {
 	return uid
 }
 
-// HasCopiedPipeline reports whether the run is a rerun. Its source run has already validated and substituted the pipeline.
+// HasCopiedPipeline reports whether the run is a rerun. A rerun copies its pipeline, already validated and substituted, from the original run.
 func HasCopiedPipeline(run *crds.PipelineRun) bool { return rerun.IsRerun(run) }
 
 // PipelineName returns the value of $(context.pipeline.name).

@@ -11,7 +11,8 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// describeReuse lists a rerun's reused tasks, repeated tasks and withheld results.
+// describeReuse returns text for a rerun's condition. It lists the reused tasks, the successful tasks that ran again,
+// and the results left out of status.results.
 func (b *Builder) describeReuse(withheld []crds.PipelineRunResult) (message string) {
 	if names := slices.Sorted(maps.Keys(b.DAG.Rerun.Reused)); len(names) > 0 {
 		for i, name := range names {
@@ -42,9 +43,9 @@ func (b *Builder) describeReuse(withheld []crds.PipelineRunResult) (message stri
 	return message
 }
 
-// withReusedTasks adds a rerun's fully reused tasks to the skipped tasks, because the Dashboard shows a task without a TaskRun as
-// pending unless it is skipped. Call it only on completion. While a run is in progress, a listed task counts as skipped, and so do
-// the tasks that use its results.
+// withReusedTasks returns status.SkippedTasks plus the tasks that a rerun reused entirely. Otherwise the Tekton
+// Dashboard would show those tasks as pending, because they have no TaskRun. Call it only when the run completes.
+// Before that, the planner would treat them as really skipped, and skip the tasks that use their results.
 func (b *Builder) withReusedTasks(status crds.PipelineRunStatus) []crds.SkippedTask {
 	skipped := slices.Clip(status.SkippedTasks)
 	for _, t := range b.DAG.Tasks {

@@ -119,8 +119,8 @@ func (b *Builder) withWorkspaceOutputs(status crds.PipelineRunStatus) (crds.Pipe
 	return status, f
 }
 
-// withWorkspaceFailure adds the failure that withWorkspaceOutputs recorded to a final condition. A nested run gets a reason
-// that its parent does not ignore.
+// withWorkspaceFailure turns the final condition c into a failure if status records a failure of a registry
+// workspace. A nested run gets a reason that fails its parent despite onError: continue.
 func (b *Builder) withWorkspaceFailure(status crds.PipelineRunStatus, c crds.Condition) crds.Condition {
 	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
 	if problems.Failure == "" {
@@ -153,7 +153,7 @@ func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.Pi
 	return b.completedStatus(status, conditionForFailure(f), withheld)
 }
 
-// Saving returns the status of a run that will be Interrupted once its children have saved their workspace files.
+// Saving returns the interim status of a cancelled or timed-out run whose children are still pushing their workspace files.
 func (b *Builder) Saving(f *failure.Failure, children []*dag.Child) crds.PipelineRunStatus {
 	return b.setCondition(b.interruptedTasks(children), Ongoing(crds.PipelineRunReasonStopping, f.Message+"; its tasks are saving their workspace files"))
 }

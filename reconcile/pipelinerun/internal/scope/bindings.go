@@ -13,10 +13,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// BindingParams returns the status annotations that list the params in workspace bindings that each child substitutes itself. As in
-// Tekton, such a param takes the PipelineRun's value first. Next comes the child's value, from the pipeline task, its matrix or the
-// Task's default. The Pipeline's default applies last. The choice is stored when the run starts, because Tasks are not read again.
-// If taskSpec returns nil, as for a nested Pipeline, the TaskRun makes the choice.
+// BindingParams decides, for each task, which params in the run's workspace bindings are left for the child run to substitute.
+// It returns the decision as status annotations, because Tasks are read only when the run starts. As in Tekton, the
+// PipelineRun's value has priority. Next comes the child's value, from the pipeline task, its matrix or the Task's default.
+// The Pipeline's default applies last. If taskSpec returns nil, as for a nested Pipeline, the decision is left to the TaskRun.
 func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[string]string {
 	defaulted := s.defaultedBindingReferences()
 	annotations := map[string]string{}
@@ -36,7 +36,7 @@ func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[str
 		for _, name := range defaulted {
 			_, value, _ := findReferencedParam(values, name)
 			whole, isReference := reference.Whole(value.StringVal)
-			if isString(own, name) || isReference && strings.HasSuffix(whole, "[*]") { // an array or object that is not known yet
+			if isString(own, name) || isReference && strings.HasSuffix(whole, "[*]") { // "[*]" passes a whole array or object, whose value is not known yet
 				annotations[crds.StatusBindingParams+t.Name] += "$(" + name + ")"
 			} else if spec == nil {
 				annotations[crds.StatusBindingDefaults+t.Name] += "$(" + name + ")"
@@ -46,7 +46,7 @@ func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[str
 	return annotations
 }
 
-// defaultedBindingReferences returns the references in the run's bindings to a Pipeline's default.
+// defaultedBindingReferences returns the param references in the run's workspace bindings for which only the Pipeline's default gives a value.
 func (s *Scope) defaultedBindingReferences() []string {
 	names := expand.References(s.RunSpec.Workspaces)
 	if len(names) == 0 {
@@ -68,7 +68,8 @@ func isString(v variables.Set, name string) bool {
 	return v.Known(name) && !isArray && !isObject
 }
 
-// ForBindings returns v without the references that a child of these tasks substitutes itself.
+// ForBindings returns a copy of v for substituting workspace bindings. The copy leaves a reference unchanged if a
+// child run of one of the tasks substitutes that reference itself.
 func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set {
 	unchanged := map[string]string{}
 	for _, t := range tasks {
@@ -77,14 +78,14 @@ func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set 
 	return v.With(unchanged)
 }
 
-// BindingDefaults returns the values in v that apply to t's bindings only if its TaskRuns have none.
+// BindingDefaults returns fallback values, taken from v, for the params in t's workspace bindings. A TaskRun's own params override them.
 func (s *Scope) BindingDefaults(v variables.Set, t *graph.Node) map[string]string {
 	defaults := map[string]string{}
 	reference.Each(s.Run.Status.Annotations[crds.StatusBindingDefaults+t.Name], func(name string) { defaults[name] = v.Text("$(" + name + ")") })
 	return defaults
 }
 
-// ForChildBindings is like ForBindings for one task, and also omits its BindingDefaults.
+// ForChildBindings is like ForBindings for one task, but also leaves the references in BindingDefaults unchanged.
 func (s *Scope) ForChildBindings(v variables.Set, t *graph.Node) variables.Set {
 	unchanged := s.BindingDefaults(v, t)
 	for name := range unchanged {

@@ -130,8 +130,8 @@ func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crd
 	return out, nil
 }
 
-// leavesUnchanged reports whether substituting v cannot change an embedded task, as when the task refers only to its own params and
-// results. It is false if a step has params or when expressions, because substitution always normalizes those.
+// leavesUnchanged reports whether substitution with v can be skipped for an embedded task. names lists the task's references.
+// The result is false if a step has params or when expressions, because substitution always normalizes those fields.
 func leavesUnchanged(v variables.Set, names []string, steps []crds.Step) bool {
 	return len(v.Strings)+len(v.Arrays)+len(v.Objects)+len(v.Results) == 0 && !slices.ContainsFunc(names, v.Known) &&
 		!slices.ContainsFunc(steps, func(step crds.Step) bool { return len(step.Params)+len(step.When) > 0 })
@@ -218,9 +218,9 @@ func variableValue(v variables.Set, name string) crds.ParamValue {
 	return crds.NewString(v.Strings[name])
 }
 
-// OuterReferences returns the references in a nested pipeline, except those that an embedded spec
-// resolves with its own value. Tekton passes no params to a nested pipeline by itself, so an outer
-// param must not replace such a value.
+// OuterReferences returns the references in a nested pipeline that the outer pipeline may substitute. It omits a
+// reference if the embedded task or pipeline that contains it has its own value for the param. Tekton does not
+// propagate params into a nested pipeline, so an outer param must not override that value.
 func OuterReferences(spec crds.PipelineSpec) []string {
 	tasks := slices.Concat(spec.Tasks, spec.Finally)
 	spec.Tasks, spec.Finally = nil, nil
@@ -242,8 +242,8 @@ func OuterReferences(spec crds.PipelineSpec) []string {
 	return names
 }
 
-// unresolved removes the references that values can resolve. A string value resolves any reference to its param, because the string
-// may stand for a whole array or object.
+// unresolved returns the references that have no value in values. A string value counts for every reference to its
+// param, even an indexed one, because the string may itself refer to a whole array or object.
 func unresolved(references []string, values map[string]crds.ParamValue) []string {
 	v := variables.New()
 	v.SetParams(values)

@@ -16,8 +16,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// claimsInUse is the value of crds.StatusWorkspaceClaims. Step states cannot show that a PVC was
-// used, because a pod may be deleted before they are stored.
+// claimsInUse is the value of the status annotation crds.StatusWorkspaceClaims, which records that a pod has used the
+// run's PVCs. status.steps is not reliable for that, because the pod may be deleted before its step states are stored.
 const claimsInUse = "in-use"
 
 // createdClaimNames returns the names of the PVCs that the run or its PipelineRun created.

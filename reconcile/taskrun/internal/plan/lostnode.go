@@ -13,8 +13,8 @@ import (
 // maxStopWait is how long a retry waits for the failed attempt's pod to stop.
 const maxStopWait = time.Hour
 
-// podCollected is what a run waits for after its Node is deleted. The pod garbage collector allows 40 s for the Node to
-// return, and checks every 20 s. A kubelet that registers again in that time keeps its pods.
+// podCollected ends the message "waiting until ..." of a run whose Node was deleted. It says a minute because the pod
+// garbage collector allows 40 s for the Node to return, and checks every 20 s.
 const podCollected = "Kubernetes removes the pod, which takes about a minute"
 
 // nodeProblem describes the node of the run's pod if that node is not ready, and otherwise returns "".
@@ -25,13 +25,13 @@ func (o *Observation) nodeProblem() string {
 	return status.NodeProblem(o.Pod, o.NodeState)
 }
 
-// podMayRunSteps reports whether the attempt's pod may be running steps, even without its owner reference.
+// podMayRunSteps reports whether the attempt's pod may be running steps. A pod whose owner reference was removed still counts.
 func (o *Observation) podMayRunSteps() bool {
 	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[layout.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
 }
 
-// withNodeProblem replaces the message of an unfinished attempt whose node is not ready. It keeps the reason, from which clients
-// decide which actions to offer. The command "millrace describe" depends on how the message starts.
+// withNodeProblem replaces the condition's message if the pod's node is not ready. It keeps the reason, because clients
+// use the reason to decide which actions to offer. The command "millrace describe" depends on how the message starts.
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.nodeProblem(); problem != "" {
 		until := "the node is ready, deleted or tainted out-of-service"
@@ -43,8 +43,8 @@ func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	return condition
 }
 
-// awaitPodStop delays a retry while the failed attempt's pod may still run, so that two attempts never
-// overlap. runStatus holds that attempt, which is the last of attempts.
+// awaitPodStop delays a retry while the failed attempt's pod may still run, so that two attempts never overlap. The
+// failed attempt is the last element of attempts, and runStatus still describes it.
 func awaitPodStop(pl *planner, runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
 	failed := attempts[len(attempts)-1]
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)

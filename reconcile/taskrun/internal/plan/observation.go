@@ -34,7 +34,7 @@ type Observation struct {
 
 	Pod           *corev1.Pod // the pod that has the attempt's pod name; it may belong to another owner
 	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist
-	PodVanished   bool        // the cache has the run's pod or a waiting pod, but the API server has no pod
+	PodVanished   bool        // the run's pod, or one prestarted for it, is still cached but gone from the API server
 	PodUncached   bool        // Pod lacks a label that the cache selects, so it is not cached and produces no watch events
 	NodeState     string      // the state of the node of Pod or Waiting, such as "is unreachable"; empty if it is ready
 	PushedPod     *corev1.Pod // the last state of the attempt's pod, if it was deleted after it had pushed its files
@@ -55,7 +55,7 @@ type Observation struct {
 	ResultsLog           []byte // the log of the results sidecar; nil until it is read
 	ResultsLogErr        error  // a permanent error from reading the log of the results sidecar
 	Events               EventCheck
-	TransferLog          EventCheck // the last read of the pull's or push's log; its warning is the error being retried
+	TransferLog          EventCheck // the last read of the workspace pull or push container's log, with the error being retried
 	TransferLogIsCurrent bool       // this reconcile has read TransferLog
 
 	Derived

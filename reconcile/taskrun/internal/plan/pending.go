@@ -16,8 +16,8 @@ func (pl planner) stayPending(runStatus crds.TaskRunStatus) Plan {
 	return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(runStatus, pending))
 }
 
-// awaitUpload keeps a run pending while the command "millrace run" can still complete its upload, and otherwise fails the run. If
-// the command has requested it, awaitUpload stores in the status the repository that the run would inherit from its Task.
+// awaitUpload keeps a run pending while the command "millrace run" uploads local files. It fails the run if the upload can no
+// longer complete. If the command needs to know where to upload, awaitUpload writes the Task's workspace repository to the status.
 func (pl planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.clock.now)
 	if left <= 0 || !pl.Run.IsPending() {
@@ -26,7 +26,7 @@ func (pl planner) awaitUpload() Plan {
 	runStatus := pl.Run.Status
 	if crds.AwaitsRepository(pl.Run, runStatus.Annotations) {
 		if pl.TaskLookup.Pending {
-			pl.ArrivalAnnotations = nil // a pending run has no place in a queue
+			pl.ArrivalAnnotations = nil // a pending run must not join a concurrency group's queue
 			return pl.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", pl.TaskLookup)
 		}
 		if failed := pl.taskLookupFailure(); failed != nil {

@@ -172,7 +172,7 @@ func (pl planner) capDelayIfPodUncached(wait time.Duration) time.Duration {
 	return wait
 }
 
-// sameStatus reports whether two statuses have the same JSON encoding. It encodes as little as it can.
+// sameStatus reports whether two statuses have the same JSON encoding. It tries cheaper comparisons before it encodes them.
 func sameStatus(a, b crds.TaskRunStatus) bool {
 	if a.TaskSpec == b.TaskSpec {
 		a.TaskSpec, b.TaskSpec = nil, nil

@@ -27,7 +27,7 @@ type registryFiles struct {
 	missing  string                   // describes an earlier task's lost changes to a path that this task mounts
 }
 
-// registryFilesOf returns no workspaces if the run uses no registry. spec is the resolved task, or nil before there is one.
+// registryFilesOf returns how the run uses its registry workspaces, if it has any. spec is the resolved task, or nil before resolution.
 func registryFilesOf(pl planner, spec *crds.TaskSpec) (files registryFiles) {
 	files.RegistryWorkspaces, _ = crds.RegistryWorkspacesOf(pl.Run.Annotations, pl.Run.Spec.Workspaces)
 	if len(files.Workspaces) == 0 || spec == nil {
@@ -54,7 +54,7 @@ func commandsMayHaveRun(o *Observation) bool {
 	return o.nodeProblem() != "" || (status.PodStarted(o.Pod) || o.attemptStarted()) && !status.StepsAreBlocked(o.Pod)
 }
 
-// stoppedAttemptOf returns the attempt that waits for its push, or nil.
+// stoppedAttemptOf returns the failed attempt whose stopped pod is still pushing its workspace files, or nil.
 func stoppedAttemptOf(run *crds.TaskRun) *transfer.StoppedAttempt {
 	text, ok := run.Status.Annotations[crds.StatusWorkspaceSaving]
 	if !ok {
@@ -63,8 +63,8 @@ func stoppedAttemptOf(run *crds.TaskRun) *transfer.StoppedAttempt {
 	return transfer.ParseStoppedAttempt(text, layout.PodName(run))
 }
 
-// saveFilesFirst delays the end of a failed attempt whose pod can still push its changes. It stores the attempt's outcome and
-// stops the pod, so that the push runs in the grace period. It does not delete the pod, which could lose the push's report.
+// saveFilesFirst delays the end of a failed attempt whose pod can still push its workspace files. It stores the attempt's outcome and stops
+// the pod, so that the push runs in the grace period. It does not delete the pod, because the push's result is read from the pod's status.
 func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condition) (_ Plan, ok bool) {
 	if !transfer.MaySaveFiles(pl.Pod) || pl.nodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
 		return Plan{}, false
@@ -73,7 +73,7 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	switch {
 	case !ran && !pl.PodFromServer:
 		return Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !transfer.PushStarted(pl.Pod): // once the push has started, a sidecar may have changed files
+	case !ran && !transfer.PushStarted(pl.Pod): // no step ran, so there is nothing to save; after the push container starts, a sidecar may have written files
 		return Plan{}, false
 	}
 	stopped := transfer.StoppedAttempt{
@@ -115,7 +115,7 @@ func awaitSavedFiles(pl planner) Plan {
 	}
 	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == transfer.PushContainer && owned && status.HasPushed(pl.Pod) &&
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
-		return pl.reportCompleted(pl.Run.Status) // only the push was late; with a PVC, the run would have succeeded in time
+		return pl.reportCompleted(pl.Run.Status) // only the push exceeded the timeout, so report the steps' success, as with a PVC
 	}
 	runStatus := pl.Run.Status
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
@@ -125,14 +125,14 @@ func awaitSavedFiles(pl planner) Plan {
 	} else {
 		p = pl.completeAttempt(runStatus, status.Failed(reason, message), stop)
 	}
-	if owned && pl.Pod.DeletionTimestamp == nil && !pl.config.keepsPod(reason) { // last, because the pod holds the push's report
+	if owned && pl.Pod.DeletionTimestamp == nil && !pl.config.keepsPod(reason) { // delete the pod last, because its status holds the result of the push
 		p.Actions = append(p.Actions, DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	return p
 }
 
-// withFileOutcome records which files an attempt that ends has saved or lost. After a failed transfer, it gives the attempt
-// a reason that onError does not ignore.
+// withFileOutcome records in the final status of an attempt which workspace files were saved or lost. If the pull or
+// push failed, it gives the condition a reason that onError: continue does not ignore.
 func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Condition) (crds.TaskRunStatus, crds.Condition) {
 	files := registryFilesOf(pl, runStatus.TaskSpec)
 	if len(files.Workspaces) == 0 || pl.DecodeErr != nil || holdsFailedAttempt(pl.Run) {
@@ -162,7 +162,7 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	switch {
 	case saved && (ran || condition.Status == corev1.ConditionTrue):
 		problems.Lost = nil
-	case ran && !saved && len(files.writable) > 0: // otherwise the loss of an earlier attempt remains
+	case ran && !saved && len(files.writable) > 0: // this attempt's changes are lost; if no case matches, problems.Lost keeps its earlier value
 		if !strings.Contains(condition.Message, cause) {
 			condition = status.Failed(crds.TaskRunReason(condition.Reason), condition.Message+"; its workspace files were not passed on: "+cause)
 		}
@@ -173,13 +173,13 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	}
 	runStatus.Annotations = pure.Merged(runStatus.Annotations, nil)
 	delete(runStatus.Annotations, crds.StatusWorkspaceSaving)
-	if recorded || condition.Status != corev1.ConditionTrue { // without a record, even an empty one, a parent would infer a loss
+	if recorded || condition.Status != corev1.ConditionTrue { // if a failed run lacked this annotation, its parent would assume that files were lost
 		runStatus.Annotations[crds.StatusWorkspaceProblems] = problems.String()
 	}
 	return runStatus, condition
 }
 
-// slowTransfer is how long a pull or push may run before its log is read. A quicker one costs no request.
+// slowTransfer is how long a workspace pull or push may run before the controller reads its log for errors. Faster transfers cause no log request.
 const slowTransfer = 5 * time.Second
 
 // TransferID identifies a pull or push in Observation.TransferLog.
@@ -187,8 +187,8 @@ func TransferID(pod *corev1.Pod, container string) types.UID {
 	return pod.UID + "/" + types.UID(container)
 }
 
-// unfinishedTransfer returns the attempt's running or failed pull or push. It returns none if the node is lost, because the
-// pod's status may then be out of date.
+// unfinishedTransfer returns the attempt's workspace pull or push if it is running or has failed. It returns the zero
+// value if the node is not ready, because the pod's status may then be out of date.
 func unfinishedTransfer(o *Observation) transfer.Unfinished {
 	if !o.OwnsPod() || holdsFailedAttempt(o.Run) {
 		return transfer.Unfinished{}

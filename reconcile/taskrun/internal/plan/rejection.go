@@ -97,8 +97,8 @@ func (c runClock) rejectionDeadline() time.Time {
 	return c.now.Add(rejectionGracePeriod + time.Second - 1).Truncate(time.Second)
 }
 
-// isOutage reports whether a rejection is caused by the cluster or the controller's permissions, and
-// says nothing about the run.
+// isOutage reports whether the API server rejected a create because of the cluster's state or the controller's
+// permissions, rather than because of the run.
 func isOutage(err error) bool {
 	return apierrors.IsUnauthorized(err) || apierrors.IsConflict(err) || apierrors.IsForbidden(err) &&
 		slices.ContainsFunc([]string{"status unknown for quota", "cannot create resource", "not yet ready to handle request"},

@@ -109,8 +109,8 @@ func (r retryPolicy) inBackoff(now time.Time) bool {
 	return betweenAttempts && now.Before(r.retryTime(r.Run.Status.RetriesStatus))
 }
 
-// awaitRetry waits for the backoff that follows attempts. The condition changes only if the
-// annotation was edited.
+// awaitRetry requeues the run for the end of its retry backoff. During the wait, the run's condition changes only if
+// a user edits the backoff annotation.
 func (pl planner) awaitRetry(runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
 	policy := retryPolicyOf(&pl.Observation)
 	p := pl.patchStatus("the retry waits for its backoff", pl.withCondition(runStatus, policy.toBeRetried(attempts)))

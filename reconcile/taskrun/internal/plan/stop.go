@@ -21,14 +21,14 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	default:
 		message = strings.TrimSuffix(message, ".") + describeInterruptedTransfer(&pl.Observation, transfer)
 	}
-	if holdsFailedAttempt(pl.Run) { // its pod has already been stopped
+	if holdsFailedAttempt(pl.Run) { // the run is waiting to retry, and the failed attempt's pod has already been stopped
 		runStatus := pl.Run.Status
-		runStatus.Results, runStatus.Artifacts = nil, nil // as between any two attempts
+		runStatus.Results, runStatus.Artifacts = nil, nil // drop the failed attempt's outputs, as a retry would
 		return pl.completeRun(runStatus, status.Failed(reason, message))
 	}
 	finish := pl.completeRun
-	// Do not retry if the pod seems to have another owner. It may be this run's pod with the owner reference removed. Nothing stops that
-	// pod, so a retry would run at the same time.
+	// Do not retry if the pod seems to have another owner. It may be this run's pod with the owner reference removed. The
+	// controller does not stop such a pod, so the retry's pod could run alongside it.
 	if reason != crds.TaskRunReasonCancelled && podOwnership(pl.Pod, pl.Run) != ownedByOther {
 		finish = func(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 			return pl.completeAttempt(runStatus, condition, nil)

@@ -151,7 +151,7 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	switch {
 	case needsEvents && !pl.Events.isFresh(pl.Pod.UID, pl.clock.now):
 		return Plan{Why: "the pod does not say why it has not started", Inquire: true}
-	case needsEvents && pl.Events.warning != "" && pl.config.SurfacePodEvents: // clients match Tekton's prefix
+	case needsEvents && pl.Events.warning != "" && pl.config.SurfacePodEvents: // use Tekton's wording, because clients search for it
 		condition = status.InProgress(crds.TaskRunReasonPending, "Last observed Pod warning: "+pl.Events.warning)
 	case needsEvents && pl.Events.warning != "":
 		condition = status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf("pod %q has not started: %s", pl.Pod.Name, pl.Events.warning))

@@ -133,9 +133,9 @@ func scriptFlags(script string, prefixes ...string) []string {
 // kubeletSyntaxInJSON matches $$ and $(NAME) within one JSON string.
 var kubeletSyntaxInJSON = regexp.MustCompile(`\$\$|\$\((?:[^)"\\]|\\.)*\)`)
 
-// whenFlags passes a step's when expressions to the entrypoint as JSON. As in Tekton, the kubelet's
-// $$ and $(NAME) work in input and values. Each $(NAME) gets its own flag, so that the variable's
-// value cannot change the JSON.
+// whenFlags returns the flags that pass a step's when expressions to the entrypoint as JSON. As in Tekton, the
+// kubelet expands $$ and $(NAME) in the input and values fields. Each $(NAME) gets its own flag, so that the
+// variable's value cannot change the structure of the JSON.
 func whenFlags(when crds.WhenExpressions) (args []string) {
 	if len(when) == 0 {
 		return nil

@@ -118,8 +118,8 @@ func (b podBuilder) credentialArgs() []string {
 	return args
 }
 
-// lastingDirFlags lists the volumeMounts whose files may outlive the pod, so that the entrypoint leaves no git password in a
-// new directory there. The entrypoint already knows the workspaces' own mounts.
+// lastingDirFlags returns a -lasting_dir flag for each of the step's volumeMounts whose files may outlive the pod. The entrypoint creates
+// no HOME for git there, so that no password is left behind. Workspace mounts need no flag, because the entrypoint already knows them.
 func (b podBuilder) lastingDirFlags(inputs resolvedPodInputs, step crds.Step) (args []string) {
 	if len(b.Credentials) == 0 {
 		return nil

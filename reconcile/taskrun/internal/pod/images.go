@@ -45,8 +45,8 @@ func (i Image) defaultCommand(hasArgs bool) []string {
 	}
 }
 
-// architectureFlags returns the flags that let the entrypoint replace the default command with that of
-// its node's architecture. The controller cannot choose, because the pod has no node yet.
+// architectureFlags returns flags that give the entrypoint the image's default command for each other CPU
+// architecture. The entrypoint picks the command at run time, because the node is not known when the pod is built.
 func (i Image) architectureFlags(hasArgs bool) (flags []string) {
 	for _, architecture := range slices.Sorted(maps.Keys(i.Architectures)) {
 		command := i.Architectures[architecture].defaultCommand(hasArgs)

@@ -23,13 +23,13 @@ func needsLocalHelper(run *crds.TaskRun, spec *crds.TaskSpec) bool {
 	})
 }
 
-// pausesOnFailure is false if the run has Tekton's breakpoints, which pause a failed step in their own way.
+// pausesOnFailure reports whether crds.AnnotationDebug makes failed steps pause. Tekton's spec.debug.breakpoints take precedence over it.
 func pausesOnFailure(run *crds.TaskRun) bool {
 	debug := run.Spec.Debug
 	return run.Annotations[crds.AnnotationDebug] == "true" && (debug == nil || debug.Breakpoints == nil)
 }
 
-// addLocalAccess resolves the image crds.ImageEntrypoint, and makes the steps of a debugged run pause after a failure.
+// addLocalAccess replaces the placeholder image crds.ImageEntrypoint with the real one. In a debugged run, it also makes failed steps pause.
 func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 	for i := range b.Spec.Steps {
 		c := &pod.Containers[i]

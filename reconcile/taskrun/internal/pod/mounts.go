@@ -14,8 +14,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// stepMounts adds the workspaces to the mounts of the stepTemplate and of a step. A workspace that the step lists
-// belongs to the step, and so overrides the template and the shared workspaces.
+// stepMounts adds the workspace mounts to those of the stepTemplate (base) and of a step (own). A workspace named in
+// step.workspaces goes into own, and replaces any mount at the same path in base. The other workspaces go into base.
 func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, workspaces []workspace.Mount) (base, own []corev1.VolumeMount, err error) {
 	base, own = slices.Clone(template), slices.Clone(step.VolumeMounts)
 	for _, m := range workspaces {
@@ -40,8 +40,8 @@ func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, work
 	return base, own, nil
 }
 
-// sidecarMounts adds the workspaces to a sidecar's mounts. As in Tekton, an earlier mount at the same path replaces a
-// shared workspace, but not one that the sidecar lists.
+// sidecarMounts returns a sidecar's volumeMounts plus its workspace mounts. As in Tekton, a workspace is skipped if
+// its path is already mounted, unless sidecar.workspaces names that workspace.
 func sidecarMounts(sidecar crds.Sidecar, name string, workspaces []workspace.Mount) ([]corev1.VolumeMount, error) {
 	mounts := slices.Clone(sidecar.VolumeMounts)
 	for i, m := range mounts { // a sidecar may watch the steps' state, but not change it
@@ -64,7 +64,7 @@ func sidecarMounts(sidecar crds.Sidecar, name string, workspaces []workspace.Mou
 	return mounts, nil
 }
 
-// addListedWorkspace adds m, which is one of a container's workspaces, to that container's own mounts.
+// addListedWorkspace adds m to a container's mounts. m is the mount of a workspace that the step or sidecar names in its workspaces field.
 func addListedWorkspace(mounts []corev1.VolumeMount, m workspace.Mount, workspaces []workspace.Mount, container string) ([]corev1.VolumeMount, error) {
 	i := slices.IndexFunc(mounts, func(other corev1.VolumeMount) bool { return samePath(other, m.VolumeMount) })
 	if i < 0 {
@@ -77,7 +77,7 @@ func addListedWorkspace(mounts []corev1.VolumeMount, m workspace.Mount, workspac
 	case other.Name == m.Name && other.SubPath == m.SubPath: // for example, a mount of $(workspaces.NAME.volume)
 		other.ReadOnly = other.ReadOnly || m.ReadOnly
 	case other.MountPath != m.MountPath && !isListed:
-		// Kubernetes accepts two spellings of one path, but the container runtime may put either mount on top.
+		// The paths differ only in spelling. Kubernetes would accept both mounts, but either could hide the other, so keep only the workspace's.
 		*other = m.VolumeMount
 	default:
 		return nil, fmt.Errorf("%s mounts workspace %q and another volume at %s: change one mountPath", container, m.Workspace, m.MountPath)

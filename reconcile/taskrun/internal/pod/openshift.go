@@ -12,8 +12,8 @@ const (
 	clusterCADir    = transfer.Dir + "/certs"
 )
 
-// adaptToOpenShift keeps the controller's own containers from deciding which SCC admits the pod. One SCC must
-// allow every container. If the pipelines SCC does not, restricted-v2 rejects the pod or gives the steps another user.
+// adaptToOpenShift makes the containers that the controller adds acceptable to OpenShift's pipelines SCC. One SCC must allow
+// every container of a pod. Otherwise the pod would fall to restricted-v2, which rejects it or runs the steps as another user.
 //
 // With set-security-context the seccomp profile stays, and selects restricted-v2 as it does on Tekton.
 func (b podBuilder) adaptToOpenShift(pod *corev1.PodSpec) {
@@ -33,8 +33,8 @@ func (b podBuilder) adaptToOpenShift(pod *corev1.PodSpec) {
 	}
 }
 
-// withinPipelinesSCC returns a copy of context without a seccomp profile or added capabilities. A root transfer
-// then has the runtime's default capabilities, which include those that it needs.
+// withinPipelinesSCC returns a copy of context without a seccomp profile or added capabilities. A workspace pull or
+// push container that runs as root then gets the runtime's default capabilities, which are sufficient.
 func withinPipelinesSCC(context *corev1.SecurityContext) *corev1.SecurityContext {
 	context = context.DeepCopy()
 	context.SeccompProfile = nil
@@ -44,8 +44,8 @@ func withinPipelinesSCC(context *corev1.SecurityContext) *corev1.SecurityContext
 	return context
 }
 
-// trustClusterCAs gives an init container the CA bundles that Tekton's operator mounts only in regular containers. Without them, the
-// push would trust the registry, but the pull, which is an init container, would not.
+// trustClusterCAs mounts the cluster's CA bundles in the workspace pull container. Tekton's operator mounts them only
+// in regular containers, and the pull container is an init container.
 func trustClusterCAs(pod *corev1.PodSpec, c *corev1.Container) {
 	bundle := func(configMap, key string) corev1.VolumeProjection {
 		return corev1.VolumeProjection{ConfigMap: &corev1.ConfigMapProjection{
@@ -56,5 +56,5 @@ func trustClusterCAs(pod *corev1.PodSpec, c *corev1.Container) {
 		Sources: []corev1.VolumeProjection{bundle("config-trusted-cabundle", "ca-bundle.crt"), bundle("config-service-cabundle", "service-ca.crt")},
 	}}})
 	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: clusterCAVolume, MountPath: clusterCADir, ReadOnly: true})
-	c.Env = append(c.Env, corev1.EnvVar{Name: "SSL_CERT_DIR", Value: clusterCADir}) // Go still reads the image's bundle
+	c.Env = append(c.Env, corev1.EnvVar{Name: "SSL_CERT_DIR", Value: clusterCADir}) // Go trusts these CAs in addition to the image's CA bundle
 }

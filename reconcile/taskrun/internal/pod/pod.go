@@ -138,8 +138,8 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	return inputs, nil
 }
 
-// substituteTemplate substitutes params in a pod template. It encodes env like a step's, so that
-// only a reference that the author wrote refers to a step result.
+// substituteTemplate substitutes params in a pod template. It treats env like a step's env: a step result reference
+// counts only if the author wrote it there, not if it came from a param's value.
 func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.PodTemplate, error) {
 	env := written.Env
 	written.Env = nil

@@ -15,9 +15,9 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// markReferences rewrites a step's references to earlier steps as $(MARKER=step-a/result), in its
-// command, args, env and when. The kubelet treats that form like the original reference, so $$ and
-// $(NAME) around it work as in Tekton. The entrypoint then replaces only what has the marker.
+// markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), in the step's
+// command, args, env and when. The entrypoint later replaces only the references that have the marker. The form is
+// still $(...), so the kubelet expands the surrounding $$ and $(NAME) as it does for Tekton.
 func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	c := &step.container
 	c.Command, c.Args, c.Env = slices.Clone(c.Command), slices.Clone(c.Args), slices.Clone(c.Env)
@@ -51,11 +51,11 @@ func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	step.markerFlags = append(step.markerFlags, markedEnvFlags(c.Env, marker)...)
 }
 
-// markedEnvFlags names the variables that may contain the marker after the kubelet's expansion.
+// markedEnvFlags returns an -env flag for each env variable that may contain a marked step reference after the kubelet expands $(NAME).
 func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	listed := map[string]bool{}
 	for _, variable := range env {
-		// After the first variable with a reference, any $(NAME) may copy that reference.
+		// Once a variable contains a step reference, any later variable can copy that reference with $(NAME).
 		mayRefer := marker != "" && strings.Contains(variable.Value, marker) || len(listed) > 0 && strings.Contains(variable.Value, "$(")
 		if mayRefer && !listed[variable.Name] {
 			listed[variable.Name] = true
@@ -65,9 +65,9 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	return flags
 }
 
-// newMarker returns a hash of a step's texts, so that a task result inside those texts cannot contain the marker. The hash includes
-// the run's UID and name, so that the author of a ConfigMap or Secret cannot predict it. A child run uses its parent's UID, because
-// the pod may be created before the child exists.
+// newMarker returns the token that marks a step's real references to earlier steps. It is a hash of the step's strings, so
+// a task result inside them cannot contain it. The hash includes the run's UID and name, so the author of a ConfigMap or
+// Secret cannot predict it. A child run uses its parent's UID, because its pod may be prestarted before the child exists.
 func (b podBuilder) newMarker(texts []*string) string {
 	uid := b.Run.UID
 	if parent := metav1.GetControllerOfNoCopy(b.Run); parent != nil {
@@ -77,8 +77,8 @@ func (b podBuilder) newMarker(texts []*string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// withMarker decodes a text of the stored task, and adds the marker to its references. A malformed
-// reference stays as written.
+// withMarker decodes a string from status.taskSpec, and adds marker to its step result and artifact references. A
+// malformed reference stays as written.
 func withMarker(text, marker string, earlierSteps []crds.Step, takesArtifacts bool) string {
 	var out strings.Builder
 	for _, p := range variables.Split(text, []string{variables.LaterResult}) {

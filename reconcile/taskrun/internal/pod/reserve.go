@@ -22,7 +22,8 @@ func assignRequests(in Input, inputs resolvedPodInputs) {
 	}
 }
 
-// reservesLargestStep is false for a run with computeResources, whose requests already are the total of all steps.
+// reservesLargestStep reports whether the pod should request only as much as its largest step. It is false if the
+// TaskRun sets computeResources, which already gives the total for all steps.
 func reservesLargestStep(in Input) bool {
 	if total := in.Run.Spec.ComputeResources; total != nil && len(total.Requests)+len(total.Limits) > 0 {
 		return false
@@ -37,9 +38,9 @@ type share struct {
 	wanted, floor, granted int64
 }
 
-// reserveLargestStep lowers requests until the pod reserves only its largest step and its sidecars. Limits do not change, and no
-// request drops below what the LimitRanges allow. specified holds the steps before a LimitRange's default request was divided among
-// them. A request that comes from that default is not lowered.
+// reserveLargestStep lowers requests until the pod reserves only enough for its largest step and its sidecars. Limits
+// do not change. No request drops below what the LimitRanges allow, and a request that comes from a LimitRange's
+// default is not lowered. specified holds the steps as they were before those defaults were applied.
 func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedStep, name corev1.ResourceName) {
 	if limitsPodRatio(in.LimitRanges, name) { // the pod's limit-to-request ratio also depends on sidecars, which a webhook may inject
 		return
@@ -95,9 +96,9 @@ func grantLargestFirst(shares []share, spare int64) {
 	}
 }
 
-// grantInProportion divides total CPU in proportion to the original requests. A CPU request is also a container's weight within its
-// pod, so lowering all requests by one factor keeps a busy sidecar from starving a step. Shares whose floor exceeds their
-// proportional part are granted first, and the others divide the rest.
+// grantInProportion divides total CPU among shares in proportion to their original requests. A CPU request is also a
+// container's weight within its pod, so equal scaling keeps a busy sidecar from starving a step. A share never gets
+// less than its floor; the other shares divide what remains.
 func grantInProportion(shares []share, total int64) {
 	var wanted int64
 	for _, s := range shares {
@@ -119,8 +120,8 @@ func limitsPodRatio(ranges []corev1.LimitRange, name corev1.ResourceName) bool {
 	})
 }
 
-// containersWhoseRequestIsRead returns the containers whose request the downward API passes to any container of the pod, for
-// example to size a heap.
+// containersWhoseRequestIsRead returns the containers whose resource request is exposed through the downward API. A
+// program may use that value, for example to size its heap.
 func containersWhoseRequestIsRead(spec *crds.TaskSpec, inputs resolvedPodInputs, name corev1.ResourceName) map[string]bool {
 	read := map[string]bool{}
 	note := func(ref *corev1.ResourceFieldSelector, reader string) {

@@ -91,8 +91,8 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 	return &probe
 }
 
-// minSidecarLifetime keeps a script that exits at once from blocking the steps. The kubelet starts
-// them only after it has seen each native sidecar running.
+// minSidecarLifetime is the least time that a native sidecar with a script keeps running. The kubelet starts the
+// steps only after it has seen each native sidecar running, so a script that exits at once would block them.
 const minSidecarLifetime = "5s"
 
 // wrapSidecarScript makes the entrypoint write the sidecar's script to a file and run it.

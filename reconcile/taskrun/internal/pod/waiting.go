@@ -97,7 +97,8 @@ func runsSidecars(pod *corev1.Pod) bool {
 	})
 }
 
-// pullsWorkspaces reports whether the pod starts by getting files that its predecessors have not pushed yet.
+// pullsWorkspaces reports whether the pod pulls workspace files from a registry. Such a pod cannot be prestarted,
+// because the preceding tasks have not pushed the files yet.
 func pullsWorkspaces(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == layout.PullContainer })
 }

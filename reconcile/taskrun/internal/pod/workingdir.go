@@ -53,9 +53,9 @@ func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) [
 	return initializers
 }
 
-// withImageUserFallbacks repeats, as the image's own user, each initializer whose runAsUser may be
-// unable to write to a volume. The root of a new PVC often belongs to root. Call it only for a pod
-// that sets no security context beyond those of its steps, so that no restriction is bypassed.
+// withImageUserFallbacks appends a copy without runAsUser of each init container that may be unable to write to a
+// volume. A new PVC is often writable only by root, and the image's default user may be root. Call it only if neither
+// the pod template nor the controller sets a security context, so that no restriction is bypassed.
 func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	mayBelongToRoot := func(m corev1.VolumeMount) bool {
 		return !m.ReadOnly && !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name && v.EmptyDir != nil })
@@ -74,8 +74,8 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	return initializers
 }
 
-// overflowFlags lets a step report the results that would fit in its termination message if
-// the pod had no initializers. The kubelet divides a pod's limit among all of its containers.
+// overflowFlags keeps added init containers from reducing the size of the results that a step can report. The kubelet divides the
+// termination message limit among all containers of a pod, so the flag passes the limit that would apply without the added ones.
 func overflowFlags(containers, initializers int) []string {
 	without := min(terminationMessageLimit(containers-initializers), maxTerminationMessageBytes)
 	if terminationMessageLimit(containers) >= without {
@@ -94,14 +94,15 @@ func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {
 		Image:           step.Image,
 		ImagePullPolicy: step.ImagePullPolicy,
 		SecurityContext: step.SecurityContext,
-		Resources:       step.Resources, // satisfies the same quotas, and does not raise the pod's requests
+		Resources:       step.Resources, // the step's resources satisfy the namespace's quotas, and do not raise the pod's requests
 		WorkingDir:      "/",
 		Command:         []string{layout.Entrypoint, "mkdir"},
 		VolumeMounts:    []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}},
 	}
 }
 
-// canCreateFor reports whether an initializer runs as the step's user and can have the step's mount.
+// canCreateFor reports whether an existing init container can also create the step's working directory. It must have
+// the step's image and security context, and no conflicting mount.
 func canCreateFor(initializer, step corev1.Container, mount corev1.VolumeMount) bool {
 	conflicts := func(m corev1.VolumeMount) bool {
 		return validation.InContainer(m.MountPath) == validation.InContainer(mount.MountPath) && !reflect.DeepEqual(m, mount)

@@ -11,8 +11,8 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// WaitingPodProblem returns why a waiting pod must not be adopted, or "" if it is running or
-// starting normally. A new pod may do better: an earlier task may have pushed the missing image.
+// WaitingPodProblem returns why a prestarted pod must not be adopted, or "" if it is running or starting normally. A
+// new pod may succeed where this one failed, for example if an earlier task has since pushed a missing image.
 // nodeState is as for [NodeProblem].
 func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 	exited := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
@@ -32,7 +32,7 @@ func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string 
 		return "it cannot be scheduled"
 	case len(stuck) > 0:
 		return "it cannot start: " + stuck[0].reason
-	case pod.CreationTimestamp.After(now): // the wait would be negative, so adoption could not extend the pod's deadline by it
+	case pod.CreationTimestamp.After(now): // adoption extends the pod's deadline by the pod's age, which would be negative
 		return "its creation time is in the future"
 	case mayAwaitMissingVolume(pod, now):
 		return "it may be waiting for a Secret or ConfigMap that did not exist"

@@ -35,8 +35,8 @@ func wasDisrupted(pod *corev1.Pod) bool {
 	return (nodeStopped || disruptionTarget(pod) != "" || lostContainer(pod)) && !stepFailedByItself(pod)
 }
 
-// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet.
-// It relies on the entrypoint's report, because the clocks of the node and the API server may differ.
+// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet. It reads the step's
+// termination message instead of comparing timestamps, because the clocks of the node and the API server may differ.
 func stepFailedByItself(pod *corev1.Pod) bool {
 	step := firstFailedStep(pod)
 	if step == nil || step.Reason == reasonNotFound {
@@ -47,8 +47,8 @@ func stepFailedByItself(pod *corev1.Pod) bool {
 		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
 }
 
-// lostContainer reports whether the first failed container vanished, as it does in a reboot. If
-// the kubelet stopped the pod, reasonNotFound only marks the containers that never started.
+// lostContainer reports whether the first failed container vanished, as it does in a node reboot. reasonNotFound does
+// not count if the kubelet stopped the pod, because it then means that the container never started.
 func lostContainer(pod *corev1.Pod) bool {
 	for _, status := range slices.Concat(initContainerStatuses(pod), stepStatuses(pod)) {
 		if t := status.State.Terminated; stepFailed(t) {
@@ -58,9 +58,9 @@ func lostContainer(pod *corev1.Pod) bool {
 	return false
 }
 
-// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is what the Node shows, such
-// as "is unreachable", and is empty if the controller cannot watch Nodes. NodeProblem then relies on the pod: the node controller
-// clears the pod's Ready condition but not ContainersReady. That mismatch appears only if all containers were ready.
+// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState comes from the Node object, such as
+// "is unreachable". If it is empty, the controller may be unable to watch Nodes, so NodeProblem checks the pod's conditions. On a lost
+// node, the node controller sets Ready to false but leaves ContainersReady true. That check works only if all containers were ready.
 func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
 		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {
@@ -72,6 +72,6 @@ func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	return fmt.Sprintf("node %q %s", pod.Spec.NodeName, nodeState)
 }
 
-// MayRunSteps reports whether a node may be running the pod's steps. That includes a pod that is
-// being deleted, and one that is not reported as started, because its node may be unreachable.
+// MayRunSteps reports whether the pod is bound to a node and has not completed. Even a terminating or pending pod may
+// be running steps, because an unreachable node does not update the pod's status.
 func MayRunSteps(pod *corev1.Pod) bool { return pod.Spec.NodeName != "" && !IsComplete(pod) }

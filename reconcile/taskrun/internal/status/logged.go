@@ -13,8 +13,8 @@ const (
 	loggedMessagePrefix = "entrypoint: termination message: "
 )
 
-// LoggedMessages returns the states of the steps whose termination message is in their log, by
-// container name. The states point into pod.
+// LoggedMessages returns the terminated state of each step that wrote its termination message to its log, by
+// container name. The returned pointers refer to pod.Status.
 func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated {
 	states := map[string]*corev1.ContainerStateTerminated{}
 	for _, status := range stepStatuses(pod) {
@@ -25,8 +25,8 @@ func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated
 	return states
 }
 
-// RestoreMessage sets the state's message to the last one in the step's log. If there is none, the
-// state stays as it is, and the run fails as it does for a truncated message.
+// RestoreMessage sets state.Message to the last termination message in the step's log. If the log has none, state is
+// unchanged, and the run fails as it does for a truncated message.
 func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 	if i := bytes.LastIndex(log, []byte(loggedMessagePrefix)); i >= 0 {
 		message, _, _ := bytes.Cut(log[i+len(loggedMessagePrefix):], []byte("\n"))
@@ -34,8 +34,8 @@ func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 	}
 }
 
-// messageWasRestored reports whether a step's state was recorded before its log was read. Such a
-// state lacks the command's exit code and start time.
+// messageWasRestored reports whether current has a termination message from the step's log that recorded still lacks.
+// If so, recorded also lacks the command's exit code and start time.
 func messageWasRestored(recorded, current *corev1.ContainerStateTerminated) bool {
 	return recorded.Message == messageInLog && current != nil && current.Message != messageInLog
 }

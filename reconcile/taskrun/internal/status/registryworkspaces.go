@@ -50,12 +50,13 @@ func StepsAreBlocked(pod *corev1.Pod) bool {
 	})
 }
 
-// UnfinishedTransfer returns the pod's running or failed transfer. It returns none if the cluster or a user has stopped the
-// pod, because that is then the cause of the failure.
+// UnfinishedTransfer returns the pod's workspace pull or push if it is running or has failed. It returns the zero
+// value if the cluster or a user has stopped the pod, because the transfer is then not the cause of the failure.
 func UnfinishedTransfer(pod *corev1.Pod) transfer.Unfinished {
 	pull := transfer.PullStatus(pod)
 	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
-	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") { // a PVC would have held the files
+	// An eviction for ephemeral storage counts as a failed pull, because files on a PVC would not have caused it.
+	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") {
 		return transfer.Unfinished{
 			Container: transfer.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
 		}

@@ -34,10 +34,10 @@ func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, lo
 	condition := applyPipelineOnError(run, finalCondition(pod))
 	if failed := cmp.Or(lostFiles, resultsSidecarFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
 		condition = Failed(failed.Reason, failed.Message)
-	} else if lostFiles != nil && allStepsTerminated(pod) && transfer.PushDone(pod) { // a retry or a later task would miss the files
+	} else if lostFiles != nil && allStepsTerminated(pod) && transfer.PushDone(pod) { // the run failed for another reason; also report the lost files
 		condition.Message += "; its workspace files were not passed on: " + lostFiles.Message
 		if condition.Reason == string(crds.TaskRunReasonFailureIgnored) && !isPodBeingStopped(pod) && !wasDisrupted(pod) {
-			condition.Reason = string(lostFiles.Reason) // the parent must not continue
+			condition.Reason = string(lostFiles.Reason) // replace FailureIgnored, so that the PipelineRun stops
 		}
 	}
 	return status, condition

@@ -50,7 +50,7 @@ func TestConditionReportsAFailedPush(t *testing.T) {
 	}
 }
 
-// describe adds up these times, and omits a total of zero.
+// The command "millrace describe" adds up the transfer times and omits a total of zero, so a short time must not be rounded down.
 func TestShortTransferTimeIsNotRoundedToZero(t *testing.T) {
 	status, _ := Completed(&crds.TaskRun{}, crds.TaskRunStatus{}, podAfterPush(0, 0, `{"outputs":{},"seconds":0.042}`), nil, nil)
 	if got := status.Annotations[crds.StatusWorkspaceSeconds]; got != "0.042" {

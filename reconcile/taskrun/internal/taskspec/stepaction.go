@@ -157,8 +157,8 @@ func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	}
 }
 
-// checkUsedDefaults rejects a default that leaves a reference to an undeclared param in the
-// substituted step. A default that the step does not use is harmless.
+// checkUsedDefaults returns an error if a StepAction's param default refers to an undeclared param. It ignores a
+// default that the step does not use.
 func checkUsedDefaults(specs crds.ParamSpecs, passed crds.Params, substituted crds.Step) error {
 	unknown := undeclaredParamsInDefaults(specs, variables.Values(nil, passed))
 	if len(unknown) == 0 {

@@ -69,7 +69,8 @@ func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 	}
 	for i, step := range spec.Steps {
 		container := layout.StepContainer(step, i)
-		for _, name := range []string{container, layout.StepPrefix + cmp.Or(step.Name, layout.StepName(step, i))} { // these differ for a long step name
+		// The two names differ if the step's name is too long for a container name.
+		for _, name := range []string{container, layout.StepPrefix + cmp.Or(step.Name, layout.StepName(step, i))} {
 			v.Strings["steps."+name+".exitCode.path"] = crds.PathSteps + "/" + container + "/exitCode"
 		}
 	}

@@ -37,8 +37,8 @@ func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *fa
 	return joinTaskErrors(run, validation.ResolvedTask(spec, specFieldPath(run), o))
 }
 
-// failsAtPodCreation reports whether each validation error appeared only after substitution, or is one
-// for which the API server would reject the pod. Tekton reports such errors as pod creation failures.
+// failsAtPodCreation reports whether Tekton would report all of the task's validation errors as a pod creation failure.
+// Tekton does so for errors that appear only after substitution, and for errors that make the API server reject the pod.
 func failsAtPodCreation(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
 	writtenErrors := map[string]bool{}
 	for _, err := range validation.ResolvedTask(written, specFieldPath(run), o) {

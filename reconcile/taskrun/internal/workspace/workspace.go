@@ -92,7 +92,7 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 	return w, nil
 }
 
-// VolumeName returns the volume that all bindings of a workspace in the registry share.
+// VolumeName returns the name of a registry workspace's volume. All bindings of the workspace share that volume.
 func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 	return volumeName(w.volumeSeed, r.Bindings[0])
 }
