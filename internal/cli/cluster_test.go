@@ -26,8 +26,8 @@ func startCluster(t *testing.T, cfg apiserver.Config) (server *testserver.Server
 		`{clusters: [{name: a, cluster: {server: %q}}], contexts: [{name: a, context: {cluster: a, namespace: team}}], current-context: a}`, port.URL))
 }
 
-// reconcileNewRuns stands in for the controller. It merges the documents into each run of a resource that a client creates,
-// before the client's next request.
+// reconcileNewRuns stands in for the controller. When a client creates a run of the given resource, reconcileNewRuns merges the
+// YAML documents into the stored run before the client gets its response.
 func reconcileNewRuns(server *testserver.Server, resource string, documents ...string) {
 	server.Handle("^POST .*/"+resource+"$", func(w http.ResponseWriter, r *http.Request) {
 		response := httptest.NewRecorder()

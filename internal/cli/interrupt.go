@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// An interruptedError means that the command has cleaned up after a signal. It selects the exit code.
+// An interruptedError means that a signal interrupted the command, and that cleanup is done. The signal determines the exit code.
 type interruptedError struct{ signal syscall.Signal }
 
 func (e interruptedError) Error() string { return "interrupted: " + e.signal.String() }
 
-// interruption returns the error for a cancelled context of interruptContext.
+// interruption returns the interruptedError that cancelled ctx, or else one for SIGINT. ctx must come from interruptContext.
 func interruption(ctx context.Context) error {
 	if cause, ok := errors.AsType[interruptedError](context.Cause(ctx)); ok {
 		return cause
@@ -24,8 +24,8 @@ func interruption(ctx context.Context) error {
 	return interruptedError{syscall.SIGINT}
 }
 
-// interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes.
-// Neither event counts as the second signal that forces an exit, because a closing terminal sends several SIGHUPs.
+// interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes. Unlike a
+// second Ctrl-C, these events never force an immediate exit, because a closing terminal sends several SIGHUPs.
 func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	signalled, stopSignals := signalContext(c.Context())
 	ctx, cancel := context.WithCancelCause(signalled)
@@ -33,8 +33,8 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
 		signal.Notify(hangups, syscall.SIGHUP)
 	}
-	// With this, a write to a closed pipe returns an error instead of ending the process. The signal itself is not
-	// read, because a dropped network connection raises it too.
+	// Subscribing to SIGPIPE makes a write to a closed pipe return an error instead of killing the process. The channel is never
+	// read, because a dropped network connection also raises SIGPIPE.
 	signal.Notify(pipes, syscall.SIGPIPE)
 	go func() {
 		select {
@@ -44,7 +44,7 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 		}
 	}()
 	watch := func(w io.Writer) io.Writer {
-		if isTerminal(w) { // callers need the *os.File, for its size
+		if isTerminal(w) { // do not wrap a terminal: callers need its *os.File to get the window size
 			return w
 		}
 		return pipeWriter{w, cancel}
@@ -59,7 +59,7 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	}
 }
 
-// A pipeWriter cancels the command when the reader of its output has gone.
+// A pipeWriter cancels the command's context when a write fails because the pipe is closed.
 type pipeWriter struct {
 	w      io.Writer
 	cancel context.CancelCauseFunc

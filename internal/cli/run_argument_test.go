@@ -27,7 +27,7 @@ func runArgumentCluster(t *testing.T) (server *testserver.Server, kubeconfig str
 	} {
 		server.Apply(run, fmt.Sprintf(`metadata: {creationTimestamp: "2026-01-01T00:00:%02dZ"}`, second))
 	}
-	server.Apply("taskruns/team/child", "metadata: {labels: {tekton.dev/pipelineTask: t}}") // --last skips the runs of a pipeline
+	server.Apply("taskruns/team/child", "metadata: {labels: {tekton.dev/pipelineTask: t}}") // --last skips a PipelineRun's children
 	return server, kubeconfig
 }
 

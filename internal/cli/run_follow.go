@@ -58,7 +58,7 @@ func (o *runOptions) execute(ctx context.Context, c *cobra.Command, r *run.Run) 
 		return o.leave(ctx, c, session, r, err)
 	}
 	downloadErr := session.Download(ctx, r.Object)
-	if downloadErr == nil { // otherwise the PVC has the only copy of the files
+	if downloadErr == nil { // after a failed download, keep the PVC: it has the only copy of the files
 		session.Release(ctx, r.Completed())
 	}
 	warnings, err := r.VerifyCompleted(c.Context(), session.API)
@@ -99,8 +99,8 @@ func (o *runOptions) newSession(c *cobra.Command) (*local.Session, error) {
 	}), nil
 }
 
-// leave handles every way in which the command stops following an unfinished run. It cancels a run that would otherwise
-// wait until it times out: for storage that does not exist, or for a shell. Any other run completes by itself.
+// leave is called whenever the command stops following a run before it completes. It cancels the run if storage is missing or
+// --debug is set, because the run would otherwise wait until its timeout. Any other run keeps running.
 func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local.Session, r *run.Run, cause error) error {
 	key := types.NamespacedName{Namespace: r.Object.GetNamespace(), Name: r.Object.GetName()}
 	if apierrors.IsNotFound(cause) {
@@ -138,7 +138,7 @@ func (o *runOptions) follow(ctx context.Context, c *cobra.Command, session *loca
 		config.Explain = session.ExplainWaits(r.Object)
 		err = logs.Print(ctx, session.WatchLogs(api), key, config, session.Share(out))
 	}
-	// Without the logs, a paused step would get no shell.
+	// With --debug, a log error is fatal while the run is unfinished, because paused steps are detected only through their logs.
 	if errors.As(err, new(local.StorageError)) || err != nil && o.local.debug && !r.IsDone(ctx, session.API) {
 		return crds.Condition{}, err
 	}

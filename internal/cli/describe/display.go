@@ -24,8 +24,8 @@ type display struct {
 	frame []string // the lines on the alternate screen; nil while the main screen is shown
 }
 
-// draw replaces the previous frame in one write, so that it does not flicker. It erases line by
-// line, because tmux and other terminals copy the screen to the scrollback when all of it is erased.
+// draw replaces the previous frame in a single write, to avoid flicker. It erases one line at a time, because erasing the whole
+// screen makes tmux and some terminals copy the screen to the scrollback.
 func (d *display) draw(lines []string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -18,9 +18,9 @@ type PausedStep struct {
 	Container string `json:"container"`
 }
 
-// addPausedSteps finds the paused steps by their logs, because their containers are simply running.
+// addPausedSteps finds the steps that millrace run --debug has paused. It searches their logs, because the container status only shows Running.
 func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
-	const lines = 100 // a background process may have written after the message
+	const lines = 100 // search this many lines, because a background process may keep logging after the pause message
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	visit := func(path string, t *Task) {
@@ -44,7 +44,7 @@ func (r *renderer) pausedSteps() (lines []string) {
 		target := strings.TrimSpace(fmt.Sprintf("%s -c %s -n %s %s", p.Pod, p.Container, r.Namespace, r.clusterFlags))
 		title := fmt.Sprintf("%s is paused in step %s by millrace run --debug, until it times out", p.Task, p.Step)
 		lines = append(lines, r.wrapped(yellow, "", plain(title), 3)...)
-		lines = append(lines, // never wrapped, so that they can be copied
+		lines = append(lines, // these commands are not wrapped, so that the user can copy them
 			plain(fmt.Sprintf("To open a shell: kubectl exec -it %s -- %s shell", target, crds.PathLocalHelper)),
 			plain(fmt.Sprintf("To let it fail:  kubectl exec %s -- %s fail", target, crds.PathLocalHelper)))
 	}

@@ -181,8 +181,8 @@ func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
 	return candidates
 }
 
-// failFastCause returns the task that made the run fail fast. If that task is not in tasks, as when tasks holds the
-// combinations of a matrix, it returns the task in tasks that failed first, or nil.
+// failFastCause returns the task whose failure made the run fail fast. That task may be missing from tasks, for example if
+// tasks holds the combinations of a matrix. The result is then the earliest failure in tasks, or nil.
 func (p *pipeline) failFastCause(tasks []*Task) *Task {
 	name := p.run.Status.Annotations[crds.StatusFailedFirst]
 	if name == "" {
@@ -252,7 +252,7 @@ func (t *Task) outliveRun(run metav1.Object) {
 	t.Detail = "its controller has not confirmed the cancellation"
 }
 
-// markCancelled gives t and its unfinished steps and descendants the states that a cancellation leads to.
+// markCancelled marks t and its unfinished steps and descendants as Cancelled. A task with no run yet becomes NotRun, and a waiting step Skipped.
 func (t *Task) markCancelled() {
 	switch {
 	case t.State.done():

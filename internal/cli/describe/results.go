@@ -10,11 +10,11 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// maxResultLines is the number of lines that the text shows of one result.
+// maxResultLines is the maximum number of lines that the text output shows for one result.
 const maxResultLines = 20
 
-// resultList formats the run's results. A short string follows its name, and any other value is
-// indented below it. A line is never wrapped, so that a digest or URL can be copied.
+// resultList formats the run's results. A short string is printed on the same line as the result's name. Other values are
+// indented below the name. Lines are never wrapped, so that the user can copy a digest or URL.
 func (r *renderer) resultList() []string {
 	if len(r.Results) == 0 {
 		return nil
@@ -40,7 +40,7 @@ func (r *renderer) resultList() []string {
 	return lines
 }
 
-// resultLines returns at least one escaped line. block is true if the lines cannot follow the name.
+// resultLines formats value as one or more lines, with control characters escaped. block is true if the lines must go below the result's name.
 func resultLines(value crds.ParamValue) (lines []string, block bool) {
 	oneLine := func(text string) string { return cmp.Or(terminal.Plain(text, ""), `""`) }
 	switch value.Type {

@@ -28,7 +28,7 @@ type Summary struct {
 	Failures []*Failure `json:"failures,omitempty"`
 	// Results holds the results of the run itself, not those of its tasks.
 	Results []Result `json:"results,omitempty"`
-	// Paused lists the failed steps that wait for the user of millrace run --debug.
+	// Paused lists the failed steps that millrace run --debug has paused for debugging.
 	Paused []*PausedStep `json:"paused,omitempty"`
 	// Hints holds advice, such as how to keep a log that was lost.
 	Hints    []string `json:"hints,omitempty"`
@@ -67,7 +67,7 @@ type Task struct {
 	// pipeline has the phases of its own critical path.
 	Phases  []Phase  `json:"phases,omitempty"`
 	Seconds *Seconds `json:"seconds,omitempty"`
-	// TransferSeconds is how long the last attempt moved workspace files to and from a registry. Seconds includes it.
+	// TransferSeconds is the time that the last attempt spent pulling and pushing workspace files. The Seconds field includes this time.
 	TransferSeconds float64 `json:"transferSeconds,omitempty"`
 
 	Steps []*Step `json:"steps,omitempty"`
@@ -81,7 +81,7 @@ type Task struct {
 	results      []crds.TaskRunResult
 	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
 	filesWarning string   // the value of crds.StatusWorkspaceWarning
-	debuggedPod  string   // the pod of an unfinished TaskRun whose failed steps pause
+	debuggedPod  string   // the TaskRun's pod, set only while the TaskRun is running under millrace run --debug
 }
 
 const kindMatrix = "Matrix"
@@ -188,8 +188,8 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	return s
 }
 
-// filesWarnings says how the files that tasks got from a registry may differ from a PVC's. Every task after a join repeats
-// its warning, so each text appears once.
+// filesWarnings returns the tasks' warnings that workspace files pulled from a registry may differ from what a PVC would hold.
+// Several tasks can have the same warning, so each text is returned once, with the list of those tasks.
 func filesWarnings(root *Task) (warnings []string) {
 	var texts []string
 	paths := map[string][]string{}

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// leaveOnSuspend makes Ctrl-Z return to the main screen before the process stops, until stop is called.
+// leaveOnSuspend handles Ctrl-Z by switching the terminal back to its main screen before suspending the process. Calling stop removes the handler.
 func (d *display) leaveOnSuspend() (stop func()) {
 	// Without a job-control shell, as under ssh -t, the kernel ignores Ctrl-Z and nothing would continue the process.
 	if session, err := unix.Getsid(0); err != nil || session == syscall.Getpgrp() {

@@ -84,8 +84,8 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	return t
 }
 
-// causeOf says why an attempt failed. The reason Failed alone would read as a failed step, although
-// Tekton also uses it for a pod that the cluster stopped.
+// causeOf returns why an attempt failed. If the reason is Failed, it adds the message, because Tekton uses that reason both for
+// a failed step and for a pod that the cluster stopped.
 func causeOf(c crds.Condition) string {
 	if c.Reason == string(crds.TaskRunReasonFailed) {
 		return joinNonEmpty(": ", c.Reason, c.Message)
@@ -122,9 +122,9 @@ func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStat
 	t.Steps = steps(attempt, t.State, stepsStart, end)
 }
 
-// stopDeletedPod reports whether an attempt with condition c ended in a way that deletes its pod: a
-// cancellation or the TaskRun's timeout, without keep-pod-on-cancel. It reads the message, because
-// onError: continue replaces the reason, and a step's own timeout leaves the pod.
+// stopDeletedPod reports whether the controller deletes the pod of an attempt that ended with condition c. A cancellation or a
+// TaskRun timeout deletes the pod, unless keep-pod-on-cancel is set. The condition's reason is not enough to tell, so the
+// message is checked too: onError: continue replaces the reason, and a step timeout does not delete the pod.
 func stopDeletedPod(tr *crds.TaskRun, c crds.Condition) bool {
 	if p := tr.Status.Provenance; c.Status != corev1.ConditionFalse || p != nil && p.FeatureFlags["enableKeepPodOnCancel"] == true {
 		return false

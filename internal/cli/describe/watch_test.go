@@ -54,7 +54,7 @@ func progressing(t *testing.T) (*cluster, []func()) {
 	}
 }
 
-// outage returns the events that make the list of TaskRuns fail for a number of polls.
+// outage returns one callback per poll. The first makes listing TaskRuns fail, and the last ends the outage after the given number of polls.
 func (c *cluster) outage(polls int) []func() {
 	var restore func()
 	events := slices.Repeat([]func(){func() {}}, polls)

@@ -21,7 +21,7 @@ type document struct {
 	file          *file
 	text          []byte
 	lineOffset    int               // the number of lines before text in the file
-	placeholders  map[string]string // the names of the placeholders, by the tokens that replace them in text
+	placeholders  map[string]string // maps each token in text to the name of the {{ NAME }} placeholder that the token replaced
 	problems      []problem
 	problemCounts map[Severity]int
 }
@@ -111,7 +111,7 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 	}
 	d.file.documents = append(d.file.documents, d)
 	for _, invalid := range invalidBytes {
-		for _, o := range d.file.objects[before:] { // finishFindings merges the copies
+		for _, o := range d.file.objects[before:] { // each object gets the finding; finishFindings removes the duplicates from the report
 			d.addFinding(o, &yamlv3.Node{Line: invalid.Line, Column: invalid.Column}, ruleSyntax, severity, "", invalid.Message)
 		}
 	}
@@ -128,7 +128,7 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 	}
 }
 
-// paramValuePath matches the fields that turn a number or boolean into a string. Other string fields reject one.
+// paramValuePath matches param values and defaults, where a number or boolean is converted to a string. In other string fields, that type is an error.
 var paramValuePath = regexp.MustCompile(`^spec\.(.*\.)?params\[\d+\]\.(default|value)\b`)
 
 func (d *document) reportParseError(err error, cfg Config) {

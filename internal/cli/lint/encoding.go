@@ -10,7 +10,7 @@ import (
 	"millrace/internal/base/yamlread"
 )
 
-// maxInvalidLines limits the findings for a document in another encoding. One fix covers them all.
+// maxInvalidLines is the most lines per document that are reported as invalid UTF-8. Saving the file as UTF-8 fixes all lines at once.
 const maxInvalidLines = 10
 
 // replaceInvalidBytes replaces the bytes that are not UTF-8 with U+FFFD, so that the rest of the
@@ -36,8 +36,8 @@ func (d *document) replaceInvalidBytes() (errs []*yamlread.Error) {
 	return errs
 }
 
-// hasGarbledValue reports whether a string other than a description has U+FFFD. A byte in a comment
-// or description does not change what runs, so it causes only a warning.
+// hasGarbledValue reports whether any string in value, except a description, contains the replacement character U+FFFD. Invalid
+// UTF-8 in a YAML comment or a description does not change what runs, so it is only a warning.
 func hasGarbledValue(value any) bool {
 	switch value := value.(type) {
 	case string:

@@ -67,11 +67,10 @@ func findFiles(paths, overrides []string) ([]*file, error) {
 	return files, nil
 }
 
-// walkManifests calls found for each YAML or JSON file under root. It includes hidden directories,
-// because Pipelines-as-Code keeps its files in .tekton.
+// walkManifests calls found for each YAML or JSON file under root. It includes hidden directories, because Pipelines-as-Code keeps its files in .tekton.
 //
-// It follows links to directories last, and reads each directory once, so a file keeps its direct
-// path if it has one. It ignores a link to a parent of root, which would add the rest of the disk.
+// Each directory is read once, and symlinks to directories are followed last, so a file is reported under its path without
+// symlinks where possible. A symlink to a parent of root is ignored, because following it could scan the whole disk.
 func walkManifests(root string, found func(name string)) error {
 	const separator = string(filepath.Separator)
 	visited, realRoot := map[string]bool{}, realPath(root)

@@ -90,7 +90,7 @@ func (d *document) addFinding(o *Object, at *yaml.Node, rule Rule, severity Seve
 	d.file.addFinding(o, Finding{Line: line, Column: column, Severity: severity, Field: field, Message: message, Rule: rule})
 }
 
-// addFinding records a finding about o, which is nil for a whole file or document.
+// addFinding records a finding about the object o. o is nil if the finding is about a whole file or document.
 func (f *file) addFinding(o *Object, finding Finding) {
 	if finding.File = f.name; !f.disabled[finding.Rule] {
 		f.findings = append(f.findings, finding)

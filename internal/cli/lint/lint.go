@@ -26,12 +26,12 @@ type Config struct {
 	Strict           bool          // reject unknown fields, as kubectl does
 	Disabled         map[Rule]bool // the rules whose findings are dropped
 
-	// Overrides are more files to read. A reference prefers their definitions to all others, and
-	// an earlier file to a later one.
+	// Overrides lists additional files to read. When a reference is resolved, definitions in these files take precedence over all
+	// others. Within the list, earlier files take precedence.
 	Overrides []string
-	// KeepUnparsed adds an Object for a document that is not valid YAML, with a guessed kind and name.
+	// KeepUnparsed adds an Object even for a document that is not valid YAML. The Object's kind and name are guessed.
 	KeepUnparsed bool
-	// IsPlaceholder selects the {{ NAME }} texts to replace with PlaceholderValues. Nil selects none.
+	// IsPlaceholder reports whether {{ name }} in a file should be replaced with its entry in PlaceholderValues. If nil, nothing is replaced.
 	IsPlaceholder     func(name string) bool
 	PlaceholderValues map[string]string
 }
@@ -69,8 +69,8 @@ func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) 
 	}
 }
 
-// Rivals returns the other definitions that have o's kind and name, could be in its namespace, and differ from it.
-// It returns nil if the rule ambiguous-definition is disabled.
+// Rivals returns the definitions that conflict with o: they have the same kind and name but different content, and may be in
+// the same namespace. It returns nil if the rule ambiguous-definition is disabled.
 func (in *Inputs) Rivals(o *Object) []*Object {
 	if o.document.file.disabled[ruleAmbiguousDefinition] {
 		return nil

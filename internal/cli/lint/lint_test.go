@@ -133,7 +133,7 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 }
 
 func TestExamplesHaveNoErrors(t *testing.T) {
-	flags := validation.Options{Alpha: true, Artifacts: true} // the pages of three examples set these flags first
+	flags := validation.Options{Alpha: true, Artifacts: true} // the docs of three examples tell the user to enable these feature flags
 	report, err := Check([]string{"../../../examples"}, nil, Config{Admission: flags})
 	if err != nil || report.Objects < 8 || report.Errors > 0 {
 		t.Errorf("%+v, %v", report, err)

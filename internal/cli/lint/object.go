@@ -29,7 +29,7 @@ type Object struct {
 	// Typed is the object as written, such as a *crds.Task, converted to v1 and without defaults. It
 	// is nil if the object cannot be decoded, which is an error in the report.
 	Typed metav1.Object
-	// Findings are those of the report that are about this object.
+	// Findings holds the lint errors and warnings about this object.
 	Findings []Finding
 
 	document   *document

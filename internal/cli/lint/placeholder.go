@@ -34,7 +34,7 @@ func (d *document) maskPlaceholders(isPlaceholder func(name string) bool) {
 	})
 }
 
-// fillPlaceholders replaces the tokens that have a value, in the strings and keys of tree.
+// fillPlaceholders replaces each placeholder token in the strings and map keys of tree with its entry in values. Tokens without an entry remain.
 func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 	if len(d.placeholders) == 0 {
 		return tree
@@ -67,8 +67,8 @@ func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 // Placeholders returns the names of the placeholders in the object's document, in no fixed order.
 func (o *Object) Placeholders() []string { return slices.Collect(maps.Values(o.document.placeholders)) }
 
-// Unmask restores the placeholders without a value, in text that comes from the objects. It also
-// returns their sorted names.
+// Unmask turns the placeholder tokens that remain in text back into {{ NAME }}. These are the placeholders that had no value.
+// missing lists their names, sorted.
 func (in *Inputs) Unmask(text string) (restored string, missing []string) {
 	restored = tokenPattern.ReplaceAllStringFunc(text, func(token string) string {
 		for _, o := range in.Objects {

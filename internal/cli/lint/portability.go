@@ -101,8 +101,8 @@ func (c portabilityChecker) checkOutputConfig(config *crds.StepOutputConfig, at 
 	}
 }
 
-// checkDefaults checks a Task's defaults. Tekton expands only a string default that refers to one
-// param, and uses that param's default.
+// checkDefaults warns about param defaults in a Task that Tekton would not expand. Tekton expands a default only if it is a
+// string and refers to a single other param. Tekton then substitutes that other param's default.
 func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path) {
 	required := map[string]bool{}
 	for _, spec := range specs {
@@ -184,7 +184,7 @@ func (c portabilityChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *fiel
 
 const severalPVCs = "binds several PVCs, which Tekton rejects with coschedule: workspaces: use one PVC with subPaths, or set coschedule to pipelineruns"
 
-// checkClaims reports each task that binds several of a run's PVCs, at the run's bindings.
+// checkClaims warns about each task that binds more than one PVC. The warning is located at the run's workspace bindings.
 func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[string]string, bindings *field.Path) {
 	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
 		bound := map[string]string{}
@@ -203,8 +203,8 @@ func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[stri
 	})
 }
 
-// claimsByWorkspace returns an identifier of the PVC of each binding that has one. It returns nil if
-// the coschedule setting lets a task bind several.
+// claimsByWorkspace maps each PVC-backed workspace to a string that identifies its PVC. It returns nil if the coschedule
+// setting allows a task to bind several PVCs.
 func (c portabilityChecker) claimsByWorkspace(bindings []crds.WorkspaceBinding) map[string]string {
 	if c.config.SeveralPVCs {
 		return nil

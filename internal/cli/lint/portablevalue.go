@@ -62,7 +62,7 @@ func sourceKind(from *corev1.EnvVarSource) string {
 	}
 }
 
-// checkSharedStepResults warns about a task result whose value a later result also has.
+// checkSharedStepResults warns if two task results have the same value, because Tekton drops the earlier result.
 func (c portabilityChecker) checkSharedStepResults(results []crds.TaskResult, at *field.Path) {
 	later := map[string]string{}
 	for i, result := range slices.Backward(results) {
@@ -114,8 +114,8 @@ func (c portabilityChecker) knownTask(t *crds.PipelineTask) *crds.TaskSpec {
 	return nil
 }
 
-// checkEnumSubsets warns about a pipeline param that allows a value outside the enum of the task
-// param that it is passed to. pipelineEnums is keyed by "$(params.NAME)".
+// checkEnumSubsets checks each pipeline param that t passes to a task param with an enum. It warns if the pipeline param allows
+// values outside that enum. pipelineEnums is keyed by "$(params.NAME)".
 func (c portabilityChecker) checkEnumSubsets(t *crds.PipelineTask, pipelineEnums map[string][]string, at *field.Path) {
 	task := c.knownTask(t)
 	if task == nil {
@@ -136,7 +136,7 @@ func (c portabilityChecker) checkEnumSubsets(t *crds.PipelineTask, pipelineEnums
 	}
 }
 
-// checkPartialObjects warns about an object param of a PipelineRun that omits a key of the default.
+// checkPartialObjects warns if a PipelineRun's object param omits a key, because Tekton does not take that key from the Pipeline's default.
 func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds.ParamSpecs, at *field.Path) {
 	var defaults map[string]crds.ParamValue
 	for i, param := range given {
@@ -155,8 +155,8 @@ func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds
 	}
 }
 
-// checkBindingDefaults warns about a param in a workspace binding if, for some task, only the
-// Pipeline's default gives it a value.
+// checkBindingDefaults warns if a run's workspace binding refers to a param whose only value, for some task, is the Pipeline's
+// default. Tekton does not use that default in a binding.
 func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
 	for i, binding := range run.Workspaces {
 		raw, err := json.Marshal(binding)

@@ -18,13 +18,13 @@ var (
 	statusVariable = regexp.MustCompile(`^tasks\.(status|[^.]+\.(status|reason))$`)
 	resultElement  = regexp.MustCompile(`^tasks\.[^.]+\.results\.[^.]+\[\d+\]$`)
 
-	// taskField captures the enclosing specs, the part of a task, and the field within that part.
+	// taskField splits a field path into three groups: the enclosing specs, a section of a task such as "steps", and the field within that section.
 	taskField = regexp.MustCompile(`^spec((?:\.(?:pipelineSpec|tasks|finally|taskSpec))*)\.(steps|stepTemplate|sidecars|volumes)\.(.+)$`)
 
 	// pipelineTaskValue matches the fields in which Tekton rejects any $(name) with an unknown prefix.
 	pipelineTaskValue = regexp.MustCompile(`\.(tasks|finally)\.((matrix\.(include\.)?)?params\.value|when\.(input|values))(\.|$)`)
 	variableLike      = regexp.MustCompile(`\$\(([\w.-]+(\[(\d+|\*)\])?)\)`)
-	// knownPrefix includes uid, which Tekton Triggers replaces before it creates a run.
+	// knownPrefix matches the variable prefixes that Tekton accepts. It also matches uid, which Tekton Triggers replaces before it creates a run.
 	knownPrefix = regexp.MustCompile(`^(params|tasks|finally|context|workspaces|results|tt\.params|uid)(\.|$)`)
 
 	// These match the fields in which Tekton and Millrace treat variables alike.
@@ -66,7 +66,7 @@ func unknownPrefixIn(text string) string {
 	return ""
 }
 
-// A variablePlace specifies which variables Tekton leaves as text in one field.
+// A variablePlace describes one YAML field: it specifies which kinds of variables Tekton does not expand there.
 type variablePlace struct{ noVariables, noContext, noTaskStatus, noResultIndex, noArtifacts bool }
 
 func newVariablePlace(kind, path string) variablePlace {

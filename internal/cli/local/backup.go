@@ -14,18 +14,18 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// backupName is the subdirectory of a download's destination that keeps the files which the download must not destroy.
-// It has a .gitignore that ignores everything. Uploads and lint skip it by name.
+// backupName is a subdirectory of the download destination. It holds the file versions that a download would otherwise destroy.
+// Its .gitignore ignores everything, and uploads and lint skip it by name.
 const backupName = ".millrace-backup"
 
 const incomingPrefix = "incoming-"
 
-// A backup is one download's part of the backup directory.
+// A backup manages the subdirectories that one download creates in .millrace-backup.
 type backup struct {
 	dir      string
-	incoming string   // receives the stream, on the same file system as the destination
-	kept     string   // the directory for the files that keep saves; created on first use
-	lock     *os.File // the destination, with a shared lock that protects incoming from other downloads
+	incoming string   // the staging directory for downloaded files, on the same file system as the destination
+	kept     string   // the directory that the keep method moves files to; created on first use
+	lock     *os.File // the destination directory; a shared lock on it stops other downloads from deleting incoming
 }
 
 func openBackup(root string) (*backup, error) {
@@ -57,7 +57,7 @@ func (b *backup) create() (err error) {
 	const ignoreAll = "*\n"
 	gitignore := filepath.Join(b.dir, ".gitignore")
 	if text, _ := os.ReadFile(gitignore); string(text) != ignoreAll {
-		_ = os.Remove(gitignore) // it may be a link to another file
+		_ = os.Remove(gitignore) // remove it first, so that WriteFile cannot write through a link to another file
 		if err := os.WriteFile(gitignore, []byte(ignoreAll), 0o644); err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func (b *backup) create() (err error) {
 	return err
 }
 
-// keep moves a file to kind/name in a directory that no other download uses and that only the user can read.
+// keep moves file to kind/name under b.kept. That directory belongs to this download alone, and only the user can read it.
 func (b *backup) keep(file, kind, name string) (kept string, err error) {
 	if b.kept == "" {
 		if b.kept, err = os.MkdirTemp(b.dir, time.Now().Format("20060102-150405-")); err != nil {
@@ -100,7 +100,7 @@ func (b *backup) close() {
 	}
 }
 
-// move calls rename. If a mount point lies between the two names, it renames a complete copy instead.
+// move moves a file with rename. If from and to are on different mounts, it first copies the file next to the target, and then renames the copy.
 func move(from, to string, rename func(from, to string) error) error {
 	if err := rename(from, to); !errors.Is(err, syscall.EXDEV) {
 		return err
@@ -140,12 +140,13 @@ func copyFile(from, to string) error {
 	return errors.Join(err, target.Chmod(entry.Mode), target.Close(), os.Chtimes(to, entry.ModTime(), entry.ModTime()))
 }
 
-// renameIfAbsent fails instead of replacing a file that the user has just saved.
+// renameIfAbsent renames a file, but fails if the target exists. This protects a file that the user has just saved there.
 func renameIfAbsent(from, to string) error {
 	if entry, err := uploads.Stat(from); err == nil && entry.Mode.IsRegular() && os.Link(from, to) == nil {
 		return os.Remove(from)
 	}
-	if exists(to) { // some file systems have no hard links, and macOS would follow a symlink
+	// Fall back to a check and a rename: some file systems have no hard links, and on macOS os.Link would follow a symlink.
+	if exists(to) {
 		return &fs.PathError{Op: "create", Path: to, Err: fs.ErrExist}
 	}
 	return os.Rename(from, to)

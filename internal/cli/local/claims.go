@@ -31,11 +31,11 @@ const (
 	awaitingDownload = "awaiting-download"
 	released         = "released"
 
-	// keptFailures is how many earlier failed runs of one name keep their uploads for millrace rerun --failed.
+	// keptFailures is how many failed runs per generateName keep their uploaded PVCs, so that millrace rerun --failed can use them.
 	keptFailures = 2
 )
 
-// claimLabels returns the labels of the PVC that replaces a workspace's template.
+// claimLabels returns the labels for the PVC that is created from a workspace's volumeClaimTemplate.
 func (s *Session) claimLabels(run metav1.Object, workspace string, template *corev1.PersistentVolumeClaim) map[string]string {
 	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC]
 	switch {
@@ -48,8 +48,8 @@ func (s *Session) claimLabels(run metav1.Object, workspace string, template *cor
 	}
 }
 
-// bindClaims replaces the template of each uploaded or downloaded workspace with the name of a PVC that createClaims
-// creates, unless the workspace passes through the registry. A rerun keeps its templates, which stand for its source's files.
+// bindClaims binds each uploaded or downloaded workspace to a named PVC in place of its volumeClaimTemplate. createClaims creates the PVCs
+// later. Workspaces stored in a registry are left unchanged. So are those of a rerun, which continues with the files of the original run.
 func (s *Session) bindClaims(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) error {
 	var operations []patchOperation
 	bindings := bindingsOf(run)
@@ -81,12 +81,12 @@ func (s *Session) bindClaims(ctx context.Context, run metav1.Object, registry cr
 	return nil
 }
 
-// createClaims deletes the PVCs that earlier runs no longer need, and creates those of run.
+// createClaims creates the PVCs for run. It first deletes the PVCs that earlier runs no longer need.
 func (s *Session) createClaims(ctx context.Context, run metav1.Object) error {
 	if len(s.plan.claims) == 0 {
 		return nil
 	}
-	quotaDelay := 3 * time.Second // a quota counts a deleted PVC for a moment longer
+	quotaDelay := 3 * time.Second // how long to retry a quota error: a ResourceQuota still counts a deleted PVC for a short time
 	if s.deleteExpiredClaims(ctx, "") {
 		quotaDelay = 20 * time.Second
 	}
@@ -110,7 +110,7 @@ func exceedsQuota(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 }
 
-// quotaAdvice names the other runs that own PVCs.
+// quotaAdvice returns advice for a user whose PVC quota is exhausted. The advice names the other runs that own PVCs.
 func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
 	claims, _ := list[metav1.PartialObjectMetadata](ctx, s.API.Get().Namespace(s.Namespace).Resource(resourceClaims))
 	holders := map[string]bool{}
@@ -130,8 +130,8 @@ func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
 		pure.List(names), names[0], s.scopeFlags(), crds.AnnotationAutoCleanupPVC)
 }
 
-// Release marks the run's PVCs as no longer needed for a download. If run has asked for cleanup and has completed, Release deletes them.
-// It also works after an interrupt.
+// Release marks the run's PVCs as no longer needed for a download. It also deletes them if the run has completed and has the
+// auto-cleanup annotation. Release works even if ctx is cancelled.
 func (s *Session) Release(ctx context.Context, run metav1.Object) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
@@ -167,8 +167,8 @@ func (u *claimUser) uses(claim string) bool {
 		})
 }
 
-// deleteExpiredClaims deletes the PVCs that no run needs, and reports whether there were any. If owner is not empty, it
-// deletes only that run's.
+// deleteExpiredClaims deletes the temporary PVCs that no run needs, and reports whether it deleted any. If owner is not empty,
+// only the PVCs of the run with that UID are deleted.
 func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (deleted bool) {
 	request := s.API.Get().Namespace(s.Namespace).Resource(resourceClaims).Param("labelSelector", crds.LabelTemporary)
 	claims, _ := list[metav1.PartialObjectMetadata](ctx, request)
@@ -191,12 +191,13 @@ func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (del
 	return deleted
 }
 
-// expiredClaims returns the PVCs whose runs have all completed. It omits those of the latest failed runs with each generateName.
+// expiredClaims returns the PVCs that may be deleted because every run that uses them has completed. The most recent failed
+// runs of each generateName keep their PVCs.
 func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, now time.Time) (expired []*metav1.PartialObjectMetadata) {
 	slices.SortStableFunc(claims, func(a, b *metav1.PartialObjectMetadata) int {
 		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
 	})
-	failures := map[string][]types.UID{} // the owners that keep their claims, by generateName
+	failures := map[string][]types.UID{} // the failed runs that keep their PVCs, by generateName
 	for _, claim := range claims {
 		i := slices.IndexFunc(runs, func(run *claimUser) bool {
 			return len(claim.OwnerReferences) > 0 && claim.OwnerReferences[0].UID == run.UID

@@ -14,7 +14,7 @@ import (
 
 func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	// A history lists runs, oldest first and ten minutes apart, as STATUS[,OPTION]. Run i owns the PVC named i.
+	// Each key lists runs as STATUS[,OPTION], oldest first and ten minutes apart. Run i owns the PVC named i. The value lists the expired PVCs.
 	for history, want := range map[string]string{
 		"True True":                       "1 0",
 		"Unknown True":                    "1",

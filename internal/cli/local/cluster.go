@@ -82,13 +82,13 @@ func deniedInPod(err error) bool {
 	return ok && strings.Contains(string(failure), "permission denied")
 }
 
-// checkPermission fails early if the user may not use exec, which a download or a shell would otherwise find only at the end.
+// checkPermission fails early if the user may not create pods/exec. Otherwise a download or a debug shell would fail only after the tasks had run.
 func (s *Session) checkPermission(ctx context.Context) error {
 	review := authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: s.Namespace, Verb: "create", Resource: "pods", Subresource: "exec"},
 	}}
 	answer, err := create(ctx, s.API.Post().AbsPath("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"), &review, "SelfSubjectAccessReview")
-	if err == nil && !answer.Status.Allowed { // if the review fails, the request itself will show the answer
+	if err == nil && !answer.Status.Allowed { // ignore a failed review: the exec request will report a missing permission later
 		return fmt.Errorf("-w ./DIR, --out and --debug need the permission to create pods/exec in namespace %s; ask your administrator for it", s.Namespace)
 	}
 	return nil
@@ -107,7 +107,7 @@ func get[T any](ctx context.Context, s *Session, resource, name string) (*T, err
 	return readJSON[T](ctx, s.API.Get().Namespace(s.Namespace).Resource(resource).Name(name))
 }
 
-// list returns the items that a request lists.
+// list sends a list request and returns the items of the response.
 func list[T any](ctx context.Context, request *rest.Request) ([]*T, error) {
 	response, err := readJSON[struct{ Items []*T }](ctx, request)
 	return response.Items, err
@@ -137,16 +137,16 @@ func (s *Session) patchRun(ctx context.Context, run metav1.Object, operations []
 	return s.runRequest(s.API.Patch(types.JSONPatchType), kindOf(run)).Name(run.GetName()).Body(patch).Do(ctx).Error()
 }
 
-// deleteRun also works after an interrupt. The garbage collector deletes what the run owns.
+// deleteRun deletes run, even if ctx is cancelled. The garbage collector then deletes the objects that the run owns.
 func (s *Session) deleteRun(ctx context.Context, run metav1.Object) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
 	return call.UnlessGone(s.runRequest(s.API.Delete(), kindOf(run)).Name(run.GetName()).Do(ctx).Error())
 }
 
-// withHelper creates a helper TaskRun, calls use with its container, and deletes it.
+// withHelper creates the helper TaskRun, calls use with the running container, and then deletes the TaskRun.
 func (s *Session) withHelper(ctx context.Context, helper *crds.TaskRun, use func(container) error) error {
-	// An interrupt must not cancel the request, because the helper's name would be lost.
+	// Ignore Ctrl-C during this request. Without the response, the TaskRun's generated name is unknown and the TaskRun cannot be deleted.
 	helper, err := create(context.WithoutCancel(ctx), s.runRequest(s.API.Post(), crds.KindTaskRun), helper, crds.KindTaskRun)
 	if err != nil {
 		return fmt.Errorf("create the TaskRun that copies the files: %w", err)
@@ -163,7 +163,7 @@ func (s *Session) withHelper(ctx context.Context, helper *crds.TaskRun, use func
 	return use(c)
 }
 
-// awaitHelper waits until the helper's step runs, and reports why if that takes long.
+// awaitHelper waits until the step of the helper TaskRun is running. If the wait is long, it prints the cause.
 func (s *Session) awaitHelper(ctx context.Context, name string) (c container, err error) {
 	start, checked, reported := time.Now(), time.Now(), ""
 	err = poll(ctx, s, crds.KindTaskRun, name, func(helper *crds.TaskRun) (bool, error) {
@@ -196,7 +196,7 @@ func (s *Session) awaitHelper(ctx context.Context, name string) (c container, er
 	return c, err
 }
 
-// poll reads a run until done returns true or an error. It retries an outage for a minute.
+// poll reads a run repeatedly until done returns true or an error. If the API server is unavailable, poll retries for up to a minute.
 func poll[T any](ctx context.Context, s *Session, kind, name string, done func(*T) (bool, error)) error {
 	lastRead := time.Now()
 	backoff := wait.Backoff{Duration: 50 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}

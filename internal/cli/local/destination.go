@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// destination resolves the directory of an output, and rejects one that no download may write to.
+// destination returns the --out directory dir as an absolute path without symlinks. It fails if dir is inside a git or backup directory.
 func destination(dir string) (string, error) {
 	root, err := resolve(dir)
 	if err != nil {
@@ -56,8 +56,8 @@ func ancestors(dir string) iter.Seq[string] {
 	}
 }
 
-// reserved reports whether some file system takes a file name for .git or for the backup directory. HFS+ ignores certain
-// invisible characters. NTFS ignores final dots and spaces and the name of a stream, splits at backslashes, and has short names.
+// reserved reports whether any file system would treat name as .git or as the backup directory. HFS+ ignores certain invisible characters.
+// NTFS ignores trailing dots, trailing spaces and a ":stream" suffix. It also splits at backslashes and has short names such as git~1.
 func reserved(name string) bool {
 	name = strings.Map(func(r rune) rune {
 		if r >= 0x200c && r <= 0x200f || r >= 0x202a && r <= 0x202e || r >= 0x206a && r <= 0x206f || r == 0xfeff {
@@ -74,7 +74,7 @@ func reserved(name string) bool {
 	return false
 }
 
-// gitDirs holds the git directories that have another name, because .git is a symlink or a file that leads to them.
+// gitDirs holds the paths of git directories that are not named .git. A work tree's .git can be a symlink or a file that points to one.
 type gitDirs []string
 
 func gitDirsAround(dir string) (dirs gitDirs) {
@@ -84,21 +84,22 @@ func gitDirsAround(dir string) (dirs gitDirs) {
 	return dirs
 }
 
-// add follows the .git of a work tree, if it has one.
+// add records the git directories that workTree/.git points to, if any.
 func (g *gitDirs) add(workTree string) {
 	dir := filepath.Join(workTree, ".git")
 	if !exists(dir) {
 		return
 	}
 	dir = follow(dir, "gitdir: ", dir)
-	for _, name := range []string{dir, follow(dir+"/commondir", "", dir)} { // a linked work tree shares most of another's files
+	// In a linked work tree (git worktree add), the file commondir points to the main repository's git directory.
+	for _, name := range []string{dir, follow(dir+"/commondir", "", dir)} {
 		if resolved, err := resolve(name); err == nil && !strings.Contains(resolved+"/", "/.git/") {
 			*g = append(*g, resolved)
 		}
 	}
 }
 
-// follow returns the path that a file holds after prefix, or else fallback.
+// follow reads a file whose content is prefix followed by a path, and returns that path. For any other file, it returns fallback.
 func follow(file, prefix, fallback string) string {
 	text, err := os.ReadFile(file)
 	target, ok := strings.CutPrefix(strings.TrimSpace(string(text)), prefix)

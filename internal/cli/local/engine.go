@@ -15,8 +15,8 @@ import (
 // This file handles a cluster that Millrace shares with Tekton. There, only a run with crds.LabelEngine is Millrace's, and
 // Tekton's webhook admits it.
 
-// awaitEngine returns an error unless the run is handled by a controller that supports the plan. That is certain if Millrace admitted
-// the run. Otherwise awaitEngine waits for crds.LabelEngine, which Millrace adds before it writes any status.
+// awaitEngine returns an error unless the run's controller supports -w ./DIR, --out and --debug. If Millrace's webhook admitted
+// the run, it does. Otherwise awaitEngine waits for the label crds.LabelEngine, which Millrace adds before it writes any status.
 func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	if run.GetLabels()[crds.LabelEngine] != "" || s.admittedByMillrace(ctx, run) {
 		return nil
@@ -26,7 +26,7 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 		switch {
 		case state.Labels[crds.LabelEngine] != "":
 			run.SetLabels(state.Labels)
-			run.SetAnnotations(state.Annotations) // with the cluster's default repository
+			run.SetAnnotations(state.Annotations) // these now include the cluster's default workspace repository
 			return true, nil
 		case len(state.Status.Conditions) == 0 && time.Since(start) < firstStatusTimeout:
 			return false, nil
@@ -37,8 +37,8 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	})
 }
 
-// admittedByMillrace reports whether admission preserves the annotation that stops Tekton Chains from signing a run. The webhooks of
-// Tekton and of older releases remove that annotation. If run does not need the annotation, a dry run of a TaskRun tests for this.
+// admittedByMillrace reports whether Millrace's webhook admitted run. It checks that the annotation crds.AnnotationChainsSigned survived admission, because
+// the webhooks of Tekton and of older Millrace releases remove it. If run was submitted without the annotation, a dry-run TaskRun is checked instead.
 func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) bool {
 	if len(s.plan.sources) > 0 || s.plan.debug {
 		return run.GetAnnotations()[crds.AnnotationChainsSigned] != ""
@@ -51,11 +51,11 @@ func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) boo
 	crds.PreventSigning(probe.Annotations)
 	request := s.runRequest(s.API.Post(), crds.KindTaskRun).Param("dryRun", metav1.DryRunAll).WarningHandler(rest.NoWarnings{})
 	probe, err := create(ctx, request, probe, crds.KindTaskRun)
-	return err != nil || probe.Annotations[crds.AnnotationChainsSigned] != "" // a rejected probe is no evidence against Millrace
+	return err != nil || probe.Annotations[crds.AnnotationChainsSigned] != "" // if the dry run fails, assume that the webhook is Millrace's
 }
 
-// recreate replaces a pending run with a copy under a new name, because Tekton's webhook rejects any change of its
-// workspaces. The old name may be in use for a while, since Tekton Chains and Results add finalizers.
+// recreate replaces a pending run with a copy, because Tekton's webhook rejects any update to a run's workspaces. The copy gets
+// a new name, because the finalizers of Tekton Chains and Results can delay the old run's deletion.
 func (s *Session) recreate(ctx context.Context, run metav1.Object) (err error) {
 	old := run.GetName()
 	if err := s.deleteRun(ctx, run); err != nil {
@@ -76,7 +76,7 @@ func (s *Session) recreate(ctx context.Context, run metav1.Object) (err error) {
 	return nil
 }
 
-// metadataOfCopy keeps crds.LabelEngine, so that the copy of an upload goes to Millrace at once.
+// metadataOfCopy returns the metadata for a copy of run. It keeps crds.LabelEngine, so that Millrace handles the copy from the start.
 func metadataOfCopy(run metav1.Object) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: run.GetNamespace(), GenerateName: run.GetGenerateName(), Labels: run.GetLabels(), Annotations: run.GetAnnotations()}
 }
@@ -86,7 +86,7 @@ func createInPlace[T any, R interface {
 	*T
 	metav1.Object
 }](ctx context.Context, s *Session, run R, replacement *T) error {
-	// An interrupt must not cancel the request, because the new name would be lost.
+	// Ignore Ctrl-C during this request. Without the response, the new run's generated name would be unknown.
 	request := s.runRequest(s.API.Post(), kindOf(run)).WarningHandler(rest.NoWarnings{})
 	created, err := create(context.WithoutCancel(ctx), request, replacement, kindOf(run))
 	if err == nil {

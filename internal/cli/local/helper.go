@@ -17,7 +17,7 @@ import (
 
 const (
 	helperStep = "copy"
-	// helperTimeout limits a transfer, and ends a helper that the command line could not delete.
+	// helperTimeout is the timeout of the TaskRun that copies files. It limits a transfer, and stops the TaskRun if the CLI fails to delete it.
 	helperTimeout = pure.TransferTimeout
 )
 
@@ -28,8 +28,8 @@ type identity struct {
 	ServiceAccount string
 }
 
-// newHelper returns a TaskRun that mounts a run's workspaces. The TaskRun takes the identity of a step that uses workspaces[0]:
-// the first such step, or the last such step if last is true.
+// newHelper returns a TaskRun that mounts a run's workspaces. It copies its image, security context and pod settings from a
+// step that uses workspaces[0]. That is the first such step, or the last one if last is true.
 func newHelper(run metav1.Object, workspaces []string, last bool) *crds.TaskRun {
 	candidates := identities(run, workspaces[0])
 	if last {
@@ -47,7 +47,8 @@ func newHelper(run metav1.Object, workspaces []string, last bool) *crds.TaskRun 
 			Timeout:  &metav1.Duration{Duration: helperTimeout}, PodTemplate: chosen.PodTemplate, ServiceAccountName: chosen.ServiceAccount,
 		},
 	}
-	if engine, ok := run.GetLabels()[crds.LabelEngine]; ok { // the namespace may be Tekton's, whose pods lack crds.PathLocalHelper
+	// Make Millrace run the helper even in a namespace that Tekton handles. Tekton's pods lack the binary at crds.PathLocalHelper.
+	if engine, ok := run.GetLabels()[crds.LabelEngine]; ok {
 		helper.Labels = map[string]string{crds.LabelEngine: engine}
 	}
 	for _, name := range workspaces {
@@ -65,7 +66,7 @@ func asRoot(helper *crds.TaskRun) *crds.TaskRun {
 	return &root
 }
 
-// ownedBy returns a reference that is not a controller reference, so that the run does not take the object for its child.
+// ownedBy returns an owner reference to run. Controller is not set, so that the owned object is not mistaken for a child of the run.
 func ownedBy(run metav1.Object) []metav1.OwnerReference {
 	return []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: kindOf(run), Name: run.GetName(), UID: run.GetUID()}}
 }
@@ -77,8 +78,8 @@ func kindOf(run metav1.Object) string {
 	return crds.KindPipelineRun
 }
 
-// identities returns the identity of each embedded step that may use a workspace and whose image is known in advance.
-// The last element is a fallback.
+// identities returns the identity (image, user and pod settings) of each embedded step that may use workspace. It skips steps
+// whose image is not yet known. The last element is always the fallback identity.
 func identities(run metav1.Object, workspace string) []identity {
 	switch run := run.(type) {
 	case *crds.TaskRun:
@@ -146,7 +147,7 @@ func stepIdentities(pod identity, spec *crds.TaskSpec, params crds.Params) (all 
 	return all
 }
 
-// substitute returns a copy of value in which the plain references to string params are replaced.
+// substitute returns a copy of value in which each $(params.NAME) that names a string param is replaced with that param's value.
 func substitute[T any](value T, params map[string]crds.ParamValue) T {
 	var pairs []string
 	for name, param := range params {
@@ -162,7 +163,7 @@ func substitute[T any](value T, params map[string]crds.ParamValue) T {
 	return replaced
 }
 
-// fallback is the identity for a run whose steps are not in the files. It meets the restricted Pod Security Standard.
+// fallback returns the helper's identity for use when the local files define no suitable step. It meets the restricted Pod Security Standard.
 func fallback(pod identity) identity {
 	user := cmp.Or(cmp.Or(pod.PodTemplate, &crds.PodTemplate{}).SecurityContext, &corev1.PodSecurityContext{}).RunAsUser
 	pod.Step = crds.Step{Image: crds.ImageEntrypoint, SecurityContext: &corev1.SecurityContext{

@@ -12,9 +12,9 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// scan lists the files to upload: those of dir, without .git, the copies that downloads kept, and what git ignores. It asks
-// git, because only git applies all of its rules: those of parent directories, the user's global excludes, and the exception
-// for tracked files. The warnings name the rules that the user may expect to apply, but that do not.
+// scan lists the files in dir to upload. It skips .git, .millrace-backup and the files that git ignores. It runs git to find
+// those, because only git applies all of its rules: parent directories' .gitignore files, global excludes, and the exception
+// for tracked files. The warnings name ignore rules that do not apply although the user may expect them to.
 func scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := resolve(dir)
 	if err != nil {
@@ -43,7 +43,7 @@ func scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	return tree, warnings, nil
 }
 
-// scanWithoutGit fails if any ignore rule could apply.
+// scanWithoutGit lists the files to upload when git is not installed. It fails if it finds a .git or .gitignore that could exclude files.
 func scanWithoutGit(dir, root string, missing error) (*uploads.Tree, error) {
 	needsGit := func(name string) error {
 		return fmt.Errorf("%s needs git to find the ignored files; install git: %w", name, missing)
@@ -85,14 +85,14 @@ func outerGitignore(root string) (found string) {
 // A filter decides about each file of one walk.
 type filter struct {
 	root    string
-	scopes  []scope  // the work trees around the current file, outermost first
-	exposed []string // if git ignores root itself: the files that are uploaded although a rule outside root matches them
+	scopes  []scope  // the git work trees that contain the current file, outermost first
+	exposed []string // uploaded files that match an ignore rule from outside root; filled only if git ignores root itself
 }
 
 type scope struct {
 	*workTree
 
-	prefix string // the work tree's name in the walk, with a final slash
+	prefix string // the work tree's path relative to the uploaded directory, with a trailing slash
 	sealed bool   // the enclosing work tree does not look inside this one
 }
 

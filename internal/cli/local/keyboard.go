@@ -6,22 +6,22 @@ import (
 	"sync"
 )
 
-// A keyboard hands its input to one reader after another. A read of a terminal cannot be cancelled, so a finished shell
-// that read it directly would take the next key away from the prompt.
+// A keyboard reads the terminal in one goroutine, and passes the input to one reader at a time. A terminal read cannot be
+// cancelled. If a debug shell read the terminal directly, its pending read would swallow the first key typed after the shell exits.
 type keyboard struct {
 	in    io.Reader
 	start sync.Once
-	keys  chan byte // closed after an error
+	keys  chan byte // closed after a read error
 }
 
 // endOfInput is the key Ctrl-D. Outside raw mode, the terminal reports it as io.EOF.
 const endOfInput = 4
 
-// reader returns a reader that ends when done is closed.
+// reader returns a reader of the terminal's input. The reader returns io.EOF once done is closed.
 func (k *keyboard) reader(done <-chan struct{}) io.Reader {
 	k.start.Do(func() {
 		k.keys = make(chan byte, 4096)
-		go k.pump() // it ends with the process
+		go k.pump() // this goroutine runs until the process exits
 	})
 	return keyReader{k.keys, done}
 }
@@ -48,7 +48,7 @@ type keyReader struct {
 
 func (r keyReader) Read(p []byte) (int, error) {
 	select {
-	case <-r.done: // a select with several ready cases could take a key
+	case <-r.done: // check done first: if both channels are ready, the select below could still consume a key
 		return 0, io.EOF
 	default:
 	}

@@ -37,7 +37,7 @@ var credentialFile = regexp.MustCompile(`(^|/)(\.git-credentials|\.docker/config
 type history struct {
 	start      time.Time
 	uploaded   map[string]*uploads.Entry
-	downloaded map[string]*uploads.Entry // the files that an earlier output wrote, which do not count as the user's edits
+	downloaded map[string]*uploads.Entry // files written for an earlier --out flag; they do not count as the user's edits
 	// moved holds the hashes of the files that were moved to the backup. A move changes the ctime of the file's other hard links,
 	// which must not count as an edit.
 	moved map[[sha256.Size]byte]bool
@@ -67,11 +67,11 @@ func (h *history) edited(file string, local *uploads.Entry) bool {
 	return local != nil && local.ChangedAfter(h.start) && (!local.Mode.IsRegular() || !h.moved[local.Sum])
 }
 
-// A merge moves the files of one output from the backup's incoming directory to their destination.
+// A merge moves the downloaded files of one --out flag from the staging directory to their destination.
 type merge struct {
 	*history
 
-	dir, root string   // the destination as the user wrote it, and resolved
+	dir, root string   // the destination: dir as the user typed it, and root as an absolute path without symlinks
 	created   []string // the destination and its parents, if they did not exist
 	backup    *backup
 	gitDirs   gitDirs
@@ -104,7 +104,8 @@ func (m *merge) close() {
 	}
 }
 
-// skip keeps a reserved name from reaching the disk. It also skips an unchanged symlink, which may point anywhere.
+// skip reports whether to leave an entry out of the download. It skips reserved names such as .git. It also skips a symlink
+// that is unchanged since the upload, whose target may be anywhere.
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {
@@ -122,7 +123,7 @@ func (m *merge) apply(ctx context.Context) error {
 	return m.mergeDir(ctx, ".", false)
 }
 
-// mergeDir merges a directory's contents. blocked means that the user's own file has the name of the directory or a parent.
+// mergeDir merges the downloaded contents of dir into the destination. blocked is true if a local file is in the way of dir or of one of its parents.
 func (m *merge) mergeDir(ctx context.Context, dir string, blocked bool) error {
 	entries, err := os.ReadDir(filepath.Join(m.backup.incoming, dir))
 	if err != nil {
@@ -226,11 +227,12 @@ func replaceable(file string, local *uploads.Entry) bool {
 	return local.Mode&fs.ModeIrregular == 0
 }
 
-// replace moves the local file to the backup, and calls create. A move also preserves an edit that the user saved after the comparison.
+// replace moves the local file to the backup directory, and then calls create. Moving instead of copying preserves even an edit
+// that the user saved after the files were compared.
 func (m *merge) replace(name string, local *uploads.Entry, create func() error) error {
 	file := filepath.Join(m.root, name)
 	if local == nil || local.Mode.IsDir() {
-		_ = syscall.Rmdir(file) // create reports a directory that remains
+		_ = syscall.Rmdir(file) // if the directory cannot be removed, create returns the error
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			return err
 		}
@@ -246,7 +248,7 @@ func (m *merge) replace(name string, local *uploads.Entry, create func() error) 
 	return err
 }
 
-// read describes a file, with its hash. It returns nil if the file does not exist.
+// read returns a file's metadata and hash, or nil if the file does not exist.
 func (m *merge) read(name string) (*uploads.Entry, error) {
 	entry, err := uploads.Stat(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -256,7 +258,7 @@ func (m *merge) read(name string) (*uploads.Entry, error) {
 	}
 	file, err := os.Open(name)
 	if errors.Is(err, fs.ErrPermission) {
-		return &entry, nil // without a hash it equals no file, but it can still be moved
+		return &entry, nil // an unreadable file gets no hash, so it differs from every other file; it can still be moved
 	} else if err != nil {
 		return nil, err
 	}
@@ -272,8 +274,8 @@ func sameContent(a, b *uploads.Entry) bool {
 		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
 }
 
-// mergeMode applies the steps' permission changes to the local mode. It never adds read or write permission, because a volume with
-// an fsGroup adds those to every file.
+// mergeMode returns the local file mode with the permission changes that the run's steps made. It never adds read or write
+// permission, because a volume with an fsGroup adds those to every file.
 func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 	if local == nil || !local.Mode.IsRegular() || !remote.Mode.IsRegular() {
 		return remote.Mode
@@ -283,12 +285,12 @@ func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 		before = base.Mode
 	}
 	removed := before & 0o755 &^ remote.Mode
-	removed |= removed & 0o044 >> 1 // a received mode never has the write bits of group and others, so they follow the read bits
+	removed |= removed & 0o044 >> 1 // downloaded modes never have group or other write bits, so remove each write bit with its read bit
 	kept := local.Mode &^ removed
 	return kept | remote.Mode&^before&(kept&0o444>>2)
 }
 
-// report returns the lines that tell the user which files were left alone, and where the other versions are.
+// report returns the messages that list the skipped, replaced and conflicting files, and say where their other versions were saved.
 func (m *merge) report() string {
 	var lines strings.Builder
 	kept := filepath.Join(m.dir, backupName, filepath.Base(m.backup.kept))

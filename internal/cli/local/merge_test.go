@@ -33,7 +33,7 @@ func shell(t *testing.T, dir, script string) string {
 	return string(out)
 }
 
-// A trip is one command that uses the workspace source, on a fake cluster.
+// A trip simulates one millrace run command on a fake cluster. The command uploads to and downloads from the workspace "source".
 type trip struct {
 	*Session
 
@@ -42,7 +42,7 @@ type trip struct {
 	workspace string
 }
 
-// newTrip uploads source, unless it is empty.
+// newTrip returns a trip that has already uploaded the directory source. If source is "", nothing is uploaded.
 func newTrip(t *testing.T, source string, outputs ...string) *trip {
 	t.Helper()
 	tr := planTrip(t, source, outputs...)
@@ -63,7 +63,7 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 		workspace: filepath.Join(f.volumes, "workspace/source"),
 	}
 	must(t, os.MkdirAll(tr.workspace, 0o755))
-	// The file system's clock advances in steps. From here on, it shows that an edit came after the plan.
+	// File timestamps are coarse. Wait until they advance, so that every later edit has a timestamp after the plan's creation.
 	for tick := filepath.Join(f.volumes, "tick"); ; {
 		must(t, os.WriteFile(tick, []byte{0}, 0o644))
 		if entry, _ := uploads.Stat(tick); entry.ChangedAfter(plan.created) {
@@ -72,7 +72,7 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 	}
 }
 
-// truncate passes only a part of each download to the command, and then calls end.
+// truncate cuts each download off after the given fraction of its bytes. The download's exec call then returns the result of end.
 func (tr *trip) truncate(fraction float64, end func() error) {
 	tr.exec = func(ctx context.Context, c container, streams remotecommand.StreamOptions, args ...string) error {
 		var whole bytes.Buffer
@@ -318,7 +318,7 @@ func TestIncompleteDownloadChangesNothing(t *testing.T) {
 	}
 }
 
-// inOwnProcess reports whether this process runs only this test. If not, it runs the test in one that does.
+// inOwnProcess reports whether the current process is dedicated to this test. If not, it runs the test in a new process and returns false.
 func inOwnProcess(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv("ONLY_TEST") == t.Name() {

@@ -63,8 +63,7 @@ type output struct{ workspace, path, dir string }
 
 func (o output) String() string { return o.workspace + ":" + o.path }
 
-// NewPlan parses the values of -w and --out, and lists the files to upload. It returns the values of -w with a new PVC
-// in place of each directory.
+// NewPlan parses the values of -w and --out, and lists the files to upload. It also returns the -w values, with each local directory replaced by new-pvc:SIZE.
 func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) {
 	p, bindings := &Plan{created: time.Now(), debug: debug}, slices.Clone(workspaces)
 	for i, assignment := range workspaces {
@@ -80,7 +79,7 @@ func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) 
 		for _, omitted := range s.tree.Omitted {
 			p.Warnings = append(p.Warnings, filepath.Join(s.dir, omitted)+" is not uploaded, because it is not a file, directory or symlink")
 		}
-		// The default leaves room for what the tasks build.
+		// The default PVC size leaves room for the files that the tasks build.
 		size := fmt.Sprintf("%dGi", 1+(4*s.tree.Bytes)>>30)
 		if s.size != "" {
 			size = s.size
@@ -148,11 +147,12 @@ func parseOutput(text string) (output, error) {
 	return o, err
 }
 
-// Apply marks run, and checks that the plan's workspaces keep their files. written is the object in the user's files.
+// Apply adds the plan's annotations to run, and checks that the workspace bindings allow the uploads and downloads. written is
+// the object as it appears in the user's files.
 func (p *Plan) Apply(run, written metav1.Object) error {
 	annotations := map[string]string{}
 	maps.Copy(annotations, run.GetAnnotations())
-	delete(annotations, crds.AnnotationDebug) // an exported run may have it
+	delete(annotations, crds.AnnotationDebug) // a run that was exported from a cluster may have this annotation
 	if !keepsInputs(run) {
 		delete(annotations, crds.AnnotationWorkspaceInputs)
 	}
@@ -216,7 +216,7 @@ func (p *Plan) transfers(workspace string) bool {
 	return slices.Contains(p.uploaded(), workspace) || slices.Contains(p.downloaded(), workspace)
 }
 
-// isRerun reports whether run reuses an earlier run's work. A copy of a rerun does not, although it has crds.AnnotationRerunOf.
+// isRerun reports whether run reuses tasks of an earlier run. It is false for a copy of a rerun, which only inherited crds.AnnotationRerunOf.
 func isRerun(run metav1.Object) bool {
 	pipelineRun, ok := run.(*crds.PipelineRun)
 	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)

@@ -23,7 +23,8 @@ type editor struct {
 	written int
 }
 
-// edit changes a few names, which collide as files, directories and symlinks. Names with "secret" are ignored.
+// edit randomly writes, deletes or symlinks a few paths under root. The paths overlap, so files and directories replace each
+// other. Git ignores the paths that contain "secret".
 func (e *editor) edit(root, author string) {
 	names := []string{"a", "b", "a/b", "d", "d/a", "d/b", "d/d/a", "secret", "d/secret", "secret/a", "out/a", "out/b", "out/secret"}
 	if author == "step" {
@@ -66,7 +67,7 @@ func contents(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-// countdown is a context that is cancelled after its error was checked a number of times in the merge.
+// countdown is a context whose Err method returns nil a set number of times, and context.Canceled after that.
 type countdown struct {
 	context.Context //nolint:containedctx // this type implements context.Context by wrapping one
 
@@ -98,7 +99,7 @@ func TestNoLocalContentIsLost(t *testing.T) {
 	}
 }
 
-// roundTrip plays one command, and returns how its download ended.
+// roundTrip simulates one upload, random edits on both sides, and a download. It returns how the download ended.
 func (e *editor) roundTrip() (outcome string) {
 	t := e.t
 	e.edit(".", "local")
@@ -116,7 +117,8 @@ func (e *editor) roundTrip() (outcome string) {
 	e.edit(tr.workspace, "step")
 	e.edit(".", "local")
 	ending := e.IntN(5)
-	if ending == 0 { // a stream of one compressed block would break before its first file
+	// Add a large file, so that the stream has several compressed blocks. Truncating a single block would deliver no files at all.
+	if ending == 0 {
 		large := make([]byte, 400<<10)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(large)
 		must(t, os.WriteFile(filepath.Join(tr.workspace, "large"), large, 0o644))

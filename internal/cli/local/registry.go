@@ -18,15 +18,15 @@ import (
 // This file handles the workspaces that pass through a registry. Their helper is like any other task of the run: its pod
 // gets the files before its step, and pushes the changes afterwards.
 
-// keepsInputs reports whether an exported child run still binds its workspaces as its parent did. It then starts from the
-// same files, as it would on a PVC.
+// keepsInputs reports whether run is a child run, exported from a cluster, whose registry workspaces are still bound as its
+// parent bound them. Such a run starts from the same files as the original child, as it would with a PVC.
 func keepsInputs(run metav1.Object) bool {
 	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), nil)
 	return err == nil && len(registry.Workspaces) > 0 &&
 		!slices.ContainsFunc(bindingsOf(run), func(b crds.WorkspaceBinding) bool { return registry.Find(b.Name) != nil && b.EmptyDir == nil })
 }
 
-// needsDefinition reports whether a Pipeline or Task that is not in the files decides where the plan's files go.
+// needsDefinition reports whether the choice between a PVC and a registry depends on a Pipeline or Task that is not in the local files.
 func (p *Plan) needsDefinition(run metav1.Object) bool {
 	var refers bool
 	switch run := run.(type) {
@@ -53,8 +53,8 @@ type runState struct {
 // firstStatusTimeout is how long the controller has to write any status. A run with spec.managedBy may never get one.
 const firstStatusTimeout = 30 * time.Second
 
-// registryOf returns the workspaces of a created run that will pass through a registry. Admission has added the cluster's
-// default, and the controller reports what the run will inherit.
+// registryOf returns the workspaces whose files will pass through a registry. run must already be created, so that admission has added the
+// cluster's default repository. If run may inherit a repository from its Pipeline or Task, registryOf waits for the controller to report it.
 func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	if !crds.AwaitsRepository(run, nil) {
 		return crds.RegistryWorkspacesOf(run.GetAnnotations(), bindingsOf(run))
@@ -88,7 +88,7 @@ func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.Regis
 	return crds.RegistryWorkspacesOf(labels.Merge(labels.Set{crds.AnnotationWorkspaceRepository: inherited}, run.GetAnnotations()), bindingsOf(run))
 }
 
-// useRegistry binds those of a helper's workspaces that pass through the registry, and reports whether there are any.
+// useRegistry configures the helper TaskRun to use the registry for the workspaces that registry lists. It reports whether the helper has any.
 func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	assigned := registry
 	assigned.Workspaces = nil
@@ -104,9 +104,9 @@ func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	return len(assigned.Workspaces) > 0
 }
 
-// push ends a helper's step, and returns the workspaces with the files that its pod then pushes.
+// push stops the helper TaskRun's step, and waits while its pod pushes the uploaded files. It returns registry, updated with the pushed files.
 func (s *Session) push(ctx context.Context, c container, registry crds.RegistryWorkspaces) (crds.RegistryWorkspaces, error) {
-	// The container exits while the command runs, so the command's own outcome means nothing.
+	// Ignore the error: "stop" makes the container exit, which can break the exec call itself.
 	_ = s.call(ctx, c, nil, nil, "stop")
 	reported := ""
 	err := poll(ctx, s, crds.KindTaskRun, c.taskRun, func(helper *crds.TaskRun) (bool, error) {
@@ -128,8 +128,8 @@ func (s *Session) push(ctx context.Context, c container, registry crds.RegistryW
 	return registry, err
 }
 
-// finalFiles returns the workspaces of a completed run that pass through a registry, with their last files as inputs. It accepts
-// incomplete files, because the files of a failed run are often the ones that the user needs.
+// finalFiles returns the registry workspaces of a completed run, set up so that a helper pulls the files that the run pushed
+// last. It allows incomplete files, because users often need the files of a failed run.
 func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	templates := slices.DeleteFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate == nil })
 	if len(templates) == 0 {

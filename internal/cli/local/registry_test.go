@@ -129,7 +129,7 @@ func TestDownloadTakesTheRunsLastFilesEvenIfTheyAreIncomplete(t *testing.T) {
 	}
 }
 
-// A helper with the run's template would get a new, empty PVC, and report a download of no files.
+// The run used a volumeClaimTemplate. A download TaskRun with the same template would get a new, empty PVC, and wrongly succeed with no files.
 func TestDownloadFailsIfTheRunChoseAPVCAfterAll(t *testing.T) {
 	s, f, run := newTestSession(t, "source:.=out")
 	f.run = fmt.Sprintf(`{"kind":"PipelineRun","metadata":{"annotations":{%q:%q,%q:"none"}}}`,

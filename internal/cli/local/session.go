@@ -36,9 +36,9 @@ type Session struct {
 	plan *Plan
 	exec execFunc
 
-	screen sync.Mutex // held by an open shell, and for each write of the logs
+	screen sync.Mutex // guards the terminal: held while a debug shell is open, and during each log write
 	keys   *keyboard
-	paused map[container]bool // the steps that have had their shell; guarded by screen
+	paused map[container]bool // the steps for which a debug shell was already opened; guarded by screen
 }
 
 // NewSession returns a session for one run.
@@ -58,7 +58,7 @@ func (s *Session) scopeFlags() string {
 	return strings.TrimSpace("-n " + s.Namespace + " " + s.KubectlFlags)
 }
 
-// Prepare changes a run before its creation: it makes the run pending, and labels it if it must wait for the command.
+// Prepare marks a run as pending before it is created. If the run must wait for the CLI to set up its workspaces, Prepare also adds crds.LabelUploading.
 func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 	if s.plan.isEmpty() {
 		return nil
@@ -80,8 +80,8 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 	return nil
 }
 
-// Start uploads the sources and starts the created run. If that fails or is interrupted, it deletes the run.
-// Start may replace the run with one of another name, and then overwrites run.
+// Start uploads the local directories and starts the pending run. If that fails or is interrupted, it deletes the run. Start
+// may recreate the run under a new name. In that case it overwrites run with the new object.
 func (s *Session) Start(ctx context.Context, run metav1.Object) error {
 	if s.plan.isEmpty() {
 		return nil
@@ -132,7 +132,7 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	return nil
 }
 
-// Uploads maps each uploaded workspace to the upload's directory in it.
+// Uploads maps the name of each uploaded workspace to the subdirectory that receives the files.
 func (p *Plan) Uploads() map[string]string {
 	uploads := map[string]string{}
 	for _, s := range p.sources {

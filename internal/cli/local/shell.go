@@ -67,7 +67,7 @@ type pauseReader struct {
 	io.ReadCloser
 
 	onPause func()
-	tail    []byte // the end of the unfinished line, or the line from its pauseMessage on
+	tail    []byte // unmatched log text that may be the start of pauseMessage, or the unfinished line that contains it
 	paused  bool
 }
 
@@ -93,7 +93,7 @@ func (s *Session) debug(ctx context.Context, c container) {
 	s.screen.Lock()
 	defer s.screen.Unlock()
 	kubectl := c.pod + " " + s.scopeFlags()
-	// The step itself may have printed the message, and a resumed log can repeat it.
+	// Open at most one shell per step. The pause message can appear again if the step prints it, or if the log stream reconnects.
 	if s.paused[c] {
 		return
 	}
@@ -114,8 +114,8 @@ func (s *Session) debug(ctx context.Context, c container) {
 	}
 }
 
-// callIfPaused runs a command for a paused step, and reports whether it did. A container that has ended is not paused. It can
-// end while the command runs, and the pod's status shows that only later, so a failed command is repeated for a while.
+// callIfPaused runs command in the container of a paused step, and reports whether the step was paused. An exited container counts as not paused.
+// The container can exit during the command, and the pod's status shows that only later, so a failed command is retried for up to 15 seconds.
 func (s *Session) callIfPaused(ctx context.Context, c container, command string) (paused bool, err error) {
 	_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, 15*time.Second, true, func(context.Context) (bool, error) {
 		err = s.call(ctx, c, nil, nil, command)
@@ -151,7 +151,8 @@ func (s *Session) openShell(ctx context.Context, c container, advice string) err
 	}, "shell", advice)
 }
 
-// askToContinue returns the command that resumes the step. It asks, because a shell's exit code is only that of its last command.
+// askToContinue asks the user whether the paused step should succeed, and returns the command "continue" or "fail". The shell's
+// exit code cannot decide this, because it only reflects the last command typed.
 func (s *Session) askToContinue(ctx context.Context) string {
 	s.printf("Continue as if the step had succeeded? [y/N] ")
 	var answer []byte

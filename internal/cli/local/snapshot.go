@@ -17,7 +17,8 @@ const (
 	// firstPause and doubles, which adds up to about three seconds.
 	snapshotAttempts = 7
 	firstPause       = 50 * time.Millisecond
-	// strictAttempts is how many of the first attempts reject a growing file, which may be half saved. Later attempts accept it as a log.
+	// strictAttempts is the number of initial attempts that fail if a file grows, because the file may be half saved. Later
+	// attempts assume that the file is a log, and accept it.
 	strictAttempts = 4
 )
 
@@ -82,7 +83,7 @@ func (s *snapshot) read(w io.Writer, allowGrowth bool) (err error) {
 	return err
 }
 
-// send writes the stream. progress receives the approximate number of uncompressed bytes.
+// send writes the compressed snapshot to w. It calls progress with the approximate number of uncompressed bytes sent so far.
 func (s *snapshot) send(w io.Writer, progress func(bytes int64)) error {
 	if s.spool == nil {
 		err := s.read(w, true)

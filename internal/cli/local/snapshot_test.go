@@ -30,7 +30,7 @@ func TestUploadIsTheTreeOfOneMoment(t *testing.T) {
 }
 
 func TestUploadOfFilesThatAreBeingWritten(t *testing.T) {
-	// Each script runs before every listing. Each attempt lists the files before and after it reads them.
+	// A case's script runs each time the files are listed, and $n counts the listings. An upload attempt lists the files before and after reading them.
 	for name, c := range map[string]struct{ script, files, message string }{
 		"one save":     {script: "[ $n != 2 ] || { printf NEW >a; printf n >added; }", files: "a=NEW added=n", message: "Uploaded 2 files"},
 		"a log":        {script: "printf . >>a", files: "a=old.........", message: "warning: a keeps growing, so only its start is uploaded"},

@@ -20,18 +20,18 @@ import (
 // StorageClasses would not settle the question: a PVC can bind to an existing volume whose class has no such object.
 
 const (
-	// storageSettles is how long a new PVC may go unnoticed by the scheduler and the volume controller.
+	// storageSettles is the grace period before a pod's PVCs are diagnosed. The scheduler and the volume controller need time to notice a new PVC.
 	storageSettles = 2 * time.Second
-	// storagePatience is how long to wait for a missing PVC or StorageClass to be created before the wait becomes an error.
+	// storagePatience is how long a PVC or StorageClass may be missing before the command reports an error.
 	storagePatience = 10 * time.Second
 )
 
-// A StorageError names a missing PVC or StorageClass that a pod would wait for until it times out.
+// A StorageError reports a missing PVC or StorageClass. Without that object, the pod would stay pending until the run times out.
 type StorageError string
 
 func (e StorageError) Error() string { return string(e) }
 
-// ExplainWaits returns the logs.Config.Explain of a created run.
+// ExplainWaits returns a function for logs.Config.Explain. The function describes the storage problem that keeps a pod of run pending.
 func (s *Session) ExplainWaits(run metav1.Object) func(context.Context, *crds.TaskRun, time.Duration) (string, error) {
 	return func(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
 		text, err := s.explainStorage(ctx, task, waited)
@@ -114,7 +114,8 @@ func (s *Session) explainClaim(ctx context.Context, name string, waited time.Dur
 			return noClass, true
 		case !provisioning && event.Reason == "ProvisioningFailed" && strings.Contains(event.Message, fmt.Sprintf("%q not found", class)):
 			return fmt.Sprintf("StorageClass %q of PVC %q does not exist; create it, or %s", class, name, fix), true
-		case event.Type == corev1.EventTypeWarning && waited >= storagePatience: // a provisioner often succeeds on its next attempt
+		// Report a warning event only after a delay, because a provisioner often succeeds on its next attempt.
+		case event.Type == corev1.EventTypeWarning && waited >= storagePatience:
 			text = fmt.Sprintf("PVC %q has no volume from StorageClass %q: %s", name, class, event.Message)
 		}
 	}

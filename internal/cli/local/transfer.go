@@ -19,9 +19,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// uploadAll fills the new PVCs. Some storage creates volumes that only root can write to. A helper that runs as root then
-// makes them writable by every user, like an emptyDir. If the workspaces pass through a registry, uploadAll returns the
-// run's value of crds.AnnotationWorkspaceInputs.
+// uploadAll uploads every local directory to its workspace. If only root can write to a new volume, a helper TaskRun that runs as root first makes the volume
+// world-writable, like an emptyDir. If the workspaces pass through a registry, uploadAll returns the value to set for the run's crds.AnnotationWorkspaceInputs.
 func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) (inputs string, err error) {
 	if len(s.plan.sources) == 0 {
 		return "", nil
@@ -84,7 +83,7 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 	written := make(chan error, 1)
 	go func() {
 		err := snapshot.send(sink, bar.update)
-		_ = sink.Close() // after an error, the other end finds the stream incomplete
+		_ = sink.Close() // if send failed, the pod detects that the stream is incomplete
 		written <- err
 	}()
 	confirmed := &limitedBuffer{}
@@ -100,7 +99,7 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 	return err
 }
 
-// Download copies the outputs of a completed run. One failed output does not stop the others.
+// Download copies the files that the --out flags name from a completed run. If one download fails, the others still run.
 func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 	if len(s.plan.outputs) == 0 {
 		return nil
@@ -188,7 +187,7 @@ func (s *Session) receive(ctx context.Context, c container, o output, m *merge) 
 // withoutLog silences client-go, which logs each stream that breaks. The caller finds and reports an incomplete stream itself.
 func withoutLog(ctx context.Context) context.Context { return klog.NewContext(ctx, klog.Logger{}) }
 
-// A limitedBuffer keeps the start of a pod's message. It is safe for concurrent use, because exec may write after it is cancelled.
+// A limitedBuffer keeps only the first bytes of a command's output. It is safe for concurrent use, because a cancelled exec call may still write to it.
 type limitedBuffer struct {
 	mu   sync.Mutex
 	text []byte

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A workTree lists the files below a directory that git does not ignore. Listing the ignored files instead would upload any that
-// the list misses: Git before 2.32 omits ignored files inside untracked directories, and Git on macOS respells names in NFC.
+// A workTree lists a directory's files, except those that git ignores. Asking git for the ignored files instead would risk uploading
+// some of them: Git before 2.32 omits ignored files inside untracked directories, and Git on macOS converts names to Unicode NFC.
 type workTree struct {
 	dir string
 	// standalone means that dir is in no repository, or is itself ignored. Only the .gitignore files inside it then apply.
@@ -42,7 +42,7 @@ func listWorkTree(dir string) (*workTree, error) {
 	if prefix, inside := strings.CutPrefix(out, "true\n"); inside {
 		prefix = strings.TrimSuffix(prefix, "\n")
 		ignored := false
-		if prefix != "" { // a rule such as * also matches the repository's root
+		if prefix != "" { // skip this check at the repository's root, which a rule such as * would also match
 			if ignored, err = w.ignores("."); err != nil {
 				return nil, err
 			}
@@ -61,7 +61,7 @@ func listWorkTree(dir string) (*workTree, error) {
 	return w, w.list()
 }
 
-// unignore returns the flags that include a directory and its parents, whatever the other rules say.
+// unignore returns git flags that override any rule that ignores the directory prefix or its parents.
 func unignore(prefix string) (flags []string) {
 	special := regexp.MustCompile(`[\\*?[ ]`)
 	for dir := path.Clean(prefix); dir != "."; dir = path.Dir(dir) {
@@ -114,10 +114,10 @@ func (w *workTree) listIgnoredDirs() error {
 	return err
 }
 
-// fold gives one key to the names that macOS takes for the same file.
+// fold normalizes case and Unicode form, so that names which macOS treats as the same file become equal.
 func fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// includes reports whether a file is not ignored.
+// includes reports whether to upload a file or directory, that is, whether git does not ignore it.
 func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 	key := fold(name)
 	spellings := w.files[key]
@@ -137,13 +137,14 @@ func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 	case spellings == nil && entry.Type()&^fs.ModeSymlink == 0:
 		return false, nil
 	}
-	// The list says nothing about a socket, or a name that only resembles a listed one.
+	// Git's file list cannot decide for a special file such as a socket, or for a name that matches a listed one only after fold. Ask git directly.
 	ignored, err := w.ignores(name)
 	return !ignored, err
 }
 
 func holdsFiles(dir string) (found bool) {
-	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error { // the upload's own walk reports errors
+	// Errors are ignored here, because the upload walks the directory again and reports them.
+	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
 		if found = err == nil && entry.Type()&^fs.ModeSymlink == 0; found {
 			return fs.SkipAll
 		}
@@ -159,15 +160,15 @@ func sameFile(a, b string) bool {
 }
 
 func (w *workTree) ignores(name string) (bool, error) {
-	_, err := w.git("check-ignore", "--quiet", "./"+name) // the prefix keeps a leading colon literal
+	_, err := w.git("check-ignore", "--quiet", "./"+name) // "./" stops git from reading a leading colon as pathspec magic
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && (exit.ExitCode() == 1 || bytes.Contains(exit.Stderr, []byte("is in submodule"))) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// git runs a git command for this work tree. A standalone work tree uses an empty repository, which is kept in the cache directory
-// so that killed processes do not each leave a temporary one behind.
+// git runs a git command for this work tree. For a standalone work tree, it points git at an empty repository. That repository
+// is kept in the cache directory, because a temporary one would be left behind whenever the process is killed.
 func (w *workTree) git(args ...string) (string, error) {
 	if !w.standalone {
 		return git(w.dir, args...)

@@ -14,14 +14,14 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// RoutineWait is how long a healthy run may wait for its volumes and its pod without a report.
+// RoutineWait is how long a run may wait for its volumes and its pod before the user is told about the wait.
 const RoutineWait = 30 * time.Second
 
-// routineMessage matches the messages that a healthy run also has while its volumes are provisioned and its pod starts.
+// routineMessage matches the condition messages that are normal while a run's volumes are provisioned and its pod starts.
 var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"` +
 	`|^pod status "(Initialized|Ready|PodReadyToStart)`)
 
-// QuietPeriod returns how long a run must have a waiting condition before it is reported.
+// QuietPeriod returns how long a run must wait with condition c before the condition is shown to the user.
 func QuietPeriod(c crds.Condition) time.Duration {
 	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && routineMessage.MatchString(c.Message) {
 		return RoutineWait

@@ -64,8 +64,8 @@ type Config struct {
 	ExitStatus bool
 	// Progress receives the condition of a run that keeps Follow waiting. Optional.
 	Progress io.Writer
-	// Explain is called every few seconds for a TaskRun whose pod has no node. It returns a text for Progress to receive
-	// in place of the run's condition, or "" to keep the condition. An error stops Print. Optional.
+	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled. A non-empty result is written to Progress
+	// instead of the run's condition. An error stops Print.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
 	// Follow streams the logs until the run completes.
 	Follow bool

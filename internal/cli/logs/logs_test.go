@@ -210,7 +210,6 @@ func TestDeletedPodIsReported(t *testing.T) {
 	wantLines(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: no controller has reported a status")
 }
 
-// wantPrintError checks that printing the logs of ci/build returns the given error and no output.
 func TestRemovedContainerIsReportedAndNotPrintedAsOutput(t *testing.T) {
 	s := newFakeCluster()
 	r := run("build", "a")
@@ -220,6 +219,7 @@ func TestRemovedContainerIsReportedAndNotPrintedAsOutput(t *testing.T) {
 	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: the node cannot find the container, which may have been removed")
 }
 
+// wantPrintError checks that printing the logs of ci/build returns the given error and no output.
 func wantPrintError(t *testing.T, s *fakeCluster, want string) {
 	t.Helper()
 	var out strings.Builder

@@ -82,7 +82,7 @@ type printOrder struct{ printing []*printingChild }
 type printingChild struct {
 	childRun
 
-	printed   chan struct{} // closed after its last line
+	printed   chan struct{} // closed after the last line of the child's log is printed
 	completed bool
 }
 

@@ -121,7 +121,7 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 	return timestamp, text
 }
 
-// removedLogResponse starts the text that the kubelet returns, with status 200, if the runtime does not find the container.
+// removedLogResponse is the prefix of the kubelet's response when the runtime cannot find the container. The response has HTTP status 200.
 const removedLogResponse = "unable to retrieve container logs for "
 
 var errLogRemoved = apierrors.NewBadRequest("the node cannot find the container, which may have been removed")

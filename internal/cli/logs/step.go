@@ -148,7 +148,7 @@ func (p *logPrinter) pollRun(ctx context.Context, key types.NamespacedName, run 
 	return updated, nil
 }
 
-// awaitsRetry reports whether the status shows a failed attempt whose retry waits for its backoff.
+// awaitsRetry reports whether the TaskRun has failed an attempt and is waiting for the backoff before its retry.
 func awaitsRetry(run *crds.TaskRun) bool {
 	_, waits := retrywait.FailedAttempt(run.Status)
 	return waits

@@ -10,7 +10,7 @@ import (
 // The commands are those of docs/operate/migration.md and helm.md. Their comments have no quotes or parentheses, because an
 // interactive zsh parses comments.
 
-// kustomizationOf returns the user's directory for an overlay, as docs/operate/migration.md names it.
+// kustomizationOf returns the directory of the user's kustomization for an overlay. The directory names follow docs/operate/migration.md.
 func kustomizationOf(overlay string) string {
 	if overlay == "single" {
 		return "../mine"
@@ -35,7 +35,7 @@ func (c *checker) helm(verb, args string) string {
 		verb, c.millrace.Annotations["meta.helm.sh/release-name"], args, c.millrace.Annotations["meta.helm.sh/release-namespace"])
 }
 
-// forward returns the commands that lead from the current step to a later one.
+// forward returns the commands that take the cluster from its current migration step to the given later step.
 func (c *checker) forward(to step) []string {
 	switch to {
 	case trial:
@@ -51,7 +51,7 @@ func (c *checker) forward(to step) []string {
 	}
 }
 
-// back returns the commands that undo a step.
+// back returns the commands that undo a migration step.
 func (c *checker) back(from step) []string {
 	switch {
 	case from == full:
@@ -90,7 +90,7 @@ func (c *checker) apply(overlay string) []string {
 	return []string{edit, c.kubectl("apply -k %s", kustomization), c.kubectlInNamespace("rollout status deployment/millrace-controller")}
 }
 
-// scaleTekton returns the commands that scale Tekton's controllers. An events controller that is already stopped stays so.
+// scaleTekton returns the commands that scale Tekton's controllers. It skips the events controller if that one is stopped while the main one runs.
 func (c *checker) scaleTekton(replicas func(*workload) int) (commands []string) {
 	if c.tekton == nil {
 		return []string{"# Apply the Tekton release that you ran before."}
@@ -107,7 +107,7 @@ func (c *checker) scaleTekton(replicas func(*workload) int) (commands []string) 
 	if !c.tekton.managedByOperator() {
 		return commands
 	}
-	// The operator would revert kubectl scale.
+	// Tekton's operator would revert kubectl scale, so set the replicas in the operator's own resource.
 	var fields []string
 	for _, field := range [][2]string{{"deployments", "Deployment"}, {"statefulSets", "StatefulSet"}} {
 		if entries := options[field[1]]; len(entries) > 0 {

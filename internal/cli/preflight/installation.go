@@ -17,7 +17,8 @@ import (
 
 const (
 	defaultNamespace = "tekton-pipelines"
-	// tektonController is the workload that Millrace watches in step 2, and the ServiceAccount that the overlays' policy rejects.
+	// tektonController is the name of Tekton's controller workload, which Millrace watches in migration step 2. It is also the name
+	// of Tekton's ServiceAccount, which the overlays' admission policy matches.
 	tektonController = "tekton-pipelines-controller"
 	workloadSelector = "app.kubernetes.io/name in (controller,events,webhook,millrace),app.kubernetes.io/component in (controller,events,webhook)"
 )
@@ -42,7 +43,7 @@ func (w *workload) managedByOperator() bool {
 	return w != nil && slices.ContainsFunc(w.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.Kind == "TektonInstallerSet" })
 }
 
-// mode returns the mode of a Millrace controller. A flag overrides the variable.
+// mode returns the mode of a Millrace controller. The --mode flag overrides the environment variable MILLRACE_MODE.
 func (w *workload) mode() string {
 	mode := config.ModeFull
 	for _, container := range w.Spec.Template.Spec.Containers {
@@ -61,7 +62,7 @@ func (w *workload) mode() string {
 	return mode
 }
 
-// findWorkloads finds the workloads of Tekton and Millrace in one resource.
+// findWorkloads finds Tekton's and Millrace's workloads of the given kind, which is Deployment or StatefulSet.
 func (c *checker) findWorkloads(ctx context.Context, kind string, unreadable impact) {
 	path := "/apis/apps/v1/" + strings.ToLower(kind) + "s"
 	c.reportUnreadable(unreadable, path, listObjects(ctx, c, path, workloadSelector, func(w *workload) {
@@ -96,7 +97,7 @@ func (c *checker) checkInstallation(ctx context.Context) {
 		c.report.current = stepOf(c.millrace.mode())
 	}
 	if c.report.current == controllerOnly && c.tekton.running() {
-		c.report.current = trial // this mode takes Tekton's runs only while Tekton's controller is stopped
+		c.report.current = trial // in controller-only mode, Millrace handles all runs only while Tekton's controller is stopped
 	}
 	if c.sharesCluster() {
 		forEachObject(ctx, c, "/api/v1/namespaces", crds.LabelEngine+"="+crds.EngineMillrace, func(namespace *metav1.PartialObjectMetadata) {
@@ -123,7 +124,8 @@ func (c *checker) checkInstallation(ctx context.Context) {
 	c.Namespace = cmp.Or(c.Namespace, defaultNamespace)
 }
 
-// checkNamespaceLabels warns about misspelt labels. It ignores errors, because step 3 needs no permission to list namespaces.
+// checkNamespaceLabels warns about namespaces with a misspelt crds.LabelEngine. It ignores list errors, because migration step
+// 3 must work without permission to list namespaces.
 func (c *checker) checkNamespaceLabels(ctx context.Context) {
 	_ = listObjects(ctx, c, "/api/v1/namespaces", "", func(namespace *metav1.PartialObjectMetadata) {
 		for _, key := range slices.Sorted(maps.Keys(namespace.Labels)) {
@@ -145,8 +147,8 @@ func (c *checker) checkTekton(ctx context.Context) {
 	tekton, name := c.tekton, c.tekton.String()
 	c.report.Tekton = cmp.Or(tekton.Labels["app.kubernetes.io/version"], "unknown")
 
-	// Without --namespace, Millrace is assumed to be in Tekton's namespace for steps 1 and 2, whose commands name it. The overlays of
-	// step 3 need more changes for a non-default namespace, so that step is blocked until the user passes --namespace.
+	// Without --namespace, migration steps 1 and 2 assume that Millrace goes in Tekton's namespace, and their commands specify that namespace.
+	// In a non-default namespace, step 3 needs further changes to the overlays, so it is blocked until the user passes --namespace.
 	planned, blocks := c.Namespace, allSteps
 	switch {
 	case planned != "":

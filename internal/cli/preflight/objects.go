@@ -99,7 +99,8 @@ func (c *checker) isUnfinishedMillraceRun(object *unstructured.Unstructured) boo
 	return c.sharesCluster() && labelled && isRun(object) && !isCompleted(object)
 }
 
-// listUnfinishedRun lists one of Millrace's runs, unless its parent is listed. checkObjects visits the PipelineRuns first.
+// listUnfinishedRun adds run to the report's UnfinishedRuns, unless its parent is already there. Parents come first, because
+// checkObjects visits PipelineRuns before TaskRuns.
 func (c *checker) listUnfinishedRun(run *unstructured.Unstructured, hasCustomManager bool) {
 	if owner := metav1.GetControllerOf(run); owner != nil && owner.Kind == crds.KindPipelineRun &&
 		slices.Contains(c.report.UnfinishedRuns, owner.Kind+" "+run.GetNamespace()+"/"+owner.Name) {

@@ -38,7 +38,7 @@ type checker struct {
 	credentialHelpers map[string]string // by registry
 
 	tekton, tektonEvents, tektonWebhook, millrace *workload // nil if not installed
-	withoutTektonConfig                           bool      // the operator manages Tekton through a TektonPipeline alone
+	withoutTektonConfig                           bool      // Tekton's operator has a TektonPipeline object but no TektonConfig
 	incomplete                                    bool      // something could not be read
 }
 

@@ -9,10 +9,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// cloudRegistry matches the registries of Google, Amazon and Azure that Tekton logs in to with its cloud identity.
+// cloudRegistry matches the hosts of Google, Amazon and Azure registries. Tekton logs in to these with its controller's cloud identity.
 var cloudRegistry = regexp.MustCompile(`^(gcr\.io|.+\.(gcr\.io|pkg\.dev|google\.com)|.+\.dkr[.-]ecr(-fips)?\..+|.+\.azurecr\.(io|cn|de|us))$`)
 
-// findCredentialHelpers reads the registries that an installed Millrace logs in to, if it has the component cloud-registries.
+// findCredentialHelpers records the registries for which the installed Millrace has a Docker credential helper. The kustomize
+// component cloud-registries configures these helpers.
 func (c *checker) findCredentialHelpers(ctx context.Context) {
 	if c.millrace == nil {
 		return
@@ -30,8 +31,8 @@ func (c *checker) findCredentialHelpers(ctx context.Context) {
 	}
 }
 
-// checkCommandLookups reports the steps of a Task's spec whose command is looked up in a cloud registry. It treats the spec of a
-// StepAction as one step. Sidecars need no lookup.
+// checkCommandLookups warns about steps that have no command and use an image from a cloud registry, because the controller
+// must then read the entrypoint from that registry. A StepAction's spec counts as one step. Sidecars need no such lookup.
 func (c *checker) checkCommandLookups(subject findingSubject, spec map[string]any) {
 	steps, isTask := spec["steps"].([]any)
 	if !isTask {

@@ -28,8 +28,8 @@ type Finding struct {
 	Fix      string   `json:"fix"`
 	Objects  []string `json:"objects"`
 
-	Blocks        []string `json:"blocks,omitempty"`        // the modes of the steps that the problem blocks
-	BlocksTrialIn []string `json:"blocksTrialIn,omitempty"` // the namespaces that must not get the label
+	Blocks        []string `json:"blocks,omitempty"`        // the migration steps that the problem blocks, each named by its mode
+	BlocksTrialIn []string `json:"blocksTrialIn,omitempty"` // the namespaces in which the problem blocks a trial (migration step 1)
 
 	impact impact
 }
@@ -50,7 +50,7 @@ type Report struct {
 	TrialNamespaces []string `json:"trialNamespaces,omitempty"` // the namespaces whose crds.LabelEngine selects Millrace
 	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's unfinished runs, in steps 1 and 2
 
-	current, target step // Print shows the commands that lead from one to the other
+	current, target step // Print shows the commands that take the cluster from the current step to the target step
 }
 
 // addFinding adds a problem that matters equally in every step.
@@ -76,7 +76,8 @@ func (r *Report) add(in impact, object, problem, fix string) {
 	}
 }
 
-// judge keeps the findings that block the checked step or warn about one of the shown steps, and sets their severity.
+// judge sets each finding's severity: a finding that blocks the checked migration step is a blocker, and one that warns about a
+// step in shown is a warning. Other findings are removed.
 func (r *Report) judge(checked step, shown stepSet) {
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return !f.impact.blocks.has(checked) && f.impact.warns&shown == 0 })
 	for _, f := range r.Findings {
@@ -130,7 +131,7 @@ func (r *Report) Print(out io.Writer) error {
 	shown := maxListed
 	var p page
 	if r.RollbackTo != "" {
-		shown = math.MaxInt // the operator has to act on each run
+		shown = math.MaxInt // list every run, because the administrator must wait for or cancel each one
 		p.linef("Kubernetes %s, rollback to Millrace %s", r.Kubernetes, r.RollbackTo)
 	} else {
 		p.linef("Kubernetes %s, Tekton Pipelines %s", r.Kubernetes, cmp.Or(r.Tekton, "not found"))
@@ -180,7 +181,7 @@ func (r *Report) printSteps(p *page) {
 			p.commands(fmt.Sprintf("To undo step %d", r.target), target.Back)
 		}
 	}
-	// Undoing step 3 removes Millrace, which also undoes the other two.
+	// Undoing migration step 3 removes Millrace, so steps 1 and 2 then need no undo commands.
 	for s := r.current; s > noStep && (s == r.current || r.current < full && s > r.target); s-- {
 		p.commands(fmt.Sprintf("To undo step %d", s), r.Steps[s-1].Back)
 	}

@@ -15,9 +15,9 @@ import (
 
 const (
 	firstRelease = "0.1.0"
-	// releaseWithoutControls assumes that a matrix has fully started once status.childReferences lists any of its children.
+	// releaseWithoutControls is a release that treats a matrix as fully started once status.childReferences lists any of its children.
 	releaseWithoutControls = "0.2.0"
-	// previousRelease can finish every run that this release starts, unless its files are in a registry.
+	// previousRelease can finish any run that the current release started, unless the run keeps its workspace files in a registry.
 	previousRelease = "0.4.0"
 )
 
@@ -39,7 +39,8 @@ type rollbackRun struct {
 
 type rollbackTask struct{ Matrix *struct{} }
 
-// checkRollback adds a blocker for each unfinished run that the older release would get wrong, and for a mode that it lacks.
+// checkRollback adds a blocker for each unfinished run that the older release would mishandle. It also adds one if the
+// controller runs in a mode that the older release lacks.
 func (c *checker) checkRollback(ctx context.Context) {
 	c.report.RollbackTo = c.RollbackTo
 	labelledRuns := false
@@ -56,7 +57,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
-	// Permission to read runs is enough on a cluster that shows no sign of steps 1 and 2.
+	// Failing to list Deployments blocks the rollback only if some run has crds.LabelEngine, which suggests that Millrace runs beside Tekton.
 	unreadable := impact{warns: allSteps}
 	if labelledRuns {
 		unreadable.blocks = allSteps
@@ -92,8 +93,8 @@ func (r *rollbackRun) problemIn(release string) string {
 	}
 }
 
-// mayHaveIncompleteMatrix includes matrices that have not started, because they can start before
-// the rollback is complete.
+// mayHaveIncompleteMatrix reports whether the run may have a matrix with only some of its children created. A matrix that has
+// not started counts too, because it can start before the rollback is complete.
 func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	if spec := r.Status.PipelineSpec; spec != nil &&
 		!slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.Matrix != nil }) {
@@ -105,7 +106,8 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	})
 }
 
-// hasBindingDefaults looks for crds.AnnotationBindingDefaults. A child has that exact key, and its parent's status uses it as a prefix.
+// hasBindingDefaults reports whether an annotation key starts with crds.AnnotationBindingDefaults. A child run has exactly that
+// key, and its parent's status has keys with that prefix.
 func (r *rollbackRun) hasBindingDefaults() bool {
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, crds.AnnotationBindingDefaults) })
 }
@@ -115,7 +117,7 @@ func (r *rollbackRun) annotationKeys() []string {
 }
 
 func (r *rollbackRun) reusesFailure() bool {
-	// Every release fails a rerun whose record is unreadable.
+	// Ignore the error: if the stored rerun plan is unreadable, every release fails the run, so a rollback changes nothing.
 	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
 	for _, children := range plan.Reused {
 		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {

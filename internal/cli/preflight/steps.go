@@ -19,7 +19,7 @@ const (
 	full
 )
 
-// modes returns the modes in the order of their steps.
+// modes returns the controller modes of migration steps 1, 2 and 3, in that order.
 func modes() []string { return []string{config.ModeTrial, config.ModeControllerOnly, config.ModeFull} }
 
 func stepOf(mode string) step { return step(slices.Index(modes(), mode) + 1) }
@@ -67,7 +67,8 @@ type impact struct {
 	trialNamespace string // the only namespace in which the problem blocks step 1
 }
 
-// blockerIn returns the impact of a problem that would fail runs in one namespace. It blocks step 1 only once that namespace has the label.
+// blockerIn returns the impact of a problem that would fail runs in one namespace. The problem blocks migration steps 2 and 3.
+// It blocks step 1 (the trial) only if the namespace is labelled for Millrace.
 func (c *checker) blockerIn(namespace string) impact {
 	if slices.Contains(c.report.TrialNamespaces, namespace) {
 		return impact{blocks: allSteps}
@@ -80,7 +81,7 @@ type Step struct {
 	Number            int      `json:"step"`
 	Mode              string   `json:"mode"`
 	Blockers          int      `json:"blockers"`
-	BlockedNamespaces []string `json:"blockedNamespaces,omitempty"` // only in step 1
+	BlockedNamespaces []string `json:"blockedNamespaces,omitempty"` // set only for migration step 1
 	Forward           []string `json:"forward,omitempty"`           // empty if the step is blocked or complete
 	Back              []string `json:"back"`
 
@@ -105,7 +106,7 @@ func (s Step) status(current step) string {
 	return strings.Join(parts, "; ")
 }
 
-// planSteps derives each step's result from the findings, and then reduces the findings to those that Options.Mode selects.
+// planSteps computes the blockers and commands of each migration step. It then drops the findings that do not apply to Options.Mode.
 func (c *checker) planSteps() {
 	r := &c.report
 	for n := trial; n <= full; n++ {
@@ -118,7 +119,7 @@ func (c *checker) planSteps() {
 				s.BlockedNamespaces = sortedSet(append(s.BlockedNamespaces, f.BlocksTrialIn...))
 			}
 		}
-		if s.Blockers == 0 && (n > r.current || n == trial && r.current == trial) { // a trial can grow by another namespace
+		if s.Blockers == 0 && (n > r.current || n == trial && r.current == trial) { // step 1 can be repeated to add another namespace to the trial
 			s.Forward = c.forward(n)
 		}
 		r.Steps = append(r.Steps, s)

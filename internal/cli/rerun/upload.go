@@ -40,14 +40,14 @@ func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineR
 	return nil
 }
 
-// uploadWarning returns why the result of a rerun may not apply to the user's files, or "" if source had no upload.
+// uploadWarning returns a warning that a rerun uses the files uploaded for source, not the user's current files. It returns "" if source had no upload.
 func uploadWarning(source *crds.PipelineRun) string {
 	uploaded := uploadedWorkspaces(source)
 	if len(uploaded) == 0 {
 		return ""
 	}
 	changed := ""
-	if uploaded[0].PersistentVolumeClaim != nil { // a task gets its own copy of files that pass through a registry
+	if uploaded[0].PersistentVolumeClaim != nil { // only a PVC is shared; with a registry, each task gets its own copy of the files
 		changed = ", which earlier tasks may have changed"
 	}
 	return fmt.Sprintf("the workspace %q holds an earlier upload%s; to test your local files, use millrace run", uploaded[0].Name, changed)

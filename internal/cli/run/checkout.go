@@ -27,7 +27,7 @@ func (c checkout) output(ctx context.Context, args ...string) string {
 	return strings.TrimSpace(line)
 }
 
-// placeholders returns the values of Pipelines-as-Code's placeholders that the checkout determines.
+// placeholders returns values for Pipelines-as-Code placeholders, such as {{ revision }}, taken from the git checkout.
 func (c checkout) placeholders(ctx context.Context) map[string]string {
 	revision := c.output(ctx, "rev-parse", "--verify", "HEAD")
 	if revision == "" {

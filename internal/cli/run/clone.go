@@ -19,7 +19,7 @@ var (
 	// cloneName matches names such as clone, git-clone-oci-ta and fetch-source, but not clone-database or test-checkout.
 	cloneName = regexp.MustCompile(`git-?(batch-)?clone|^(git-)?(clone|checkout)$` +
 		`|^(git-)?(clone|checkout|fetch|get|pull)(-(from|the|app))?(-(git|sources?|src|repo|repository|code))+$|^(source|src|repo)-(clone|checkout)$`)
-	// credentialWorkspace matches the workspaces that a clone only reads.
+	// credentialWorkspace matches the names of workspaces that hold credentials or configuration. A clone task does not clone into these.
 	credentialWorkspace = regexp.MustCompile(`auth|ssh|ssl|tls|cert|cred|secret|netrc|config`)
 	// dependencyDir matches the directories of a workspace into which builds clone other projects.
 	dependencyDir = regexp.MustCompile(`^/(third[-_]?party|vendor|_?deps|external|tools|\.cache)(/|$)`)
@@ -29,21 +29,21 @@ var (
 		`|\bgit["'],\s*["']clone\b|/git-init\b|(?s:\bgit\s[^\n]*\bfetch\b.*\bgit\s[^\n]*\b(checkout|reset|switch)\b)`)
 	copyCommand = regexp.MustCompile(`\b(cp|mv|rsync|tar)\s`)
 	wipeCommand = regexp.MustCompile(`(?m)(?:^|[;&]|-c)\s*rm\s+(?:-\S+\s+)+(\S+)`)
-	// branch matches whatever could keep a later command of a script from running, or change its directory.
+	// branch matches shell syntax that could skip a later command of a script, or change the directory in which that command runs.
 	branch     = regexp.MustCompile(`\b(if|case|for|while|exit|cd)\b|&&|\|\||\{`)
 	notCommand = regexp.MustCompile(`(?m)(^|\s)#.*|^\s*(echo|printf)\s[^;&|\n]*`)
 	cdCommand  = regexp.MustCompile(`(?m)(?:^|[;&(]|-c)\s*(?:cd|pushd)\s+([^;&|\n]+)`)
 )
 
-// A clone is a task's checkout into the volume of an upload.
+// A clone describes a task that checks out source code into a volume that holds the user's uploaded files.
 type clone struct {
 	dir     string // relative to the volume
-	inStep  bool   // the task has other steps, which may be the ones that test the source
+	inStep  bool   // the clone is one of several steps, and the task's other steps may test the source
 	deletes bool   // the task is known to empty dir first
 	isWipe  bool   // no clone was found, but the task deletes the files and may fetch others in another way
 }
 
-// cloneInto returns what t checks out into one of its workspaces, or nil.
+// cloneInto describes how t clones a repository into workspace. It returns nil if t does not appear to.
 func (t *sourceTask) cloneInto(workspace string) *clone {
 	m := t.mounts[workspace]
 	found := &clone{dir: path.Clean(m.subPath)}
@@ -58,14 +58,15 @@ func (t *sourceTask) cloneInto(workspace string) *clone {
 		return nil
 	}
 	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
-	if t.spec != nil { // a name alone does not prove a deletion, so a Task from the cluster is checked after the run
+	// The name alone does not prove that the task deletes files. If the Task's spec is only in the cluster, it is checked after the run completes.
+	if t.spec != nil {
 		_, always := t.wipes(workspace)
 		found.deletes = always || t.param("deleteExisting") == "true"
 	}
 	return found
 }
 
-// param returns a string param whatever its case and separators, so that deleteExisting also finds DELETE_EXISTING.
+// param returns the value of a string param. It ignores case and separators in the name, so deleteExisting also finds DELETE_EXISTING.
 func (t *sourceTask) param(name string) string {
 	for _, key := range slices.Sorted(maps.Keys(t.params)) {
 		if strings.EqualFold(strings.NewReplacer("task-", "", "-", "", "_", "").Replace(key), name) {
@@ -102,7 +103,7 @@ func (s stepText) resolve(target string, offset int, root string) string {
 	return dir
 }
 
-// steps returns the path of a workspace, and the task's steps.
+// steps returns the mount path of workspace, and the text of each step of t that may run.
 func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
 	if t.spec == nil {
 		return "", nil
@@ -140,7 +141,7 @@ func (t *sourceTask) steps(workspace string) (root string, texts []stepText) {
 	return root, texts
 }
 
-// hasCloneStep reports whether a step clones into the workspace, or may copy into it what was cloned elsewhere.
+// hasCloneStep reports whether a step of t clones into workspace. Cloning elsewhere and then copying files also counts.
 func (t *sourceTask) hasCloneStep(workspace string) bool {
 	if t.spec == nil { // a Task such as git-cli takes its script as a param
 		return slices.ContainsFunc(slices.Collect(maps.Values(t.params)), func(v crds.ParamValue) bool { return cloneCommand.MatchString(v.StringVal) })
@@ -179,7 +180,7 @@ func (t *sourceTask) wipes(workspace string) (may, always bool) {
 	return may, always
 }
 
-// referenceNames returns the texts that may name the target of a reference.
+// referenceNames returns the strings that may hold the name of a referenced definition: the resolver's param values, and name itself.
 func referenceNames(name string, remote crds.ResolverRef) []string {
 	return append(names(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
 }

@@ -30,7 +30,7 @@ func TestWaitRetriesAnOutageForFiveMinutes(t *testing.T) {
 			server.Apply("taskruns/ci/run", `status: {conditions: [{type: Succeeded, status: "True"}]}`)
 			server.SetDown(c.code == 0)
 			restore := server.Handle("", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(c.code) })
-			time.AfterFunc(c.outage-time.Millisecond, func() { // just before a poll
+			time.AfterFunc(c.outage-time.Millisecond, func() { // end the outage just before a poll
 				server.SetDown(false)
 				restore()
 			})

@@ -31,9 +31,9 @@ type embedder struct {
 	embeddings int
 
 	pipelineSettings *crds.PipelineRunSpec // nil for a TaskRun
-	propagates       bool                  // Tasks see the pipeline's params and workspaces, as when Pipelines-as-Code embeds them
+	propagates       bool                  // true if Tasks inherit the pipeline's params and workspaces, as in Pipelines-as-Code
 	unresolved       []nameRef             // the references by name that have no local definition
-	missing          []error               // what the user must still supply, reported together
+	missing          []error               // one error per input that the user must still supply; reported together
 	rivalsNoted      map[*lint.Object]bool
 }
 
@@ -193,8 +193,8 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 	}
 }
 
-// rewritePodTemplate renames a param in the pod template of t, where params are those of the Task.
-// Other tasks share the run's template, so t gets its own copy in taskRunSpecs.
+// rewritePodTemplate applies rename to the variables in t's pod template, in which $(params.NAME) refers to a param of the
+// Task. Other tasks share the run's template, so t gets its own copy in taskRunSpecs.
 func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, s scope, rename replacer) {
 	run, name := e.pipelineSettings, cmp.Or(s.topLevelTask, t.Name)
 	i := slices.IndexFunc(run.TaskRunSpecs, func(spec crds.PipelineTaskRunSpec) bool { return spec.PipelineTaskName == name })
@@ -222,8 +222,8 @@ func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, 
 	}
 }
 
-// isolateUndeclaredWorkspaces keeps an embedded Task from getting a workspace that it does not
-// declare. In a referenced Task, such a binding fails the run, and such a variable stays text.
+// isolateUndeclaredWorkspaces makes an embedded Task treat undeclared workspaces as a referenced Task would. Binding an
+// undeclared workspace is an error, and a $(workspaces...) variable for one is not expanded.
 func (e *embedder) isolateUndeclaredWorkspaces(local *lint.Object, t *crds.PipelineTask, s scope) error {
 	declared := names(t.TaskSpec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {

@@ -41,11 +41,11 @@ type Loaded struct {
 	FromCheckout []string // the placeholders that git supplied, as NAME=VALUE
 }
 
-// Load reads and lints the files, and selects the object to run. If the files could be read, it
-// returns their report even with an error, because a finding may explain the error.
+// Load reads and lints the files, and selects the object to run. If the files could be read, it returns their lint report even
+// with an error, because a finding may explain the error.
 //
-// An unknown field is an error, because the run would silently lack it. Every optional feature counts
-// as enabled, because the cluster checks those when it admits the run.
+// An unknown field is an error, because it would otherwise be dropped silently. Load assumes that every feature flag is
+// enabled, because the cluster checks the flags when it admits the run.
 func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 	given, err := parsePlaceholders(args.Placeholders)
 	if err != nil {
@@ -60,7 +60,7 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 		IsPlaceholder:     func(name string) bool { return isGiven(name) || isStandardPlaceholder(name) },
 		PlaceholderValues: maps.Clone(given),
 	}}
-	// The target decides whether {{ }} is a placeholder and which checkout fills it, so the files may be read again.
+	// The files may be read twice. Only the selected object shows whether {{ }} is a Pipelines-as-Code placeholder, and which git checkout has the values.
 	var fromGit map[string]string
 	switch err = r.read(); {
 	case err != nil:
@@ -72,7 +72,7 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 	}
 	l := r.loaded
 	if err != nil {
-		if l != nil { // the object that the user means may be one that cannot be decoded
+		if l != nil { // keep the errors of undecodable objects, because the user may have meant to run one of them
 			l.reportOn(func(o *lint.Object, _ lint.Finding) bool { return o.Typed == nil })
 		}
 		return l, err
@@ -112,14 +112,14 @@ func (r *reader) read() error {
 		return err
 	}
 	if r.stdin.Len() > 0 {
-		r.Stdin = bytes.NewReader(nil) // a terminal would wait for more input
+		r.Stdin = bytes.NewReader(nil) // do not read stdin again: a terminal would wait for more input
 	}
 	r.loaded = &Loaded{Inputs: in}
 	r.loaded.Target, err = selectTarget(in, r.Choice)
 	return err
 }
 
-// isInOmittedTask reports whether a field of the top-level Pipeline or PipelineRun belongs to a task that is left out.
+// isInOmittedTask reports whether field, a path in the top-level Pipeline or PipelineRun, belongs to a task that --skip or --only leaves out.
 func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
 	spec, prefix := &crds.PipelineSpec{}, "spec"
 	switch v := o.Typed.(type) {
@@ -138,8 +138,8 @@ func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
 	return false
 }
 
-// reportOn reduces the report to the findings about what the run uses. Any other error becomes a
-// warning. Portability to Tekton does not matter here.
+// reportOn filters the lint report. For findings that isUsed rejects, errors become warnings and warnings are dropped. Findings
+// about portability to Tekton are always dropped.
 func (l *Loaded) reportOn(isUsed func(*lint.Object, lint.Finding) bool) {
 	used := map[lint.Finding]bool{}
 	for _, o := range l.Objects {
@@ -230,8 +230,8 @@ func (w usageWalker) task(o *lint.Object, ref *crds.TaskRef, spec *crds.TaskSpec
 	}
 }
 
-// follow visits the definition that ref names. If there is none, an object with a misspelt kind or
-// no name counts as used, so that the run does not take the cluster's definition in its place.
+// follow visits the definition that ref names. If there is none, it marks likely typos as used: objects with a misspelt kind or
+// without a name. Their lint errors then stop the run, which would otherwise use the cluster's definition.
 func (w usageWalker) follow(referrer *lint.Object, ref nameRef, args Arguments) {
 	switch found, err := w.inputs.Resolve(referrer, ref.kind, ref.name); {
 	case err != nil: // New reports an ambiguous reference

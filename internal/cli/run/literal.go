@@ -38,7 +38,7 @@ func containsDollar(value crds.ParamValue) bool {
 	return strings.Contains(string(raw), "$")
 }
 
-// sealLiterals removes the no-expand markers of literal text from spec, and records their positions in an annotation, if there are any.
+// sealLiterals removes the markers that protect literal text in spec from variable expansion. If there were any, it records their positions in an annotation.
 func sealLiterals[T any](meta *metav1.ObjectMeta, spec *T) error {
 	var scratch metav1.ObjectMeta
 	sealed, err := variables.Seal(&scratch, *spec)

@@ -19,8 +19,8 @@ func isExported(o metav1.Object) bool {
 	return o.GetUID() != "" || o.GetResourceVersion() != "" || o.GetGeneration() != 0 || !o.GetCreationTimestamp().Time.IsZero()
 }
 
-// newMetadata returns the metadata of a new run, with a generated name and the labels and
-// annotations of written. It leaves out those that record the state or parent of an earlier run.
+// newMetadata returns the metadata of a new run. It sets generateName, and copies the labels and annotations from written, the
+// metadata in the user's file. Keys that record an earlier run's state or parent are not copied.
 func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectMeta {
 	const maxPrefix = content.LabelValueMaxLength - len("-xxxxx")
 	name, labels, annotations := nameOf(target), written.Labels, written.Annotations
@@ -28,7 +28,7 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 		name = cmp.Or(written.GenerateName, name)
 		labels, annotations = crds.CopyRunMetadata(written)
 		concurrency.Strip(labels, annotations)
-		// Drop the labels that hold the old run's name, or its parent's, in place of a definition's name. The controller sets them again.
+		// Drop the Pipeline and Task labels if they hold the name of the old run or of its parent. The controller sets them again.
 		isChild := labels["tekton.dev/pipelineRun"] != ""
 		maps.DeleteFunc(labels, func(key, value string) bool {
 			return key == crds.LabelPipeline && isChild || (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name
@@ -38,7 +38,7 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 			delete(annotations, key)
 		}
 	}
-	delete(annotations, crds.AnnotationLiterals) // sealLiterals writes it for the new spec
+	delete(annotations, crds.AnnotationLiterals) // sealLiterals recomputes this annotation for the new spec
 	return metav1.ObjectMeta{
 		GenerateName: strings.TrimRight(name[:min(len(name), maxPrefix)], ".-") + "-",
 		Namespace:    target.Namespace,

@@ -22,8 +22,8 @@ func (a Arguments) omits(task string) bool {
 	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task)
 }
 
-// omitTasks removes the tasks that --skip or --only leaves out, and applies --result. owner contains
-// the run's pipelineSpec, in which nothing is embedded yet.
+// omitTasks removes the tasks that --skip or --only leaves out, and applies --result. owner is the local object that defines
+// the run's pipelineSpec. Call omitTasks before any definitions are embedded in that spec.
 func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
 	spec := run.Spec.PipelineSpec
 	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() {
@@ -45,7 +45,7 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 	if err := supplier.supply(args.Results); err != nil {
 		return err
 	}
-	if supplier.onlyFinally { // a pipeline needs tasks
+	if supplier.onlyFinally { // spec.tasks must not be empty, so the finally tasks become ordinary tasks
 		spec.Tasks, spec.Finally = spec.Finally, nil
 		rewrite(&spec.Results, func(name string) (string, bool) {
 			rest, ok := strings.CutPrefix(name, "finally.")
@@ -87,7 +87,7 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 // keepOrder preserves the order of the remaining tasks: if C waited for A through an omitted task B, C now runs after A.
 func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has reported the faults
-	inherited := make([][]string, len(g.Nodes))     // for each task, the remaining tasks before the omitted ones that it needs
+	inherited := make([][]string, len(g.Nodes))     // for each task, the kept tasks that it depends on through omitted tasks
 	for _, i := range g.Order {
 		t := &spec.Tasks[i]
 		for _, need := range g.Nodes[i].Needs {
@@ -106,8 +106,8 @@ func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 	}
 }
 
-// dropUnusedInputs removes the params and workspaces that no remaining task uses, so that they need
-// no value. It keeps those that a flag names. The run's definitions must be embedded.
+// dropUnusedInputs removes the params and workspaces that no remaining task uses, so that the user need not supply them. It
+// keeps those given with -p or -w. Call it after the run's definitions are embedded.
 func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 	spec := run.Spec.PipelineSpec
 	u := inputUsage{specs: visibleParams(spec.Params, run.Spec.Params), params: map[string]bool{}, workspaces: map[string]bool{}}
@@ -128,7 +128,7 @@ func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 	u.scan([]any{
 		run.Annotations[crds.AnnotationConcurrencyGroup], run.Spec.Workspaces, run.Spec.TaskRunTemplate, run.Spec.TaskRunSpecs, spec.DisplayName, spec.Results,
 	}, nil)
-	for count := -1; count != len(u.params); { // a default can refer to other params
+	for count := -1; count != len(u.params); { // repeat until nothing is added, because a param's default can refer to other params
 		count = len(u.params)
 		for _, p := range spec.Params {
 			if u.params[p.Name] {
@@ -166,7 +166,7 @@ func (u inputUsage) scanTask(t *crds.PipelineTask) {
 	}
 }
 
-// inherit records the params that t's embedded spec requires and t does not pass.
+// inherit marks a pipeline param as used if t's embedded spec requires a param of that name and t does not pass one.
 func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 	for _, p := range specs {
 		if p.Default == nil && !alwaysPasses(t, p.Name) {
@@ -175,12 +175,12 @@ func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 	}
 }
 
-// scan records the params and workspaces that part refers to. If part is embedded in a task, a param or workspace that the task
-// passes shadows the pipeline's, which then does not count as used.
+// scan marks the pipeline params and workspaces that part refers to as used. If part is in the embedded spec of the task
+// embeddedIn, names that this task passes explicitly are not marked, because they shadow the pipeline's.
 func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	eachReference(part, func(name string) {
 		p, selector := referencedParam(u.specs, name)
-		isKey := strings.HasPrefix(selector, ".") // an object is merged with the pipeline's, key by key
+		isKey := strings.HasPrefix(selector, ".") // an object param is not shadowed: its keys are merged with those of the pipeline's param
 		if p != nil && (embeddedIn == nil || isKey || !alwaysPasses(embeddedIn, p.Name)) {
 			u.params[p.Name] = true
 		}
@@ -190,7 +190,7 @@ func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	})
 }
 
-// alwaysPasses reports whether every child of t gets a param.
+// alwaysPasses reports whether t passes param to all of its child runs, through params or matrix.params.
 func alwaysPasses(t *crds.PipelineTask, param string) bool {
 	return hasParam(t.Params, param) || t.Matrix != nil && hasParam(t.Matrix.Params, param)
 }

@@ -17,8 +17,8 @@ import (
 )
 
 var (
-	// standardPlaceholder matches the names that Pipelines-as-Code replaces without configuration. It
-	// leaves any other {{ }} text as it is.
+	// standardPlaceholder matches the names of the built-in {{ NAME }} placeholders of Pipelines-as-Code. Without further
+	// configuration, Pipelines-as-Code leaves other {{ }} text unchanged.
 	standardPlaceholder = regexp.MustCompile(`^(revision|repo_(url|owner|name)|source_(branch|url)|target_(branch|namespace)|git_(tag|auth_secret)` +
 		`|sender|event_type|trigger_comment|pull_request_(number|labels)|(body|headers|files)([.\[].*)?|cel:.*)$`)
 	wholePlaceholder = regexp.MustCompile(`^\{\{\s*([\w-]+)\s*\}\}$`)
@@ -76,8 +76,8 @@ func tektonFolderParent(o *lint.Object) string {
 	return ""
 }
 
-// readAsPipelinesAsCode reads the files again with the checkout's values, which it returns, and with
-// the local files that annotations name.
+// readAsPipelinesAsCode reads the files again, and fills their placeholders with values from the git checkout. It also reads
+// the local files that Pipelines-as-Code annotations name. It returns the values from git.
 func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, error) {
 	git := checkout(filepath.Dir(r.loaded.Target.File()))
 	root := tektonFolderParent(r.loaded.Target)
@@ -90,7 +90,7 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 		r.config.PlaceholderValues["target_namespace"] = r.Namespace
 	}
 	maps.Copy(r.config.PlaceholderValues, given)
-	for stale := len(placeholdersIn(r.loaded.Objects)) > 0; ; stale = false { // an added Pipeline can name more files
+	for stale := len(placeholdersIn(r.loaded.Objects)) > 0; ; stale = false { // loop, because a newly read Pipeline can name more files
 		for _, d := range annotatedDefinitions(r.loaded.Target, pipelineOf(r.loaded.Inputs, r.loaded.Target)) {
 			if path := d.localFile(root); path != "" && !slices.Contains(r.config.Overrides, path) {
 				r.config.Overrides, stale = append(r.config.Overrides, path), true
@@ -116,7 +116,7 @@ func pipelineOf(in *lint.Inputs, target *lint.Object) (pipeline *lint.Object) {
 // An annotatedDefinition is a Task or Pipeline that an annotation tells Pipelines-as-Code to fetch.
 type annotatedDefinition struct{ kind, annotation, location string }
 
-// annotatedDefinitions lists the definitions in the annotations of objects, which may be nil.
+// annotatedDefinitions lists the Tasks and Pipelines that the objects' Pipelines-as-Code annotations refer to. It skips nil objects.
 func annotatedDefinitions(objects ...*lint.Object) (found []annotatedDefinition) {
 	for _, o := range objects {
 		if o == nil || o.Typed == nil {
@@ -152,8 +152,8 @@ func (d annotatedDefinition) localFile(root string) string {
 	return path
 }
 
-// warnOfRemoteDefinitions names the annotation entries that may hold a definition which the files
-// lack. That is no error, because the cluster may have the definition.
+// warnOfRemoteDefinitions warns if a Task or Pipeline is missing from the local files and a Pipelines-as-Code annotation may
+// point to it. This is not an error, because the cluster may have the definition.
 func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 	for _, ref := range e.unresolved {
 		var locations []string
@@ -173,7 +173,7 @@ func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 	}
 }
 
-// checkPlaceholders names each placeholder without a value that is still in the finished run.
+// checkPlaceholders returns an error for each {{ NAME }} placeholder that is still unfilled after the run is built.
 func (e *embedder) checkPlaceholders(target *lint.Object) error {
 	if run, ok := e.run.Object.(*crds.PipelineRun); ok && usesPipelinesAsCode(target) {
 		for _, p := range run.Spec.Params {

@@ -22,12 +22,12 @@ type resultSupplier struct {
 	owner       *lint.Object
 	spec        *crds.PipelineRunSpec // without the omitted tasks
 	omitted     map[string]crds.PipelineTask
-	onlyFinally bool // $(tasks.status) has no tasks to describe, so it must be supplied too
+	onlyFinally bool // only finally tasks remain, so --result must also supply $(tasks.status)
 
-	wanted map[string]*wantedResult // by variable, without a selector
+	wanted map[string]*wantedResult // keyed by variable name, without any index or key suffix
 }
 
-// A wantedResult is a result, status or other variable of an omitted task that the run refers to.
+// A wantedResult is a variable that the run needs from an omitted task, such as a result or the task's status.
 type wantedResult struct {
 	flag     string // its name in --result
 	ref      reference.Task
@@ -74,7 +74,7 @@ func (s *resultSupplier) supply(assignments []string) error {
 		if w.ref.Task == "" {
 			w.flag = variable
 		} else if short := w.ref.Task + "." + w.ref.Result; w.ref.Kind == reference.Result && s.wanted["tasks."+short] == nil {
-			w.flag = short // not if the short form would collide with the task's status or reason
+			w.flag = short // use the short form TASK.RESULT, unless it collides with TASK.status or TASK.reason
 		}
 		byFlag[w.flag] = w
 	}
@@ -108,7 +108,7 @@ func (s *resultSupplier) rewriteTasks(replace replacer) {
 	rewrite(&s.spec.Workspaces, replace)
 }
 
-// record returns a replacer that only adds to wanted.
+// record returns a replacer that changes no text. It only adds each reference to an omitted task to s.wanted.
 func (s *resultSupplier) record(required bool) replacer {
 	return func(name string) (string, bool) {
 		if ref, variable, selector := s.parse(name); variable != "" {
@@ -239,7 +239,7 @@ func (w *wantedResult) setKeys(spec crds.ParamSpec, keys map[string]string) erro
 	return nil
 }
 
-// checkSupplied names the value, or each key of it, that the run uses and the flags lack.
+// checkSupplied returns an error if the run needs w and no --result flag supplies it. For an object, each missing key gets its own error.
 func (w *wantedResult) checkSupplied(spec crds.ParamSpec) (err error) {
 	var flags []string
 	for _, use := range w.uses {
@@ -301,7 +301,7 @@ func (s *resultSupplier) fillPipelineResults() {
 	})
 	for i := range pipeline.Results {
 		value := &pipeline.Results[i].Value
-		rewrite(value, func(name string) (string, bool) { // respell each reference to match the keys of values
+		rewrite(value, func(name string) (string, bool) { // normalize each reference, so that it matches a key in values
 			_, variable, selector := s.parse(name)
 			return "$(" + variable + selector + ")", variable != ""
 		})

@@ -39,7 +39,7 @@ type Arguments struct {
 	Results            []string // of the tasks that Skip or Only omits
 	Placeholders       []string
 	ServiceAccount     string
-	AllowClone         bool // a clone may write to an uploaded workspace
+	AllowClone         bool // --allow-clone: let a task clone a repository over uploaded files
 }
 
 // A Run is a PipelineRun or TaskRun that is ready to be created.
@@ -53,9 +53,9 @@ type Run struct {
 	Warnings []string
 
 	args           Arguments
-	doubts         []string             // the reasons why the run may use other definitions or files than the user means
+	doubts         []string             // warnings that the run may not use the definitions or files that the user intends
 	earlierUploads []string             // the workspaces that an exported run still binds to its earlier upload
-	actions        map[actionKey]string // the inlined StepActions that are named like a clone
+	actions        map[actionKey]string // the inlined StepActions whose names suggest a git clone
 	uploads        map[string]string    // set by Verify
 	completed      storedRun            // set by Wait
 }

@@ -50,7 +50,7 @@ func buildFrom(t *testing.T, source Source, args Arguments) (*Run, error) {
 	options := validation.Options{Alpha: true, ParamEnum: true, CEL: true}
 	switch run := r.Object.(type) {
 	case *crds.PipelineRun:
-		marked := *run // admission ignores literal text
+		marked := *run // validate as admission does, which ignores variables inside text that is marked as literal
 		marked.Spec, _ = variables.Unseal(&run.ObjectMeta, run.Spec)
 		errs, _ := validation.PipelineRun(&marked, options)
 		err = errs.ToAggregate()
@@ -228,7 +228,7 @@ func FuzzArguments(f *testing.F) {
 	f.Fuzz(func(t *testing.T, param, workspace string) {
 		var params crds.Params
 		var bindings []crds.WorkspaceBinding
-		_ = d.bind(&params, &bindings, Arguments{Params: []string{param}, Workspaces: []string{workspace}}) // Most inputs are invalid.
+		_ = d.bind(&params, &bindings, Arguments{Params: []string{param}, Workspaces: []string{workspace}}) // most fuzzed inputs return an error
 		if text, ok := strings.CutPrefix(param, "s="); ok && params[0].Value.StringVal != text {
 			t.Errorf("-p %q gives %q", param, params[0].Value.StringVal)
 		}
@@ -260,7 +260,7 @@ func TestExportedRunStartsFresh(t *testing.T) {
   metadata: {generateName: r-, labels: {team: a}, annotations: {millrace.dev/concurrency-group: g}},
   spec: {pipelineRef: {name: p}, params: [{name: a, value: "{{ sender }}"}]}}`)
 
-	// The child's param came from a result, and stays text.
+	// This exported child TaskRun has a param that came from a result. The $(params.b) in its value must stay unexpanded.
 	r = mustBuild(t, object("TaskRun", "r-a", `, uid: u, ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: r, uid: v}],
   labels: {tekton.dev/task: t, tekton.dev/pipeline: p, tekton.dev/pipelineRun: r, tekton.dev/pipelineTask: a, millrace.dev/coschedule: c},
   annotations: {pipeline.tekton.dev/affinity-assistant: x, millrace.dev/literals: '{"/params/a/value":[0,1,10]}'}},

@@ -11,8 +11,8 @@ import (
 	"millrace/internal/cli/lint"
 )
 
-// selectTarget returns the object to run: the only run in the inputs, or else the only Pipeline that no
-// other one nests, or else the only Task. A choice of NAME or KIND/NAME narrows the search.
+// selectTarget returns the object to run. It looks for a run first, then for a Pipeline that is not nested in another, and then
+// for a Task. Several candidates are an error. A choice of NAME or KIND/NAME narrows the search.
 func selectTarget(in *lint.Inputs, choice string) (*lint.Object, error) {
 	var runnable []*lint.Object
 	for _, kinds := range [][]string{{crds.KindPipelineRun, crds.KindTaskRun}, {crds.KindPipeline}, {crds.KindTask}} {

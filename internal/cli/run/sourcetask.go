@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A sourceTask is a task that may run, with the uploads that it mounts. A nested pipeline is replaced by its tasks.
+// A sourceTask describes a task that may run, and the uploaded workspaces that it mounts. Each task of a nested pipeline has its own sourceTask.
 type sourceTask struct {
 	path    []string        // the pipeline tasks that lead to it; empty for a TaskRun
 	names   []string        // its own name, and then those of its definition
@@ -27,7 +27,7 @@ type sourceTask struct {
 	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
 	workspaces []string                   // the names of all workspaces that the task binds
 	mounts     map[string]mount           // the workspaces that hold an upload
-	actions    map[actionKey]string       // the inlined StepActions that are named like a clone
+	actions    map[actionKey]string       // the inlined StepActions whose names suggest a git clone
 }
 
 // A mount is a directory of the volume of an uploaded workspace.
@@ -73,7 +73,7 @@ func (t *sourceTask) define(name string, labels map[string]string, ref *crds.Tas
 	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)
 }
 
-// pipelineTasks returns the tasks of the pipeline that t runs, or t itself if that pipeline is in the cluster.
+// pipelineTasks returns the tasks of spec, the pipeline that t runs. If spec is nil because the Pipeline is only in the cluster, it returns t itself.
 func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) (all []*sourceTask) {
 	if spec == nil {
 		return []*sourceTask{t}
@@ -118,14 +118,14 @@ func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) 
 	return all
 }
 
-// bind sets the workspaces of t, given the uploads that its pipeline mounts.
+// bind sets t.workspaces and t.mounts from the task's bindings. outer holds the enclosing pipeline's workspaces that contain uploaded files.
 func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, values variables.Set) {
 	t.mounts = map[string]mount{}
 	propagated := inputUsage{params: map[string]bool{}, workspaces: map[string]bool{}}
 	embedded := crds.PipelineTask{TaskSpec: task.TaskSpec, Params: task.Params}
 	propagated.scanTask(&embedded)
 	for name, m := range outer {
-		// The tasks of a nested pipeline decide for themselves what they use.
+		// A nested pipeline inherits every uploaded workspace. Each of its tasks is checked separately for the ones that it uses.
 		if (propagated.workspaces[name] || task.PipelineSpec != nil) && !passesWorkspace(task, name) {
 			t.mounts[name] = m
 		}

@@ -23,7 +23,7 @@ import (
 // the run as written, and VerifyCompleted checks it again with what only the cluster knew. A result that is certainly
 // wrong is an error. Any other doubt is a warning, because the user may mean it.
 
-// Verify checks a run before its creation. uploads maps each uploaded workspace to the upload's directory in it.
+// Verify checks a run before its creation. uploads maps each uploaded workspace to the subdirectory that receives the files.
 func (r *Run) Verify(uploads map[string]string) (warnings []string, err error) {
 	r.uploads = uploads
 	if len(r.args.Only) > 0 && len(r.sourceTasks(r.Object)) == 0 {
@@ -105,7 +105,7 @@ func unusedUpload(upload string, tasks []*sourceTask) string {
 	return problem
 }
 
-// checkClone describes how t, which is one of an upload's users, may replace that upload. It returns "" if it cannot.
+// checkClone describes how task t may overwrite the uploaded workspace with a clone, or returns "". users lists all tasks that mount the workspace.
 func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (problem string, certain bool) {
 	usedBefore := slices.ContainsFunc(users, t.follows)
 	usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
@@ -138,7 +138,7 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 	return "", false
 }
 
-// skipAdvice returns the name of a task that clones, and how to leave the clone out.
+// skipAdvice returns the words that name the cloning task t in a message, and advice on how to skip the clone.
 func (r *Run) skipAdvice(t *sourceTask, c *clone, usedAfter bool) (subject, advice string) {
 	if len(t.path) == 0 {
 		return "the task", "remove the step that clones, or move it to its own pipeline task and pass --skip TASK"
@@ -158,8 +158,8 @@ func (r *Run) skipAdvice(t *sourceTask, c *clone, usedAfter bool) (subject, advi
 	}
 }
 
-// asExecuted returns a copy of a completed run with the definitions that the cluster resolved, and with when expressions
-// that show which tasks ran. A child that cannot be read stays as it was written.
+// asExecuted returns a copy of a completed run that shows what actually ran. The copy embeds the definitions that the cluster resolved.
+// Tasks that did not run get a when expression that is always false. If a child run cannot be read, its task keeps the original definition.
 func (r *Run) asExecuted(ctx context.Context, api rest.Interface, completed storedRun) storedRun {
 	if task, ok := completed.(*crds.TaskRun); ok {
 		executed := *task
@@ -206,7 +206,7 @@ func (r *Run) asExecuted(ctx context.Context, api rest.Interface, completed stor
 	return &run
 }
 
-// resolvedTask returns written with the steps that the cluster resolved, which keep the names of their StepActions.
+// resolvedTask returns a copy of written in which each StepAction reference is replaced by the resolved step. The step keeps its Ref field.
 func resolvedTask(written, resolved *crds.TaskSpec) *crds.TaskSpec {
 	if written == nil || resolved == nil || len(written.Steps) != len(resolved.Steps) {
 		return cmp.Or(written, resolved)
@@ -222,7 +222,7 @@ func resolvedTask(written, resolved *crds.TaskSpec) *crds.TaskSpec {
 	return &spec
 }
 
-// noteRivals records a doubt if the files have other versions of a definition that the run uses.
+// noteRivals records a warning if the local files contain other, different definitions with the same kind and name as used.
 func (e *embedder) noteRivals(used *lint.Object) {
 	if e.rivalsNoted[used] {
 		return
@@ -234,8 +234,8 @@ func (e *embedder) noteRivals(used *lint.Object) {
 	}
 }
 
-// noteEmbeddedCopies records a doubt if a saved run embeds a Pipeline or Task that the files also define. The labels of
-// such a run name what it embeds.
+// noteEmbeddedCopies records a warning if the run's file embeds a copy of a Pipeline or Task that the local files also define.
+// Labels in the run give the names of the embedded definitions.
 func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	copies := map[nameRef]bool{}
 	switch run := target.Typed.(type) {
@@ -256,7 +256,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	}
 }
 
-// noteEarlierUpload records the workspaces that still have the binding of an upload, because the run was exported.
+// noteEarlierUpload handles a run that was exported from a cluster. It records the workspaces that are still bound as they were for that run's upload.
 func (e *embedder) noteEarlierUpload(written, bound []crds.WorkspaceBinding) {
 	uploaded := strings.Split(e.run.Object.GetAnnotations()[crds.AnnotationLocalSource], ",")
 	for _, b := range bound {

@@ -147,7 +147,7 @@ func TestWhyCommandQueriesTheOldShardUntilTheNewLeaderTakesOver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			c.addReplica("millrace-a", s.leader)
-			c.addReplica("millrace-0", standbyReplica()) // is listed first, and owns a different namespace range
+			c.addReplica("millrace-0", standbyReplica()) // this pod is listed first, but owns a different namespace range
 			c.leads("millrace-a")
 			c.claims("millrace-shard-0", "millrace-b", shard.Range{To: shard.Hash("ci") + 1}.String())
 			c.claims("millrace-shard-1", "millrace-0", shard.Range{From: shard.Hash("ci") + 1}.String())
