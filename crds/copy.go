@@ -11,8 +11,8 @@ import (
 // LabelDashboardRerunOf names the run that the Tekton Dashboard copied.
 const LabelDashboardRerunOf = "dashboard.tekton.dev/rerunOf"
 
-// CopyRunMetadata returns a run's labels and annotations, without those in which Millrace and other tools store the state
-// of that one run.
+// CopyRunMetadata returns the labels and annotations for a copy of a run. It omits the keys that hold the original run's state,
+// such as those of Tekton Chains and Tekton Results.
 func CopyRunMetadata(source metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = maps.Clone(source.GetLabels()), maps.Clone(source.GetAnnotations())
 	toolPrefixes := []string{"chains.tekton.dev", "results.tekton.dev", "pipelinesascode.tekton.dev", "kubectl.kubernetes.io"}

@@ -26,19 +26,19 @@ func (pr *PipelineRun) DecodeJSON(raw []byte) error {
 	return fields.Decode(raw, pr, func() bool { return pr.Status.PipelineSpec != nil })
 }
 
-// DecodesKnownFieldsNormally tells package wire that it needs DecodeJSON only if there are unknown fields.
+// DecodesKnownFieldsNormally is a marker method. It lets package wire skip DecodeJSON when the JSON has no unknown fields.
 func (*Task) DecodesKnownFieldsNormally(*Task) {}
 
-// DecodesKnownFieldsNormally tells package wire that it needs DecodeJSON only if there are unknown fields.
+// DecodesKnownFieldsNormally is a marker method. It lets package wire skip DecodeJSON when the JSON has no unknown fields.
 func (*Pipeline) DecodesKnownFieldsNormally(*Pipeline) {}
 
-// DecodesKnownFieldsNormally tells package wire that it needs DecodeJSON only if there are unknown fields.
+// DecodesKnownFieldsNormally is a marker method. It lets package wire skip DecodeJSON when the JSON has no unknown fields.
 func (*StepAction) DecodesKnownFieldsNormally(*StepAction) {}
 
-// DecodesKnownFieldsNormally tells package wire that it needs DecodeJSON only if there are unknown fields.
+// DecodesKnownFieldsNormally is a marker method. It lets package wire skip DecodeJSON when the JSON has no unknown fields.
 func (*TaskRun) DecodesKnownFieldsNormally(*TaskRun) {}
 
-// DecodesKnownFieldsNormally tells package wire that it needs DecodeJSON only if there are unknown fields.
+// DecodesKnownFieldsNormally is a marker method. It lets package wire skip DecodeJSON when the JSON has no unknown fields.
 func (*PipelineRun) DecodesKnownFieldsNormally(*PipelineRun) {}
 
 func neverStarted() bool { return false }

@@ -28,7 +28,7 @@ func TestDecodeJSONFixesFieldNameCaseAndRejectsMisspelledFields(t *testing.T) {
 		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
 		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
 		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
-		// This run has a startTime only because it failed on the unknown field. Decoding must still fail, or a rerun would drop that field.
+		// This run failed on the unknown field "task", which gave it a startTime. Decoding must still fail, or a rerun would silently drop the field.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.task: Forbidden`},
 
 		// Unknown fields are tolerated in runs that have already started, and where earlier releases accepted them.

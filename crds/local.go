@@ -2,18 +2,19 @@ package crds
 
 // These names connect millrace run to the pods that it copies files through or debugs.
 const (
-	// PathLocalHelper is the program that millrace run executes in a pod. A pod has it if a step's command is this path,
-	// or if the run has AnnotationDebug.
+	// PathLocalHelper is the path of the helper program that "millrace run" executes in a pod. The helper is present if a step uses
+	// this path as its command, or if the run has AnnotationDebug.
 	PathLocalHelper = PathBin + "/local"
-	// ImageEntrypoint, as the image of a step with a command, stands for the controller's entrypoint image. No registry can have this name.
+	// ImageEntrypoint is a placeholder image for a step that has a command. The controller replaces it with the real entrypoint image.
+	// The host name is invalid, so it cannot clash with a real image.
 	ImageEntrypoint = "entrypoint.millrace.invalid/controller"
 )
 
 // AnnotationChainsSigned makes Tekton Chains leave a run unsigned, if its value is "failed".
 const AnnotationChainsSigned = "chains.tekton.dev/signed"
 
-// PreventSigning sets AnnotationChainsSigned if a run has uploaded source or is debugged. Its provenance would name
-// neither the uploaded files nor the user's commands.
+// PreventSigning stops Tekton Chains from signing a run that uses uploaded files or is being debugged. The signed provenance
+// would be incomplete: it would list neither the uploaded files nor the commands that the user ran in the debug shell.
 func PreventSigning(annotations map[string]string) {
 	if _, uploaded := annotations[AnnotationLocalSource]; uploaded || annotations[AnnotationDebug] == "true" {
 		annotations[AnnotationChainsSigned] = "failed"

@@ -79,7 +79,7 @@ func (l *MatrixLimits) add(item string) error {
 	return nil
 }
 
-// StoredMatrixSize returns the value of a task's StatusCombinations, or 0 if it has none.
+// StoredMatrixSize returns the number of matrix combinations that the run's status annotations record for a task, or 0 if they record none.
 func (pr *PipelineRun) StoredMatrixSize(task string) int {
 	value, ok := pr.Status.Annotations[StatusCombinations+task]
 	if !ok {
@@ -89,7 +89,7 @@ func (pr *PipelineRun) StoredMatrixSize(task string) int {
 	return int(n)
 }
 
-// DropMatrixLimits removes from a run's annotations the matrix limits of the tasks that no longer exist.
+// DropMatrixLimits edits AnnotationMatrixMaxParallel in annotations. It removes the limit of each task for which isGone returns true.
 func DropMatrixLimits(annotations map[string]string, isGone func(task string) bool) {
 	limits, ok := annotations[AnnotationMatrixMaxParallel]
 	if !ok {

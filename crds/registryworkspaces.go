@@ -9,23 +9,23 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// NoWorkspaceRepository is the value of AnnotationWorkspaceRepository that keeps a run's PVCs despite a cluster default.
+// NoWorkspaceRepository is the value of AnnotationWorkspaceRepository that makes a run use PVCs, even if the cluster has a default repository.
 const NoWorkspaceRepository = "none"
 
-// RegistryWorkspaces lists the workspaces of a run whose files pass through a registry. It is the value of
+// RegistryWorkspaces lists the workspaces that a run stores in an OCI registry instead of in PVCs. It is the value of
 // AnnotationWorkspaceInputs.
 type RegistryWorkspaces struct {
 	Repository string              `json:"repository"`
 	Workspaces []RegistryWorkspace `json:"workspaces,omitempty"`
-	// AllowIncomplete lets the run's steps start although files conflict or are lost, as cleanup and downloads must.
+	// AllowIncomplete lets the run's steps start even if files from earlier tasks conflict or are lost. Finally tasks and CLI downloads set it.
 	AllowIncomplete bool `json:"allowIncomplete,omitempty"`
-	// IgnoreOwners lets a pod that is not root get every user's files as its own, as a download needs.
+	// IgnoreOwners lets a non-root pod pull files that belong to other users, and become their owner. CLI downloads set it.
 	IgnoreOwners bool `json:"ignoreOwners,omitempty"`
-	// Lost lists the changes of earlier tasks that the inputs lack.
+	// Lost lists the changes that earlier tasks did not push, and that are therefore missing from this run's workspaces.
 	Lost []LostFiles `json:"lost,omitempty"`
 }
 
-// LostFiles stands for the changes that a task may have made to a workspace, and did not push.
+// LostFiles records that a task may have changed a workspace but did not push the changes to the registry.
 type LostFiles struct {
 	// Workspace is the Name of a RegistryWorkspace.
 	Workspace string `json:"workspace"`
@@ -35,14 +35,14 @@ type LostFiles struct {
 	Cause string   `json:"cause"`
 }
 
-// WorkspaceProblems is the value of StatusWorkspaceProblems. A Failure or Incomplete keeps the run's pipeline from
-// succeeding, whatever onError says.
+// WorkspaceProblems is the value of StatusWorkspaceProblems. If the field Failure or Incomplete is set, the run's pipeline
+// cannot succeed, regardless of onError.
 type WorkspaceProblems struct {
-	// Lost lists the changes that the run's outputs lack.
+	// Lost lists the workspace changes that were never pushed to the registry, and are therefore missing from the run's outputs.
 	Lost []LostFiles `json:"lost,omitempty"`
 	// Failure gives the cause and remedy of a pull or push that failed.
 	Failure string `json:"failure,omitempty"`
-	// Incomplete gives the cause and remedy if steps ran on conflicting or lost files, because of AllowIncomplete.
+	// Incomplete is set if AllowIncomplete let steps run while files conflicted or were lost. It gives the cause and the remedy.
 	Incomplete string `json:"incomplete,omitempty"`
 }
 
@@ -54,19 +54,19 @@ func WorkspaceProblemsOf(statusAnnotations map[string]string) (p WorkspaceProble
 
 func (p WorkspaceProblems) String() string { return mustEncode(p) }
 
-// IsWorkspaceFailure reports whether a TaskRun or nested PipelineRun failed for a reason that onError does not ignore.
+// IsWorkspaceFailure reports whether reason means that a run could not pull or push its workspace files. onError never ignores such a failure.
 func IsWorkspaceFailure(reason string) bool {
 	return reason == string(TaskRunReasonWorkspacePullFailed) || reason == string(TaskRunReasonWorkspacePushFailed) ||
 		reason == string(PipelineRunReasonWorkspaceFailed)
 }
 
-// A RegistryWorkspace stands for one volumeClaimTemplate of a top-level run.
+// A RegistryWorkspace is a workspace that is stored in an OCI registry. It replaces one volumeClaimTemplate of a top-level run.
 type RegistryWorkspace struct {
 	// Name is the workspace's name in the top-level run.
 	Name string `json:"name"`
-	// Bindings names this run's bindings of the workspace, which share one volume.
+	// Bindings holds the names under which this run binds the workspace. All of these bindings share one volume.
 	Bindings []string `json:"bindings"`
-	// Inputs holds the digests of the manifests that the run starts from.
+	// Inputs holds the digests of the OCI manifests that contain the workspace's files at the start of the run.
 	Inputs []string `json:"inputs,omitempty"`
 }
 
@@ -74,8 +74,8 @@ type RegistryWorkspace struct {
 // the value of StatusWorkspaceOutputs.
 type WorkspaceDigests map[string][]string
 
-// RegistryWorkspacesOf returns the workspaces that a run's parent assigned to a registry, or else the run's own
-// volumeClaimTemplates if it names a repository. Repository is empty if the run uses no registry.
+// RegistryWorkspacesOf returns the workspaces that a run stores in a registry. A child run gets the list from its parent. Otherwise the
+// list holds the run's volumeClaimTemplates, provided that the run has a repository. r.Repository is empty if the run uses no registry.
 func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBinding) (r RegistryWorkspaces, err error) {
 	if text, ok := annotations[AnnotationWorkspaceInputs]; ok {
 		if err := json.Unmarshal([]byte(text), &r); err != nil || r.Repository == "" {
@@ -94,7 +94,7 @@ func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBin
 	return r, nil
 }
 
-// startsEmpty is false for a template that names a snapshot, PVC or volume, because an emptyDir would lack its data.
+// startsEmpty reports whether a PVC created from template would be empty. Only such a PVC can be replaced by an emptyDir without losing data.
 func startsEmpty(template *corev1.PersistentVolumeClaim) bool {
 	if template == nil {
 		return false
@@ -103,17 +103,17 @@ func startsEmpty(template *corev1.PersistentVolumeClaim) bool {
 	return spec.DataSource == nil && spec.DataSourceRef == nil && spec.VolumeName == "" && spec.Selector == nil
 }
 
-// StoredRegistryWorkspaces returns what a PipelineRun stored when it started, so that later edits have no effect.
+// StoredRegistryWorkspaces returns the RegistryWorkspaces saved in a PipelineRun's status at its start. Later edits to the run do not affect them.
 func StoredRegistryWorkspaces(run *PipelineRun) RegistryWorkspaces {
 	text, ok := run.Status.Annotations[AnnotationWorkspaceInputs]
 	if !ok {
 		return RegistryWorkspaces{}
 	}
-	r, _ := RegistryWorkspacesOf(map[string]string{AnnotationWorkspaceInputs: text}, nil) // the controller wrote it
+	r, _ := RegistryWorkspacesOf(map[string]string{AnnotationWorkspaceInputs: text}, nil) // no error is expected, because the controller wrote text
 	return r
 }
 
-// Find returns the workspace behind one of the run's bindings, or nil.
+// Find returns the RegistryWorkspace that the run binds under the given name, or nil.
 func (r RegistryWorkspaces) Find(binding string) *RegistryWorkspace {
 	if i := slices.IndexFunc(r.Workspaces, func(w RegistryWorkspace) bool { return slices.Contains(w.Bindings, binding) }); i >= 0 {
 		return &r.Workspaces[i]
@@ -121,8 +121,8 @@ func (r RegistryWorkspaces) Find(binding string) *RegistryWorkspace {
 	return nil
 }
 
-// WithOutputs returns a copy whose inputs are replaced by the outputs in a run's status annotations, if it has any.
-// It also adds the changes that those outputs lack.
+// WithOutputs returns a copy of r that is updated from a run's status annotations. Each workspace's Inputs become the digests
+// that the run output, if there are any. The changes that the run lost are appended to Lost.
 func (r RegistryWorkspaces) WithOutputs(statusAnnotations map[string]string) RegistryWorkspaces {
 	problems, _ := WorkspaceProblemsOf(statusAnnotations)
 	r.Lost = slices.Concat(r.Lost, problems.Lost)

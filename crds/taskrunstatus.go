@@ -76,8 +76,8 @@ type StepState struct {
 	Outputs []Artifact `json:"outputs,omitempty"`
 }
 
-// IsFailureIgnored reports whether the step failed under onError: continue. A step with
-// continueAndFail has the same termination reason, but its container fails.
+// IsFailureIgnored reports whether the step failed under onError: continue. It checks the container's state as well as
+// TerminationReason, because onError: continueAndFail sets the same TerminationReason but fails the container.
 func (s StepState) IsFailureIgnored() bool {
 	return s.TerminationReason == "Continued" && s.Terminated != nil && s.Terminated.Reason != "Error" && s.Terminated.Reason != "OOMKilled"
 }

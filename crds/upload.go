@@ -2,8 +2,8 @@ package crds
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// UploadingAwaitsRepository is the value of LabelUploading that asks for StatusDefinitionRepository. The command run must
-// know a run's repository before it uploads, and only the controller can resolve a reference.
+// UploadingAwaitsRepository is a value of LabelUploading. With it, "millrace run" asks the controller to write StatusDefinitionRepository.
+// The CLI needs the run's workspace repository before it uploads, but only the controller can resolve the Task or Pipeline that may set it.
 const UploadingAwaitsRepository = "awaits-repository"
 
 // AwaitsRepository reports whether the controller has yet to write StatusDefinitionRepository on a pending run.

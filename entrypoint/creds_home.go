@@ -13,8 +13,8 @@ import (
 
 // setUpCredentials writes the credential files, and copies them to HOME.
 //
-// As in Tekton, .docker and .ssh are created with their parents. Git's files go directly in HOME, which is created if it is missing.
-// The exception is a missing HOME in a workspace or another volume that outlives the pod, because the password would stay there.
+// As in Tekton, a missing HOME is created for .docker and .ssh. It is normally created for git's files too. But if HOME is missing and lies in
+// a volume that outlives the pod, such as a workspace, git's files are not copied there. The password would remain in that volume.
 func (s stepRunner) setUpCredentials() error {
 	files, err := s.credentials.writeFiles()
 	home := os.Getenv("HOME")
@@ -48,8 +48,8 @@ func (s stepRunner) isMissingInLastingVolume(dir string) bool {
 	})
 }
 
-// configureGitWithoutHome makes git include a copy of the config whose credential helper reads the step's own directory.
-// GIT_CONFIG_PARAMETERS is the variable behind "git -c". Unlike GIT_CONFIG_GLOBAL, it works in every git since 1.7.10.
+// configureGitWithoutHome makes git find its credentials without HOME. It saves a copy of config that points to the step's credentials directory.
+// Git loads the copy through GIT_CONFIG_PARAMETERS, which "git -c" uses. Unlike GIT_CONFIG_GLOBAL, that variable works since git 1.7.10.
 func (s stepRunner) configureGitWithoutHome(config string) error {
 	file, logins := s.runDirPath("gitconfig"), filepath.Join(s.credentials.outputDir, ".git-credentials")
 	if err := overwriteFile(file, strings.Replace(config, "helper = store\n", "helper = store --file "+logins+"\n", 1)); err != nil {
@@ -59,9 +59,9 @@ func (s stepRunner) configureGitWithoutHome(config string) error {
 	return os.Setenv(variable, strings.TrimSpace("'include.path="+file+"' "+os.Getenv(variable)))
 }
 
-// writeCredential writes a file that steps with a shared HOME may write at the same time. As in Tekton, an existing file
-// keeps its owner and mode. A file that cannot be written is replaced, unless it is another user's copy of this credential.
-// The function never writes through a symlink at path.
+// writeCredential writes a credential file. Steps that share a HOME may write the same file concurrently. As in Tekton, an existing file
+// keeps its owner and mode. An unwritable file is replaced, unless its mode and size suggest that it is another user's copy of this credential.
+// If path is a symlink, the link is replaced and its target is not written.
 func writeCredential(path, content string, dirMode fs.FileMode) error {
 	if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
 		if err := writeInPlace(path, content); err == nil || info.Mode() == 0o600 && info.Size() == int64(len(content)) {
@@ -85,7 +85,7 @@ func writeCredential(path, content string, dirMode fs.FileMode) error {
 	return nil
 }
 
-// writeInPlace truncates the file last, so that it is never empty while another step writes the same content.
+// writeInPlace overwrites a file and only then truncates it. A step that reads the file thus never sees it empty while another step rewrites it.
 func writeInPlace(path, content string) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// withHome adds a step with a git login whose HOME is the given path in the fake pod. "source" is a workspace, and "disk"
-// is another volume that outlives the pod.
+// withHome adds a step that has git credentials, and sets its HOME to the path home in the fake pod. In that pod, the directory "source"
+// is a workspace, and "disk" is another volume that outlives the pod.
 func (p *pod) withHome(home, line string, flags ...string) *container {
 	p.t.Helper()
 	p.secret("login", map[string]string{"username": "me", "password": "secret"})

@@ -19,7 +19,7 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
 	must(t, os.Symlink(private, filepath.Join(steps, "link")))
 
-	// The goroutine below pauses after every second swap until a read finishes. Without pauses, all reads could overlap a swap and fail.
+	// The goroutine below keeps swapping a directory with a symlink. After every second swap it waits for one read, so that some reads succeed.
 	var stop atomic.Bool
 	var attempts, swaps atomic.Int64
 	swapped := make(chan struct{})

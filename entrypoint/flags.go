@@ -19,7 +19,7 @@ type stepRunner struct {
 
 	waitFiles      []string // files that must all exist before the command starts
 	waitForContent bool     // also wait until waitFiles are not empty
-	holdLock       bool     // lock the started file until the container exits
+	holdLock       bool     // hold a lock on the file "started", so that other containers can tell whether this step is alive
 	postFile       string   // written when the step finishes; with ".err" appended, later steps are skipped
 
 	terminationPath       string
@@ -32,18 +32,20 @@ type stepRunner struct {
 	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
 
 	continueOnError    bool          // the next step runs after the command fails
-	ignoreExitCode     bool          // the container succeeds after the command fails
+	ignoreExitCode     bool          // exit with 0 even if the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
-	maxOverflowBytes   int           // an oversized termination message of up to this size is compressed, and logged if it is still too large
-	resultsInSidecar   bool          // the collector sidecar reports the results
-	maxMessageBytes    int           // termination message limit, in bytes
-	stdoutPath         string        // receives a copy of stdout
-	stderrPath         string
-	outputGracePeriod  time.Duration // how long to wait for output from background processes
+	// maxOverflowBytes is the maximum size of a termination message that exceeds maxMessageBytes. Such a message is compressed.
+	// If it still does not fit, it is printed to the log instead.
+	maxOverflowBytes  int
+	resultsInSidecar  bool   // the collector sidecar reports the results
+	maxMessageBytes   int    // termination message limit, in bytes
+	stdoutPath        string // receives a copy of stdout
+	stderrPath        string
+	outputGracePeriod time.Duration // how long to wait for output from background processes
 
-	marker          string           // identifies the references to earlier steps in command, markedEnv and -when
-	markedEnv       []string         // names of the variables that may contain such references
+	marker          string           // the MARKER in $(MARKER=REFERENCE), the syntax for a reference to an earlier step's output
+	markedEnv       []string         // names of the environment variables that may contain references to earlier steps' output
 	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
 
 	artifactsEnabled bool
@@ -53,7 +55,7 @@ type stepRunner struct {
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
 	credentials           credentialConfig
-	lastingDirs           []string      // the mounts, besides workspaceDirs, of volumes that outlive the pod
+	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
 	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
 	minLifetime           time.Duration // for a native sidecar: keep running for at least this long, unless a signal arrives
 	replaceProcess        bool          // regular sidecar: replace this process with the command
@@ -162,7 +164,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	return s, s.validate(onError)
 }
 
-// commandFor replaces the first n words of command with the architecture's own words, if it has any. Each entry of archWords is ARCH=WORD.
+// commandFor adapts an image's command to a CPU architecture. Each entry of archWords has the form ARCH=WORD.
+// If any entries match architecture, their words replace the first n words of command.
 func commandFor(architecture string, command, archWords []string, n uint) []string {
 	var own []string
 	for _, entry := range archWords {

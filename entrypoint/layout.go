@@ -87,7 +87,7 @@ func (s stepRunner) markContainerStarted() error {
 	return err
 }
 
-// lockUntilExit takes a lock that the kernel releases however the process ends. The command does not inherit it.
+// lockUntilExit locks file until this process ends, even if it is killed. The step's command does not inherit the lock.
 func lockUntilExit(file string) error {
 	fd, err := syscall.Open(file, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err == nil {

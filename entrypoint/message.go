@@ -21,8 +21,8 @@ const maxCommandMessageBytes = 16 * maxMessageBytes
 // maxUncompressedSize is the largest message that the controller decompresses.
 const maxUncompressedSize = 1 << 20
 
-// messageInLog replaces a termination message that the step printed to its log. It is not JSON, so a
-// controller that does not read the log fails the run instead of losing the results.
+// messageInLog is the termination message of a step that printed its real message to the log. It is deliberately invalid JSON.
+// A controller that does not read the log then fails the run, instead of silently losing the results.
 const messageInLog = "see the log"
 
 // entryType classifies an entry of the termination message. The values match Tekton's.

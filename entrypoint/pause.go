@@ -14,7 +14,7 @@ func (s stepRunner) pauseAfterFailure(exit stepExit, signals <-chan os.Signal) s
 	state := strings.Join(append([]string{s.workingDir}, os.Environ()...), "\x00")
 	err := writeNewFile(filepath.Join(s.pauseDir, "state"), state, 0o600)
 	if err == nil {
-		// The command line looks for the start of this message.
+		// The CLI detects a paused step by the start of this log message; see logs.PauseMessage.
 		logf("paused for debugging after exit code %d", exit.exitCode&0xff)
 		decision := stepRunner{waitFiles: []string{filepath.Join(s.pauseDir, "resume")}}
 		err = waitForFiles(decision.waitFiles, decision.waitFilesReady, signals)

@@ -19,7 +19,7 @@ func TestResultBytesArePreserved(t *testing.T) {
 		"4/digest", "x")
 }
 
-// The kubelet silently truncates termination messages in pods with many containers, so the step must enforce the lower limit.
+// In a pod with many containers, the kubelet lowers the termination message limit and truncates silently. The step must enforce the lower limit.
 func TestResultsOverTheTerminationMessageLimitFailTheStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}

@@ -38,7 +38,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
-	s.workingDir, _ = syscall.Getwd() // empty if unknown; read it before any step can run
+	s.workingDir, _ = syscall.Getwd() // empty on error; read it now, before an earlier step can delete the directory
 	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(exitForWaitError(err))
@@ -56,8 +56,8 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	return status
 }
 
-// waitForTermination blocks until a terminating signal or the optional timeout arrives. This keeps a
-// finished native sidecar alive, which the kubelet would otherwise restart.
+// waitForTermination blocks until a terminating signal arrives or the optional timeout fires. A native sidecar waits here after its
+// command has finished, because the kubelet would restart the container if it exited.
 func waitForTermination(signals <-chan os.Signal, timeout <-chan time.Time) {
 	for {
 		select {
@@ -117,7 +117,7 @@ func (s stepRunner) createStepFiles() error {
 func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
-	// An unreadable result fails the step, and onError applies to that failure as it does to the command's.
+	// An unreadable result file fails the step. onError treats this failure like a failure of the step's command.
 	_, unreadable := errors.AsType[unreadableResultError](err)
 	unreadable = unreadable && s.continueOnError
 	if (err == nil || unreadable) && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {

@@ -33,8 +33,8 @@ func validateResultRef(ref string) error {
 	return nil
 }
 
-// parseTemplate splits an argument or a variable's value at its references, which have the form
-// $(MARKER=REFERENCE). Text without the marker is never a reference, whatever it looks like.
+// parseTemplate splits an argument or an environment variable's value into literal text and references to earlier steps.
+// A reference has the form $(MARKER=REFERENCE). Any other $(...) is literal text.
 func parseTemplate(text, marker string) (resultTemplate, error) {
 	var t resultTemplate
 	for marker != "" {

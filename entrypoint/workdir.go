@@ -5,9 +5,8 @@ import (
 	"syscall"
 )
 
-// makeSharedDir creates dir and its missing parents, writable by every user like an emptyDir. It
-// does not change an existing directory. Unlike chmod, clearing the umask keeps an inherited setgid
-// bit.
+// makeSharedDir creates dir and its missing parents, and makes them writable by every user, like an emptyDir. It does not change an
+// existing directory. It clears the umask instead of calling chmod, because chmod would remove an inherited setgid bit.
 func makeSharedDir(dir string) error {
 	defer syscall.Umask(syscall.Umask(0))
 	return os.MkdirAll(dir, 0o777)
@@ -22,8 +21,8 @@ func createWorkingDirs(dirs []string) {
 	}
 }
 
-// reenterWorkingDir enters dir by its path, because an earlier step may have deleted or replaced the
-// directory in which the container started. If that fails, the command runs in the old directory.
+// reenterWorkingDir changes to dir again, because an earlier step may have deleted or replaced that directory since the container started.
+// If dir cannot be entered, the step's command runs in the old directory.
 func reenterWorkingDir(dir string) {
 	if dir == "" {
 		return

@@ -41,7 +41,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 // convert returns a new object in the target version.
 func (conv converter) convert(object map[string]any) (map[string]any, error) {
 	object = maps.Clone(object)
-	object["metadata"] = cloneJSON(object["metadata"]) // the next two calls modify annotations
+	object["metadata"] = cloneJSON(object["metadata"]) // copied because the next two calls modify the annotations in place
 	dropEmptyAnnotations(object)
 	preserved := takePreservedFields(object, conv.inputPreservedAnnotation())
 	converted := conv.applyRules(cloneMap(object))

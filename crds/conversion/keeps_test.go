@@ -2,7 +2,7 @@ package conversion
 
 import "testing"
 
-// Keeps must return true for every annotation that conversion writes. Child objects would inherit any annotation that Keeps misses.
+// The function Keeps must recognize every annotation that conversion writes. Otherwise, child objects would inherit the unrecognized annotation.
 func TestEveryConversionAnnotationIsRecognized(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {

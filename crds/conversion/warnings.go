@@ -73,7 +73,7 @@ func Removed(raw []byte) field.ErrorList {
 	return errs
 }
 
-// losesTimeout reports whether a diff of spec.timeouts has a limit that conversion replaced.
+// losesTimeout reports whether conversion changed any of the original values in spec.timeouts. c is the round-trip diff of that field.
 func losesTimeout(c fieldDiff) bool {
 	for name, value := range c.Original {
 		written, err := time.ParseDuration(fmt.Sprint(value))

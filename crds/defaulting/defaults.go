@@ -25,7 +25,7 @@ type Defaults struct {
 	PodTemplate *crds.PodTemplate
 	// Resolver is default-resolver-type, for references with neither a name nor a resolver.
 	Resolver string
-	// WorkspaceRepository is default-workspace-repository. Admission gives it to a new run with a volumeClaimTemplate.
+	// WorkspaceRepository is the setting default-workspace-repository. Admission applies it to each new run that has a volumeClaimTemplate.
 	WorkspaceRepository string
 	// Release, if set, is written to crds.AnnotationRelease on TaskRuns that have not started.
 	Release string

@@ -23,8 +23,8 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
-	// Remote means that a resolver delivered the object, so the API server has not pruned it. The
-	// rules for a spec apply to the whole object, and embedded specs are case-sensitive too.
+	// Remote means that the object came from a resolver, so the API server has not pruned its unknown fields. Check then handles
+	// unknown fields everywhere as it does inside spec. Field names in embedded specs also become case-sensitive.
 	Remote bool
 	// Existing holds the unknown fields that the object had before this update (Report.Unknown of
 	// the old object). These fields are kept, with a warning.
@@ -47,7 +47,7 @@ type Report struct {
 	Rejected field.ErrorList
 	// Warnings have the form "FIELD: TEXT".
 	Warnings []string
-	// Nonportable lists the accepted fields that Tekton rejects or drops, in the form of Warnings.
+	// Nonportable lists the fields that Millrace accepts but Tekton rejects or drops. Each entry has the form "FIELD: TEXT".
 	Nonportable []string
 	// Malformed lists invalid durations and quantities, and unquoted strings. Schema validation
 	// also rejects these, but with unclear messages.

@@ -50,8 +50,8 @@ type jsonField struct {
 	goType          reflect.Type
 	unknownPolicy   unknownFieldPolicy
 	required        bool
-	portableForm    string // what to write instead, if Tekton lacks this v1beta1 field
-	isTaskResources bool   // the PipelineResources of a v1beta1 pipeline task
+	portableForm    string // set if Tekton's v1beta1 lacks this field: a message that tells the user what to write instead
+	isTaskResources bool   // true for the "resources" field (PipelineResources) of a v1beta1 pipeline task
 }
 
 // A structInfo lists the JSON fields of a struct, including inlined fields.

@@ -14,7 +14,7 @@ const maxUnknownFields = 1000
 // handleUnknownField drops, rejects or keeps a field that the struct type t does not have.
 func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	if SignedByTkn(t.Name(), name, members[name]) {
-		if c.Remote { // a remote document is verified as it was delivered
+		if c.Remote { // safe to drop: the signature of a resolved object is checked against the resolver's original document
 			delete(members, name)
 			c.Changed = true
 		} else {
@@ -33,7 +33,8 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 	c.Unknown[path] = true
 	advice, harmful := c.suggestFix(name, members[name], t)
 	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
-	isWorkspaceUsage := t.Name() == workspaceUsageType // its schema has always allowed any field, even under strict validation
+	// The schema of a step's or sidecar's workspace entry has always allowed any field, even under strict validation.
+	isWorkspaceUsage := t.Name() == workspaceUsageType
 	switch {
 	case c.Existing[path]:
 		c.warn(fldPath, "already present before this update: "+detail)

@@ -65,8 +65,8 @@ func adjustFieldsForV1Beta1(typeName string, members map[string]jsonField) {
 	}
 }
 
-// rejectResourceOrdering rejects "from" in a pipeline task's PipelineResources, unless the old
-// object had it too. PipelineResources have no effect, so the task would start too early.
+// rejectResourceOrdering rejects "from" in a pipeline task's PipelineResources. The field no longer orders tasks, so the task would
+// start too early. An update may keep a "from" that the old object already had.
 func (c *fieldChecker) rejectResourceOrdering(value any, fldPath *field.Path) {
 	resources, _ := value.(map[string]any)
 	inputs, _ := resources["inputs"].([]any)

@@ -43,14 +43,14 @@ func TextsWithTaskReferences(t *crds.PipelineTask, fldPath *field.Path, found fu
 	textWalker{onText: found, embeddedFilter: "$(tasks."}.visitTask(t, fldPath)
 }
 
-// TextsOutsideSpec is like Texts, but skips the embedded task, which is most of the work.
+// TextsOutsideSpec is like Texts, but skips the embedded taskSpec, which is the slowest part to visit.
 func TextsOutsideSpec(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 	textWalker{onText: found}.visitTask(t, fldPath)
 }
 
 type textWalker struct {
 	onText         func(Text)
-	embeddedFilter string // an embedded task is visited only if this is set and occurs in one of its strings
+	embeddedFilter string // visit an embedded taskSpec only if one of its strings contains this text; "" skips every taskSpec
 }
 
 func (w textWalker) visitTask(t *crds.PipelineTask, fldPath *field.Path) {

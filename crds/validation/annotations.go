@@ -38,7 +38,7 @@ func ValidAnnotations(kind string, annotations map[string]string) map[string]str
 	return annotations
 }
 
-// ChecksAnnotation reports whether an annotation is one that users set for Millrace, or resembles one.
+// ChecksAnnotation reports whether name is a Millrace annotation that users set, or looks like a misspelling of one.
 func ChecksAnnotation(name string) bool {
 	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) ||
 		strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) ||
@@ -53,8 +53,8 @@ type runWithCondition interface {
 }
 
 // InFlight reports whether a run is a child of a PipelineRun, has started, or has waited to start.
-// A release that did not know an annotation may have admitted such a run or its parent, so an
-// invalid annotation must not fail it.
+// An invalid annotation must not fail such a run. An older release may have admitted the run or its parent
+// without validating that annotation.
 func InFlight(object metav1.Object) bool {
 	if parent := metav1.GetControllerOfNoCopy(object); parent != nil && parent.Kind == crds.KindPipelineRun {
 		return true
@@ -73,8 +73,8 @@ func knownAnnotations() []string {
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep)
 }
 
-// writtenByController reports whether the controller or the CLI puts an annotation on runs, so that
-// copies and exports of a run have it too.
+// writtenByController reports whether name is an annotation that the controller or the CLI puts on runs. Validation does not warn
+// about these annotations, because copied and exported runs have them too.
 func writtenByController(name string) bool {
 	return slices.Contains([]string{
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
@@ -111,8 +111,8 @@ func (r *validationReport) validateAnnotations(kind string, annotations map[stri
 // UnknownAnnotation is part of the warning about an annotation that Millrace does not read.
 const UnknownAnnotation = "unknown annotation has no effect"
 
-// closestAnnotation returns the known annotation whose name, without its prefix, shares the largest
-// proportion of letter pairs with that of annotation.
+// closestAnnotation returns the known annotation that is most similar to annotation. Similarity is the proportion of adjacent
+// letter pairs that two names share, ignoring their prefixes.
 func closestAnnotation(annotation string) string {
 	pairs := func(annotation string) map[string]bool {
 		name := strings.ToLower(strings.ReplaceAll(annotation[strings.Index(annotation, "/")+1:], "-", ""))
@@ -180,11 +180,11 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 	}
 }
 
-// IsRepository reports whether text names an OCI repository, including its registry. It may contain crds.RepositoryNamespaceVariable.
+// IsRepository reports whether text names an OCI repository, including its registry. text may contain crds.RepositoryNamespaceVariable.
 func IsRepository(text string) bool {
 	text = crds.ExpandRepository(text, "namespace")
 	_, err := ociname.NewRepository(text, ociname.StrictValidation)
-	return err == nil && !strings.Contains(text, "$") // the library accepts it in a host name
+	return err == nil && !strings.Contains(text, "$") // NewRepository accepts "$" in a host name
 }
 
 // validateRerunUnchanged rejects an update that adds or changes the rerun-of annotation.

@@ -42,9 +42,9 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 	}
 }
 
-// validateSidecarMounts reports reserved paths and internal volumes in a sidecar's mounts. The
-// workspace, home, results and artifacts volumes are allowed, because all steps share them. So are
-// the volumes with the steps' state, which the controller mounts read-only.
+// validateSidecarMounts reports the mounts of a sidecar that use a reserved path or an internal volume. The workspace, home,
+// results and artifacts volumes are allowed, because all steps share them. The volumes that hold the steps' state are also
+// allowed, because the controller mounts them read-only.
 func (r *validationReport) validateSidecarMounts(sidecar *crds.Sidecar, fldPath *field.Path) {
 	for i, mount := range sidecar.VolumeMounts {
 		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)
@@ -67,8 +67,8 @@ func isUnderTektonDir(mountPath string) bool {
 	return strings.HasPrefix(cleaned, "/tekton/") && !strings.HasPrefix(cleaned, crds.PathHome)
 }
 
-// isReservedPath reports whether a mount would hide a file that the entrypoint needs, or lie in a
-// read-only volume. As in Tekton, a mount may replace the results, the home or the credentials.
+// isReservedPath reports whether a mount at mountPath would hide a file that the entrypoint needs, or would be inside a read-only volume.
+// As in Tekton, the results, home and credentials directories are not reserved.
 func isReservedPath(mountPath string, hasScript bool) bool {
 	reserved := []string{crds.PathBin, crds.PathTermination, "/tekton/downward", "/tekton/links"}
 	if hasScript {

@@ -28,17 +28,17 @@ type Options struct {
 	Resolver func(name string) bool
 	// CheckResolver, if set, returns an error for a disabled resolver. The error becomes a warning.
 	CheckResolver func(name string) error
-	// RepositoryWarning, if set, returns the webhook's warning about a new object's workspace repository, or "".
+	// RepositoryWarning is an optional check of a new object's workspace repository. It returns a warning for the user, or "".
 	RepositoryWarning func(repository string) string
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
 	// IgnoreInvalidAnnotations accepts invalid values of Millrace's annotations; see [InFlight].
 	IgnoreInvalidAnnotations bool
-	// Remote accepts what only admission rejects, and a run can use: an object param without
-	// properties, a dotted param name without brackets, and a StepAction's literal volume name.
+	// Remote is set for a definition that came from a resolver. It accepts three things that admission rejects but that work at run time:
+	// an object param without properties, a dotted param name without brackets, and a literal volume name in a StepAction.
 	Remote bool
-	// Supplied holds "params.NAME" and "workspaces.NAME" for each value that the referrer of a remote
-	// definition passes. The definition may use these without declaring them.
+	// Supplied holds "params.NAME" and "workspaces.NAME" for each param and workspace that is passed to a remote Task or Pipeline.
+	// The remote definition may use these without declaring them.
 	Supplied map[string]bool
 	// Defaults supplies the values of unset fields.
 	Defaults defaulting.Defaults

@@ -160,8 +160,8 @@ func (r *validationReport) validateSuppliedParamNames(supplied crds.Params, decl
 	}
 }
 
-// isRemoteParam reports whether a variable that admission rejects has a value when a run uses the
-// definition through a resolver: its param is supplied but undeclared, or has dots in its name.
+// isRemoteParam reports whether name is a param reference that is valid only in a definition from a resolver. There are two cases:
+// the run supplies a param that the definition does not declare, or the param's name contains dots.
 func (r *validationReport) isRemoteParam(s *variableScope, name string) bool {
 	v, ok := reference.Of("params", name)
 	if !ok || !r.Remote {

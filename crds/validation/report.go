@@ -76,7 +76,7 @@ func (r *validationReport) warnRunWillFailf(fldPath *field.Path, value any, form
 	r.warnf(fldPath, "the run will fail: "+format, args...)
 }
 
-// OriginPod is the Origin of an error that Tekton notices only when the API server rejects the run's pod.
+// OriginPod is a value of field.Error.Origin. It marks an error that Tekton would notice only when the API server rejects the run's pod.
 const OriginPod = "pod"
 
 // warnInvalidPodf is like warnRunWillFailf, for a problem that makes the pod invalid.

@@ -15,8 +15,8 @@ const (
 	UnmutatedWarning = "the spec matches the digest in the name"
 )
 
-// UnmutatedName returns the name for a JSON spec. It ignores the order of keys and whitespace, and
-// returns "" for invalid JSON.
+// UnmutatedName returns an object name that contains a digest of the JSON spec. Key order and whitespace do not affect the digest.
+// It returns "" for invalid JSON.
 func UnmutatedName(spec []byte) string {
 	var value any
 	if json.Unmarshal(spec, &value) != nil {

@@ -58,8 +58,8 @@ func (r *validationReport) validateLabelsUnchanged(updated, old map[string]strin
 	}
 }
 
-// validateGroupParamsUnchanged rejects a change to a param in the name of a queued run's concurrency
-// group. The run would hold a slot of the old group, and overlap with the members of the new one.
+// validateGroupParamsUnchanged rejects a change to a queued run's param if the name of the run's concurrency group uses that param.
+// After such a change, the run would still count against the old group, and could execute at the same time as the new group's runs.
 func (r *validationReport) validateGroupParamsUnchanged(run runWithCondition, updated, old crds.Params) {
 	if run.Succeeded().Reason != crds.ReasonQueued {
 		return

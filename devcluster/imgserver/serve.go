@@ -51,7 +51,7 @@ func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if errors.Is(err, errNotFound) || errors.Is(err, fs.ErrNotExist) {
 		writeError(w, http.StatusNotFound, "MANIFEST_UNKNOWN")
 	} else if err != nil {
-		log.Printf("imgserver: %q %q: %q", req.Method, req.URL, err) //nolint:gosec // the values are quoted
+		log.Printf("imgserver: %q %q: %q", req.Method, req.URL, err) //nolint:gosec // %q escapes the values, which prevents log injection
 		writeError(w, http.StatusInternalServerError, "UNKNOWN")
 	}
 }

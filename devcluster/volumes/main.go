@@ -27,7 +27,7 @@ func run(dir string) error {
 	if _, err := unix.InotifyAddWatch(watcher, dir, unix.IN_CREATE); err != nil {
 		return err
 	}
-	opened := map[string]bool{} // a pod may change its volume's mode afterwards
+	opened := map[string]bool{} // chmod each directory only once, because a pod may set its own mode later
 	for events := make([]byte, 4096); ; {
 		entries, err := os.ReadDir(dir)
 		if err != nil {

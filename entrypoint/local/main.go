@@ -71,7 +71,7 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	}
 }
 
-// stopFile is in a volume that every user can write to.
+// stopFile makes the idle command exit once the file exists. Every user can write to the volume that holds it.
 const stopFile = "/tekton/home/.stop-idle"
 
 func idle() error {
@@ -89,8 +89,8 @@ func idle() error {
 	}
 }
 
-// debug runs the commands for a paused step. The entrypoint has written the step's working directory and environment,
-// separated by NUL bytes, and waits for the file resume or resume.err.
+// debug executes a command, such as "shell" or "continue", for a paused step. The file "state" holds the step's working directory and
+// environment, separated by NUL bytes. The step's entrypoint waits until that file is renamed to "resume" or "resume.err".
 func debug(command, advice, pauseDir string) error {
 	stateFile := filepath.Join(pauseDir, "state")
 	state, err := os.ReadFile(stateFile)

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// awaitSteps waits until no step can change a file. It checks every step's post file, because when the pod is stopped, a waiting step
-// writes its post file while an earlier step may still be running. ctx ends when the pod is stopped.
-// awaitSteps then waits only for the steps that are still alive, and the kubelet bounds that wait.
+// awaitSteps waits until every step has written its post file, so that no step can still change the workspaces. Checking only the last step
+// is not enough: when the pod is stopped, a waiting step writes its post file while an earlier step may still be running.
+// ctx is cancelled when the pod is stopped. From then on, awaitSteps ignores steps whose process is gone. The pod's grace period limits the wait.
 func awaitSteps(ctx context.Context, postFiles []string) {
 	poll := time.NewTicker(25 * time.Millisecond)
 	defer poll.Stop()
@@ -27,8 +27,8 @@ func isPosted(postFile string) bool {
 	})
 }
 
-// isAlive reports whether a step's entrypoint may still be running, judging by its lock on the file "started".
-// An entrypoint that was killed or never started writes no post file.
+// isAlive reports whether a step's entrypoint may still be running. A running entrypoint holds a lock on the file "started".
+// The post file cannot answer this, because an entrypoint that was killed or never started does not write one.
 func isAlive(postFile string) bool {
 	started, err := os.Open(filepath.Join(filepath.Dir(postFile), "started"))
 	if err != nil {

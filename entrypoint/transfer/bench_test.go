@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	}
 	message := must(run(context.Background(), os.Args[1:]))
-	// The parent cannot use the child's rusage, which includes the parent's own memory before the exec.
+	// This child process reports its own peak memory. The rusage that the parent gets would include the parent's memory from before the exec.
 	_, peak, _ := strings.Cut(string(must(os.ReadFile("/proc/self/status"))), "VmHWM:")
 	must(fmt.Print(strings.Fields(peak)[0], " ", message))
 }
@@ -50,13 +50,13 @@ func writeFiles(dir string, count int, size int64) {
 	}
 }
 
-// withTar hands over the directory $1 to the directory $2, through the repository at the URL $3.
+// withTar is a shell script that copies the directory $1 to the directory $2 by way of the OCI repository at the URL $3.
 const withTar = `set -o pipefail; tar -C "$1" -c . | zstd -q >"$2.zst"; digest=sha256:$(sha256sum <"$2.zst" | cut -d' ' -f1)
 upload=$(curl -fsS -X POST -o /dev/null -w '%header{location}' "$3/blobs/uploads/")
 curl -fsS -T "$2.zst" "${3%/v2/*}$upload?digest=$digest"
 mkdir "$2"; curl -fsS "$3/blobs/$digest" | zstd -d | tar -C "$2" -x`
 
-// BenchmarkHandover compares a push and a pull of 100 MB in 10,000 files with tar, zstd and curl. Use -benchtime 5x.
+// BenchmarkHandover times a push and a pull of 100 MB in 10,000 files. The baseline does the same with tar, zstd and curl. Use -benchtime 5x.
 func BenchmarkHandover(b *testing.B) {
 	repository := serveRegistry(b, func(*http.Request) bool { return true })
 	var ratios, idle []float64

@@ -27,7 +27,7 @@ import (
 	"millrace/internal/files/layers"
 )
 
-// A transfer holds the flags. Workspace i is mounted at dir/i, and both commands share dir/state.
+// A transfer holds the flags of the commands pull and push. Workspace number i is mounted at dir/i. pull passes data to push in dir/state.
 type transfer struct {
 	dir, author    string
 	postFiles      []string
@@ -39,7 +39,7 @@ type transfer struct {
 	repository     *layers.Repository
 }
 
-// pulled is what pull leaves for push.
+// pulled is the data that the pull command saves in the state file, for the push command to read.
 type pulled struct {
 	States  []*layers.State
 	Elapsed time.Duration
@@ -100,8 +100,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	}
 }
 
-// assignedFSGroup returns the fsGroup that admission gave the pod, as OpenShift does, or -1. The kubelet gives
-// an emptyDir that group and the setgid bit.
+// assignedFSGroup returns the pod's fsGroup, or -1 if it has none. An admission plugin may have assigned it, as on OpenShift.
+// The fsGroup is read from an emptyDir, because the kubelet gives such a volume that group and the setgid bit.
 func assignedFSGroup(emptyDir string) int {
 	var stat syscall.Stat_t
 	if syscall.Stat(emptyDir, &stat) != nil || stat.Mode&syscall.S_ISGID == 0 {
@@ -119,7 +119,8 @@ func (t transfer) volume(i int) layers.Workspace {
 
 func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }
 
-// A pullReport holds the first conflict and warning of all workspaces. The kubelet may truncate it, so the conflict comes first.
+// A pullReport is the termination message of pull. It holds the first conflict and the first warning found in any workspace.
+// Conflict is the first field, because the kubelet may truncate the message.
 type pullReport struct {
 	Conflict string `json:"conflict,omitempty"`
 	Warning  string `json:"warning,omitempty"`
@@ -161,7 +162,7 @@ func warn(workspace, text string) string {
 
 func (t transfer) push(ctx context.Context) (string, error) {
 	awaitSteps(ctx, t.postFiles)
-	ctx = context.WithoutCancel(ctx) // if the pod is evicted now, the grace period may be enough
+	ctx = context.WithoutCancel(ctx) // keep pushing if the pod is evicted, because the push may finish within the grace period
 	start := time.Now()
 	var before pulled
 	file, err := os.Open(t.stateFile())

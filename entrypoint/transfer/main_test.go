@@ -125,7 +125,7 @@ func TestPushUsesARotatedLoginAndOutlastsASignal(t *testing.T) {
 	repository := serveRegistry(t, func(r *http.Request) bool {
 		signal()
 		_, password, _ := r.BasicAuth()
-		if password == "" { // the first request only asks how to log in
+		if password == "" { // the client's first request has no credentials, and only fetches the auth challenge
 			setPassword("rotated")
 		}
 		return password == "rotated"

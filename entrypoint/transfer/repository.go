@@ -12,7 +12,7 @@ import (
 	"millrace/internal/network/plainhttp"
 )
 
-// addRepositoryFlags accepts the flags that say how to reach the registry. Call connect after they are parsed.
+// addRepositoryFlags registers the flags that configure the registry connection. Call the returned function after the flags are parsed.
 func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository, error)) {
 	var connection layers.Connection
 	repositoryName := flags.String("repository", "", "the OCI `repository`")
@@ -23,7 +23,7 @@ func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository
 	})
 	logins := addCredentialFlags(flags)
 	return func() (_ *layers.Repository, err error) {
-		if logins.repository, err = name.NewRepository(path.Clean(*repositoryName)); err != nil { // a spare slash would break the URLs
+		if logins.repository, err = name.NewRepository(path.Clean(*repositoryName)); err != nil { // Clean removes extra slashes, which would break the URLs
 			return nil, err
 		}
 		return connection.Open(logins.repository, log.Printf, remote.WithAuth(logins))

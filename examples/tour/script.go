@@ -21,7 +21,7 @@ type scene struct {
 	command     transcript.Command
 }
 
-// stage returns the stage that the scene explains, or "". The narration starts with it: "FIFO: …".
+// stage returns the event-processing stage that the scene explains, or "". The stage's name is the prefix of the narration, as in "FIFO: …".
 func (s scene) stage() string {
 	if name, _, _ := strings.Cut(strings.Join(s.narration, " "), ":"); slices.Contains(stages(), name) {
 		return name

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// fakeProgram stands in for each program that the demo calls. It logs every call that leaves the kubeconfig, and ends the
-// demo when that starts a cluster or installs Millrace.
+// fakeProgram is a script that replaces each program that the demo calls. It logs every call, except for uname and kubeconfig reads.
+// It fails a few calls, such as "kubectl apply", so that the demo ends early.
 const fakeProgram = `#!/bin/sh
 call="${0##*/} $*"
 case $call in
@@ -30,7 +30,7 @@ case $call in
 esac
 `
 
-// runDemo runs a copy of the demo on a fake Mac, and returns its output followed by its calls.
+// runDemo runs a copy of the demo script with fake programs that simulate a Mac. It returns the demo's output, followed by the log of program calls.
 func runDemo(t *testing.T, env string) string {
 	t.Helper()
 	root := t.TempDir()
@@ -52,7 +52,7 @@ func runDemo(t *testing.T, env string) string {
 	}
 	demo := exec.CommandContext(t.Context(), "bash", root+"/hack/demo/demo.sh")
 	demo.Env = append(strings.Split(env, ","), "PATH="+root+"/bin:"+os.Getenv("PATH"), "LOG="+root+"/log")
-	output, _ := demo.CombinedOutput() // the fake programs always end it with an error
+	output, _ := demo.CombinedOutput() // the fake programs always make the demo fail, so ignore the error
 	return strings.ReplaceAll(string(output)+string(must(os.ReadFile(root+"/log"))), root, "")
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The image has more shades of grey than the palette can hold, and each is more frequent than the red line.
+// The test image has a thin red line, and more shades of grey than the palette can hold. Each shade covers more pixels than the line does.
 func TestPaletteReductionKeepsTheColourOfAThinLine(t *testing.T) {
 	full := image.NewRGBA(image.Rect(0, 0, 256, 20))
 	for x := range 256 {

@@ -30,7 +30,7 @@ func startTour(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = tour.Wait() }) // the end of the test's context kills it
+	t.Cleanup(func() { _ = tour.Wait() }) // the process is killed when the test's context is cancelled
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func startTour(t *testing.T) string {
 	return regexp.MustCompile(`http://[^;]+`).FindString(line)
 }
 
-// sceneProblems is a script that lists what a reader would have to scroll to, and a wrong highlight.
+// sceneProblems is JavaScript that lists the problems of the tour's current scene: elements that are out of view, and a wrongly highlighted stage.
 const sceneProblems = `(() => {
 	const inside = (e, box) => {
 		const r = e.getBoundingClientRect();

@@ -19,7 +19,7 @@ const (
 var (
 	// indexItem matches a list item that starts with a link to a page. The groups are the indentation, title and target.
 	indexItem = regexp.MustCompile(`^( *)[-*] \[([^\]]+)\]\(([^)#:]+\.md)(?:#[^)]*)?\)`)
-	// codeOrLink matches code, which must not change, or the target of a link, which is the only group.
+	// codeOrLink matches Markdown code or a link's target. Only the target is captured. Code is matched so that links inside it are not rewritten.
 	codeOrLink = regexp.MustCompile("(?ms)^ *```.*?^ *```$|`[^`]+`|\\]\\(([^)\\s]+)\\)")
 	title      = regexp.MustCompile(`(?m)^# (.+)$`)
 )
@@ -27,15 +27,15 @@ var (
 // A book collects the files that mdBook reads.
 type book struct {
 	repository fs.FS
-	source     string            // see the flag -source
+	source     string            // the URL prefix for links to repository files; if empty, those files are copied into the site
 	files      map[string]string // the staged files by path
 	pending    []string          // the staged pages whose links have not been followed yet
 	summary    []string          // the lines of SUMMARY.md
-	heading    string            // the section that the next page starts, if any
+	heading    string            // if set, a section heading to add to SUMMARY.md before the next page
 	errs       []error
 }
 
-// stage returns the contents of mdBook's source directory by path.
+// stage returns the files of mdBook's source directory, as a map from path to content.
 func stage(repository fs.FS, source string) (map[string]string, error) {
 	b := &book{repository: repository, source: source, files: map[string]string{}, summary: []string{"# Summary", ""}}
 	b.addPage("", "Overview", home)
@@ -46,7 +46,7 @@ func stage(repository fs.FS, source string) (map[string]string, error) {
 	for len(b.pending) > 0 {
 		page := b.pending[0]
 		b.pending = b.pending[1:]
-		b.rewriteLinks(page) // this can add pages
+		b.rewriteLinks(page) // may append to b.pending
 	}
 	b.files["SUMMARY.md"] = strings.Join(b.summary, "\n") + "\n"
 	return b.files, errors.Join(b.errs...)
@@ -121,13 +121,13 @@ func (b *book) rewriteLinks(page string) {
 	})
 }
 
-// follow stages the target of a link on a page, and returns the link that the site uses for it.
+// follow adds the target of link to the site, if necessary. It returns the link as it must appear in the site's copy of page.
 func (b *book) follow(page, link string) string {
 	file, _, _ := strings.Cut(link, "#")
 	name := path.Join(path.Dir(page), file)
 	info, err := fs.Stat(b.repository, name)
 	if file == "" || err != nil {
-		return link // an anchor, a URL or a broken link; the check of the built site reports broken links
+		return link // an anchor, a URL or a broken link; broken links are reported after the site is built
 	}
 	switch extension := path.Ext(name); {
 	case path.Dir(name) == path.Dir(examples) && extension == ".yaml":

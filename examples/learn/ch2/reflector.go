@@ -37,7 +37,7 @@ func (r Reflector) Run(ctx context.Context) {
 	}, 100*time.Millisecond)
 }
 
-// List passes one list to the store, and returns the version to watch from.
+// List lists the objects once and passes them to the store. It returns the resourceVersion to watch from.
 func (r Reflector) List(ctx context.Context) (version string, err error) {
 	list, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).Timeout(time.Minute).Do(ctx).Get()
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"millrace/examples/learn/ch3"
 )
 
-// startInformer runs chapter 3's informer with what a real cluster needs in addition: a transform, and backoff.
-// After a change, it calls handler with the object's old state and then with its new one.
+// startInformer runs the informer from chapter 3, and adds two things that a real cluster needs: a transform and backoff.
+// After a change, the informer calls handler with the object's old state and then with its new state.
 func (c *Controller) startInformer(ctx context.Context, wg *sync.WaitGroup, resource string, handler func(metav1.Object)) *ch3.Informer {
 	informer := ch3.NewInformer(c.Client.RESTClient(), c.Namespace, resource, func(ch2.Delta) {})
 	informer.Reflector.Store = transform{informer.FIFO}
@@ -63,7 +63,7 @@ func watchOnce(ctx context.Context, r ch2.Reflector, from string) (version strin
 	return version, err
 }
 
-// A transform strips what the controller never reads, before it is queued or cached.
+// A transform strips the fields that the controller never reads from each object, before the object is queued or cached.
 type transform struct{ next ch2.Store }
 
 func (t transform) Apply(d ch2.Delta) {

@@ -76,10 +76,10 @@ func (m module) explain(c chapter, r result) error {
 	return errFailed
 }
 
-// stimulus matches the events that the scenario causes, as opposed to the program's reactions.
+// stimulus matches the logged events that a check causes. All other events are reactions of the learner's program.
 var stimulus = regexp.MustCompile(`^\S+ (user|server|network|directory|kubelet|handler: Add)`)
 
-// summarize shortens each long series of reactions, such as a hot loop, to its first and last events.
+// summarize shortens each long series of events from the learner's program, such as a hot loop, to its first and last events.
 func summarize(events []string) (short []string) {
 	const keep = 5
 	for len(events) > 0 {
@@ -104,7 +104,7 @@ type result struct {
 	problem string   // why the last check failed, or empty
 }
 
-// runChecks runs a chapter's checks until one fails. After patience, a check is assumed to be in a busy loop.
+// runChecks runs a chapter's checks until one fails. A check that takes longer than patience is assumed to be stuck in a busy loop.
 func runChecks(ctx context.Context, binary string, c chapter, patience time.Duration) (r result, err error) {
 	test := fmt.Sprint("TestChapter", c.number)
 	cmd := exec.CommandContext(ctx, binary, "-test.v", "-test.failfast", "-test.run=^"+test+"$", "-patience="+patience.String())
@@ -116,7 +116,7 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 	if err := cmd.Start(); err != nil {
 		return r, err
 	}
-	var other []string // the output of a crash, or the learner's own
+	var other []string // the output of a panic or fatal error
 	for lines := bufio.NewReader(pipe); r.problem == ""; {
 		line, err := lines.ReadString('\n')
 		if err != nil {
@@ -129,7 +129,7 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 			r.events = append(r.events, event)
 		} else if problem, ok := strings.CutPrefix(line, "problem: "); ok {
 			r.problem = "Problem: " + problem
-			_ = cmd.Process.Kill() // the learner's code may never stop
+			_ = cmd.Process.Kill() // kill the test binary, because the learner's code may never return
 		} else if len(other) > 0 || strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
 			other = append(other, line)
 		} else if !strings.HasPrefix(line, "=== ") && !strings.HasPrefix(line, "--- ") {
@@ -148,7 +148,7 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 	return r, nil
 }
 
-// describeCrash returns the runtime's message, and the learner's frames of the first goroutine that has any.
+// describeCrash returns the panic message and the stack frames that are in the learner's code. It shows only the first goroutine with such frames.
 func describeCrash(output []string, exit error) string {
 	if len(output) == 0 {
 		return fmt.Sprintf("Problem: your program ended the process (%v).", exit)

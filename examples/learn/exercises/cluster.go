@@ -24,10 +24,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// clusterPatience is how long the program and the garbage collector get for each step.
+// clusterPatience is how long each step of the cluster check waits for the learner's program or the Kubernetes garbage collector.
 const clusterPatience = time.Minute
 
-// A clusterCheck acts as a user of the learner's program, with one pod and one template of the same name.
+// A clusterCheck tests the learner's program on a real cluster. It creates one pod and one template ConfigMap, which share a name.
 type clusterCheck struct {
 	module
 
@@ -149,7 +149,7 @@ func (c *clusterCheck) await(ctx context.Context, want string) error {
 	return nil
 }
 
-// state describes the pod, its entry in the program's directory, and its badges.
+// state returns a one-line summary of the test pod: its status, whether the learner's program has registered it, and its badge ConfigMaps.
 func (c *clusterCheck) state(ctx context.Context) (string, error) {
 	pod, err := c.pods.Get(ctx, c.name, metav1.GetOptions{})
 	state := "pod"

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// firstGoMod is the go.mod of the first module that a test created. Computing it takes a run of the go command.
+// firstGoMod caches the go.mod of the first module that a test created. Later tests reuse it, which saves a run of the go command.
 var firstGoMod string
 
 // newModule creates a learner's module in which the first chapters are solved.
@@ -51,7 +51,7 @@ func mustRun(t *testing.T, binary string, c chapter, patience time.Duration) res
 	return r
 }
 
-// learn runs a command, and requires its error and parts of its output.
+// learn runs the course's command with args. It checks that the command returns wantErr, and that the output contains each string in want.
 func learn(t *testing.T, m module, wantErr error, args string, want ...string) {
 	t.Helper()
 	var out strings.Builder
@@ -65,8 +65,8 @@ func learn(t *testing.T, m module, wantErr error, args string, want ...string) {
 	}
 }
 
-// Chapters 1 to 5 use no later chapter, but the controller of chapters 6 to 8 calls the stubs of the later ones.
-// The solutions of chapters 1 to 5 are therefore checked in only one module.
+// The code of chapters 1 to 5 calls no later chapter, so one module is enough to check all five solutions. The code of chapters 6 to 8
+// runs together with the stubs of later chapters, so it is checked in three modules, with 6, 7 and 8 chapters solved.
 func TestChaptersPassWithLaterStubsAndEachStubFails(t *testing.T) {
 	for solved, from := range map[int]int{0: 1, 6: 1, 7: firstControllerChapter, 8: firstControllerChapter} {
 		t.Run(fmt.Sprint(solved, " solved"), func(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"time"
 )
 
-// home is this program's folder.
+// home is the directory of this program, relative to the repository's root.
 const home = "examples/learn/exercises"
 
 // A chapter is one file that the learner writes.
@@ -42,7 +42,7 @@ func chapters() []chapter {
 	}
 }
 
-// firstControllerChapter and the later chapters are called by controller.go, so each of their checks runs all of them.
+// firstControllerChapter is the first chapter whose checks run the whole controller, including the code of all later chapters.
 const firstControllerChapter = 6
 
 // errFailed means that a check failed, and that the output already explains why.

@@ -63,7 +63,7 @@ func (m module) create(ctx context.Context) error {
 	return nil
 }
 
-// requirements returns a go.mod that requires what the finished program uses, at this repository's versions.
+// requirements returns a go.mod for the learner's module. It requires the dependencies of the course's solution, at this repository's versions.
 func requirements(ctx context.Context) ([]byte, error) {
 	const format = `{{with .Module}}{{if .Main}}go {{.GoVersion}}{{else}}	{{.Path}} {{.Version}}{{end}}{{end}}`
 	out, err := goCommand(ctx, ".", "list", "-deps", "-f", format, "./"+home+"/program")
@@ -82,8 +82,8 @@ func (m module) started(c chapter) bool {
 	return !bytes.Equal(stub, own)
 }
 
-// buildChecks compiles the tests of the folder program into a binary in temp, with the learner's files in place of the
-// finished program's. The learner's module thus does not depend on Millrace.
+// buildChecks compiles the tests in the directory "program" into a binary in temp. A build overlay replaces the solution's files with the
+// learner's files. The tests stay in this repository, so the learner's module does not depend on Millrace.
 func (m module) buildChecks(ctx context.Context, temp string) (binary string, err error) {
 	program, overlay := filepath.Join(home, "program"), map[string]string{}
 	for _, dir := range []string{program, m.dir} {
@@ -121,9 +121,9 @@ func (m module) buildChecks(ctx context.Context, temp string) (binary string, er
 	return binary, nil
 }
 
-// localize replaces paths in the folder program with the paths of the learner's files.
+// localize rewrites the file paths in text: each path of a solution file becomes the path of the learner's corresponding file.
 func (m module) localize(text string) string {
-	// The go command prints a relative path if that is shorter, which depends on where the repository is.
+	// The go command prints a file's relative path if that is shorter than the absolute one. Make such paths absolute.
 	if cwd, err := os.Getwd(); err == nil {
 		if relative, err := filepath.Rel(cwd, m.dir); err == nil && strings.HasPrefix(relative, "../") {
 			text = strings.ReplaceAll(text, relative+"/", m.dir+"/")

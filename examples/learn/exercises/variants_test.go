@@ -182,8 +182,8 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 	})
 }
 
-// addVariants rewrites a solution so that the variable variant selects a variant at run time, which saves one build for each.
-// A function that a variant changes starts with "if variant == NAME { CHANGED BODY }".
+// addVariants merges all variants into one solution file, so that they need only one build. The variable named variant selects one at run time.
+// Each function that a variant changes gets the prefix "if variant == NAME { CHANGED BODY }".
 func addVariants(t *testing.T, file string, variants []variant) {
 	t.Helper()
 	source, positions := read(t, file), token.NewFileSet()

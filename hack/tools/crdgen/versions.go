@@ -23,8 +23,8 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	case "ResolutionRequest":
 		spec.Group, stored.Name = "resolution.tekton.dev", "v1beta1" // the API that Tekton's resolvers watch
 		definition.Name = spec.Names.Plural + "." + spec.Group
-		// v1alpha1 is listed but not served. A cluster that ran an early Tekton has it in
-		// status.storedVersions, and rejects a CRD that leaves it out.
+		// v1alpha1 is listed but not served. On a cluster that ran an early Tekton, the CRD's status.storedVersions contains v1alpha1.
+		// The API server would reject a CRD update that omits that version.
 		schema := &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: new(looseSchema(*stored.Schema.OpenAPIV3Schema, 0))}
 		spec.Versions = append(spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{Name: "v1alpha1", Schema: schema})
 	}

@@ -10,7 +10,7 @@ import (
 // annotationsPage is relative to this package. Its entries are generated from crds/keys.go.
 const annotationsPage = "../../../docs/reference/annotations.md"
 
-// annotationEntry matches an entry of annotationsPage. The groups are the key, the text, and the part of the text that names the kinds.
+// annotationEntry matches one annotation's entry in annotationsPage. It captures the key, the description, and the kinds listed after "Set on".
 var annotationEntry = regexp.MustCompile("(?s)\n### `(millrace\\.dev/[a-z-]+)`\n\n(This annotation .*?\n- Set on: (.*?))\n- See: ")
 
 // userAnnotations returns the schemas of the annotations that users set, by kind and key.

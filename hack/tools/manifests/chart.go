@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// chartSource holds the chart's values and templates. The Kubernetes objects come from the rendered manifests instead.
+	// chartSource is the directory of the Helm chart's values and templates. It has no Kubernetes objects; those come from the rendered manifests.
 	chartSource = "../../chart"
 	// defaultNamespace is the namespace in the manifests. The chart's templates replace namespacePlaceholder with the release's namespace.
 	defaultNamespace, namespacePlaceholder = "tekton-pipelines", "@NAMESPACE@"
@@ -23,7 +23,7 @@ const (
 
 type object = map[string]any
 
-// writeChart writes the Helm chart to dir. The map holds the output of Render for each of Overlays.
+// writeChart writes the Helm chart to dir. rendered maps each name in Overlays to that overlay's rendered manifests.
 func writeChart(dir string, rendered map[string][]byte, version string) error {
 	if err := errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(chartSource))); err != nil {
 		return fmt.Errorf("copy the chart's source: %w", err)
@@ -111,7 +111,7 @@ func applyComponents(objects []object, components []string, version string) ([]o
 	return parseObjects(text)
 }
 
-// copyAsComponent copies an overlay or component without its base, so that it applies to every mode.
+// copyAsComponent copies a kustomization and turns it into a Component. It drops the reference to the base, so that the copy fits any install mode.
 func copyAsComponent(to, from string) error {
 	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 		return err
@@ -126,8 +126,8 @@ func copyAsComponent(to, from string) error {
 	return writeYAML(file, k)
 }
 
-// forHelm adapts objects for the chart. It drops the release's own Namespace, which must exist before Helm can store the release in it.
-// It protects CRDs and other Namespaces from deletion, which would take runs or settings with them. It also inserts namespacePlaceholder.
+// forHelm adapts objects for the Helm chart, and inserts namespacePlaceholder. It drops the release's Namespace, which must exist before the install.
+// It annotates CRDs and other Namespaces so that an uninstall keeps them, because deleting them would also delete runs or settings.
 func forHelm(objects []object) (kept []any) {
 	for _, o := range objects {
 		metadata, _ := o["metadata"].(object)
@@ -140,7 +140,7 @@ func forHelm(objects []object) (kept []any) {
 				annotations = object{}
 			}
 			annotations["helm.sh/resource-policy"] = "keep"
-			annotations["argocd.argoproj.io/sync-options"] = "Prune=false,Delete=false" // Argo CD deletes objects itself
+			annotations["argocd.argoproj.io/sync-options"] = "Prune=false,Delete=false" // Argo CD deletes objects without Helm, so it needs its own annotation
 			metadata["annotations"] = annotations
 		}
 		kept = append(kept, replaceNamespace(o, false))

@@ -89,7 +89,8 @@ func byName(t *testing.T, streams ...[]byte) map[string]object {
 	return found
 }
 
-// The chart differs from the overlays only in its own namespace, the settings, and the annotations on what must outlive a release.
+// The chart must match the kustomize overlays, with three exceptions. It omits the release's Namespace, adds the settings ConfigMaps,
+// and annotates the objects that an uninstall must keep.
 func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	const settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: tekton-pipelines}}"
 	full := fmt.Appendf(nil, settings+"\n---\n"+settings, "feature-flags", "config-defaults")
@@ -116,13 +117,13 @@ func (c chartTest) checkEqualsOverlays(t *testing.T) {
 }
 
 func (c chartTest) checkOtherNamespace(t *testing.T) {
-	alone := regexp.MustCompile(defaultNamespace + `[^-|)]`) // not the start of a name, even in a regular expression
+	alone := regexp.MustCompile(defaultNamespace + `[^-|)]`) // matches the namespace, but not a longer name or a regexp that starts with it
 	for _, values := range []string{"{replicas: 2, monitoring: {enabled: true}}", "{mode: controller-only}"} {
-		text := c.render(t, "123", values) // a valid name that must stay a string
+		text := c.render(t, "123", values) // a valid namespace name that YAML would read as a number if it were unquoted
 		if namespaces := of[corev1.Namespace](decoded(t, values, text)); len(namespaces) > 0 {
 			t.Errorf("%s: the chart creates the namespace %s", values, namespaces[0].Name)
 		}
-		// The CRDs' category and the value of the label managed-by are not namespaces.
+		// "tekton-pipelines" is also a CRD category and the value of the managed-by label. Ignore those two uses.
 		text = bytes.ReplaceAll(text, []byte("- tekton\n    - tekton-pipelines\n"), nil)
 		for line := range strings.Lines(string(text)) {
 			if alone.MatchString(line) && !strings.Contains(line, "managed-by") {

@@ -54,7 +54,8 @@ func editorSchemas() (map[string]jsonSchema, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Every pipelineSpec field refers to this shared schema, because the CRDs omit a nested pipeline's fields and many of a PipelineRun's descriptions.
+	// Every pipelineSpec field reuses the schema of a Pipeline's spec. The CRDs' own schemas for pipelineSpec are incomplete:
+	// they omit the fields of a nested pipeline, and many descriptions in a PipelineRun.
 	pipelineSpec := convert(definitions["Pipeline"].Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], true)
 	shared := jsonSchema{"pipelineSpec": nullable(pipelineSpec)}
 
@@ -104,7 +105,7 @@ func document(title string, schema jsonSchema) jsonSchema {
 	return file
 }
 
-// when returns an if/then schema: an object whose field matches condition must also match the schema in the last argument.
+// when returns a JSON Schema if/then rule. If an object's field matches the schema condition, the object must match the schema then.
 func when(field string, condition, then jsonSchema) jsonSchema {
 	return jsonSchema{"if": jsonSchema{"type": "object", "required": []string{field}, "properties": jsonSchema{field: condition}}, "then": then}
 }
@@ -118,7 +119,7 @@ func kindSchema(definition apiextensionsv1.CustomResourceDefinitionSpec, annotat
 			continue
 		}
 		root := version.Schema.OpenAPIV3Schema
-		// The CRDs do not list the fields that only a converted version has, so its spec must allow unknown fields.
+		// A version that needs conversion, such as v1beta1, has fields that its CRD does not list. Its spec must therefore allow unknown fields.
 		strict := version.Storage || definition.Conversion == nil
 		spec := nullable(convert(root.Properties["spec"], strict))
 		if strict && definition.Names.Kind == "Pipeline" {
@@ -181,7 +182,7 @@ func convert(props apiextensionsv1.JSONSchemaProps, strict bool) jsonSchema {
 	return schema
 }
 
-// constraints translates the keywords that hold no other schema.
+// constraints translates the simple keywords of a CRD schema, such as type, enum and maxLength, to JSON Schema. It skips nested schemas.
 func constraints(props apiextensionsv1.JSONSchemaProps) jsonSchema {
 	schema := jsonSchema{}
 	for keyword, value := range map[string]string{"type": props.Type, "description": props.Description, "pattern": props.Pattern} {
@@ -244,7 +245,7 @@ func objectMeta(annotations jsonSchema) jsonSchema {
 	}
 	for name := range strings.FieldsSeq(`creationTimestamp deletionGracePeriodSeconds deletionTimestamp finalizers generation
 		managedFields ownerReferences resourceVersion selfLink uid`) {
-		properties[name] = jsonSchema{"doNotSuggest": true} // an extension of yaml-language-server
+		properties[name] = jsonSchema{"doNotSuggest": true} // tells yaml-language-server not to offer this field as a completion
 	}
 	return nullable(jsonSchema{"type": "object", "properties": properties, "additionalProperties": false})
 }

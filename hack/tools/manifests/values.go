@@ -8,7 +8,7 @@ import (
 	"regexp"
 )
 
-// interfaceLists holds the flags and settings of the controller. make lint keeps these lists complete.
+// interfaceLists is the directory of the files that list the controller's flags and settings. "make lint" checks that the lists are complete.
 const interfaceLists = "../../../test/util/released/lists"
 
 // writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names of the controller's flags and settings.
@@ -34,7 +34,7 @@ func writeValuesSchema(chart string) error {
 		}
 		definitions[d.name] = object{"type": "object", "additionalProperties": false, "properties": properties}
 	}
-	schema["definitions"] = definitions // the replaced definitions only held YAML anchors, which are already expanded
+	schema["definitions"] = definitions // safe to overwrite: the old definitions held only YAML anchors, which are already expanded
 	text, err := json.MarshalIndent(schema, "", "  ")
 	if err != nil {
 		return err

@@ -15,8 +15,8 @@ func (c *Controller) register(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 	return pod, nil
 }
 
-// unregister is called for every other pod: one that is being deleted, or that has no BadgeAnnotation. If the pod has
-// Finalizer, it removes the pod's Key from c.Directory, and Finalizer from the pod. The badge stays until the pod is gone.
+// unregister is called for a pod that is being deleted or has no BadgeAnnotation. If the pod has Finalizer, unregister removes the pod's Key
+// from c.Directory, and removes Finalizer from the pod. The pod's badge stays until the pod is gone.
 func (c *Controller) unregister(ctx context.Context, pod *corev1.Pod) error {
 	return nil
 }

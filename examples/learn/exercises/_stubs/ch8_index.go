@@ -12,11 +12,11 @@ func NewIndex(valuesOf func(Object) []string) *Index {
 	return &Index{}
 }
 
-// Update records a change. It takes the arguments of a handler, so old or current may be nil.
+// Update updates the index after an object has changed. As in an informer's handler, old or current may be nil.
 func (x *Index) Update(old, current Object) {
 }
 
-// Keys returns the Key of each object that has value, in any order. Later updates do not affect the returned slice.
+// Keys returns the Key of each object that is indexed under value, in any order. Later updates do not affect the returned slice.
 func (x *Index) Keys(value string) []string {
 	return nil
 }

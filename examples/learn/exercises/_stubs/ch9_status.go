@@ -16,8 +16,8 @@ func (c *Controller) setCondition(ctx context.Context, pod *corev1.Pod, failure 
 	return nil
 }
 
-// needsReconcile is the predicate for pod updates: if it returns false, the pod is not enqueued. It must pass a change to
-// anything that Reconcile reads, and drop the kubelet's frequent changes to the rest of the status.
+// needsReconcile is the predicate for pod updates: if it returns false, the pod is not enqueued. Return true if the update changed
+// anything that Reconcile reads. Return false for the kubelet's frequent changes to other status fields.
 func needsReconcile(old, current *corev1.Pod) bool {
 	return true
 }

@@ -16,7 +16,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// pods returns a Source that stops hot loops. The recorder cannot, because the client does not send a cancelled request.
+// pods returns a Source that fails the check if it is called in a hot loop. The HTTP transport has such a limit too, but it never
+// sees requests whose context is already cancelled.
 func (s *scenario) pods() program.Source {
 	return limitedSource{s, program.NewSource(s.client.RESTClient(), lab.Namespace, "pods")}
 }
@@ -41,7 +42,7 @@ func (l limitedSource) limit(ctx context.Context) {
 
 func (l limitedSource) List(ctx context.Context) ([]program.Object, string, error) {
 	l.limit(ctx)
-	l.limit(ctx) // counts double, so that this limit is reached before the recorder's
+	l.limit(ctx) // count each call twice, so that this rate limit triggers before the HTTP transport's does
 	return l.source.List(ctx)
 }
 
@@ -78,7 +79,7 @@ func (l *callLog) take() []string {
 	return calls
 }
 
-// expect requires exactly these calls since the last take.
+// expect fails the check unless the calls recorded since the last take or expect are exactly want.
 func (l *callLog) expect(advice string, want ...string) {
 	got := l.take()
 	l.s.requiref(slices.Equal(got, want), "%s Got the calls %q, want %q.", advice, got, want)
@@ -104,7 +105,7 @@ func (r *recordingStore) Replace(objects []program.Object) {
 	r.recordf("store", "Replace(%v)", names)
 }
 
-// startReflector runs a reflector on a server that has the pod web.
+// startReflector creates a pod named "web", and then starts the learner's reflector.
 func (s *scenario) startReflector() (*recordingStore, *background) {
 	s.Create("web")
 	store := &recordingStore{callLog{s: s}}
@@ -120,7 +121,7 @@ func TestChapter1(t *testing.T) {
 
 	check(t, "watches from the version of the list", func(s *scenario) {
 		s.Create("old")
-		s.setTemplate("unrelated", "") // the list's version is newer than its items'
+		s.setTemplate("unrelated", "") // this write makes the list's resourceVersion newer than that of any pod
 		version := s.Server.Version()
 		release := s.Hold("watch pods")
 		store := &recordingStore{callLog{s: s}}

@@ -41,7 +41,7 @@ func (c *cacheStore) Replace(listed []program.Object) {
 	}
 }
 
-// relistAfter makes changes that the reflector can find only with a new list.
+// relistAfter calls changes while the reflector is disconnected, and then compacts the server's history. The reflector must list again to catch up.
 func (s *scenario) relistAfter(changes func()) *cacheStore {
 	s.Create("job")
 	s.Create("web")

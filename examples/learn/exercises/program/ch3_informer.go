@@ -75,7 +75,7 @@ func (f *deltaFIFO) Add(d Delta) {
 	f.push(d)
 }
 
-// Replace compares the list with known, because the informer's cache lacks the objects that are still queued.
+// Replace diffs the list against f.known rather than the informer's cache, because that cache lacks the deltas that are still queued.
 func (f *deltaFIFO) Replace(listed []Object) {
 	for _, d := range Diff(f.known.Snapshot(), listed) {
 		f.Add(d)

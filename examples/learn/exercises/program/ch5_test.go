@@ -55,7 +55,7 @@ func (w *testWorkers) reconcile(_ context.Context, key string) error {
 	return nil
 }
 
-// add enqueues a key that will fail the given number of times. After wait, it returns the delay before each attempt.
+// add enqueues a key whose reconcile will fail the given number of times. It sleeps for wait, and returns the delay that preceded each attempt.
 func (w *testWorkers) add(key string, failures int, wait time.Duration) (delays []time.Duration) {
 	w.mu.Lock()
 	w.failures[key], w.attempts[key] = failures, nil
@@ -72,7 +72,7 @@ func (w *testWorkers) add(key string, failures int, wait time.Duration) (delays 
 	return delays
 }
 
-// The limits in these checks allow for jitter.
+// These checks accept a range of retry delays, so that a solution may add jitter.
 func TestChapter5(t *testing.T) {
 	check(t, "reconciles each key", func(s *scenario) {
 		w := s.startWorkers(1)

@@ -26,7 +26,7 @@ func (c *Controller) Run(ctx context.Context) {
 	RunWorkers(ctx, c.Queue, 2, c.Reconcile)
 }
 
-// enqueueOwner enqueues the pod that controls a ConfigMap. An update may have changed the owner.
+// enqueueOwner enqueues the pod that controls a ConfigMap. It checks both old and current, because an update may have changed the owner.
 func (c *Controller) enqueueOwner(old, current Object) {
 	for _, child := range []Object{old, current} {
 		if child == nil {
@@ -40,7 +40,7 @@ func (c *Controller) enqueueOwner(old, current Object) {
 
 // syncBadge creates or updates the pod's badge.
 func (c *Controller) syncBadge(ctx context.Context, pod *corev1.Pod, text string) error {
-	// With this name, the server rejects a duplicate, and a recreated pod gets a new badge.
+	// The name comes from the pod's UID. The API server therefore rejects a second badge for this pod, and a recreated pod gets a new badge.
 	name := "badge-" + string(pod.UID)
 	api := c.Client.ConfigMaps(pod.Namespace)
 	badge, cached := c.ConfigMaps.Cache.Get(pod.Namespace + "/" + name).(*corev1.ConfigMap)

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// register adds the finalizer and then registers the pod. In the other order, a deletion in between would leak the entry.
+// register adds the finalizer before it adds the pod to c.Directory. Otherwise, a pod deleted between the two calls would stay in the directory.
 func (c *Controller) register(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	if !slices.Contains(pod.Finalizers, Finalizer) {
 		var err error
@@ -34,7 +34,7 @@ func (c *Controller) unregister(ctx context.Context, pod *corev1.Pod) error {
 	return err
 }
 
-// setFinalizers replaces the whole list. The resourceVersion makes the patch fail with 409 Conflict if the pod has changed.
+// setFinalizers replaces all of the pod's finalizers. The patch includes the resourceVersion, so it fails with 409 Conflict if the pod has changed.
 func (c *Controller) setFinalizers(ctx context.Context, pod *corev1.Pod, finalizers []string) (*corev1.Pod, error) {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": pod.ResourceVersion, "finalizers": finalizers}})
 	if err != nil {

@@ -43,7 +43,7 @@ func (x *Index) Update(old, current Object) {
 	}
 }
 
-// Keys returns the keys of the objects that have value.
+// Keys returns the keys of the objects that are indexed under value.
 func (x *Index) Keys(value string) []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -69,7 +69,7 @@ func (c *Controller) enqueueTemplateUsers(old, current Object) {
 	}
 }
 
-// badgeText returns the pod's image, inserted into the pod's template if it names one.
+// badgeText returns the text of the pod's badge. That is the pod's image, or the pod's template with the image filled in.
 func (c *Controller) badgeText(pod *corev1.Pod) (string, error) {
 	image, keys := pod.Spec.Containers[0].Image, templateKeys(pod)
 	if len(keys) == 0 {

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// BadgeAnnotation on a pod requests a badge. Its value is the name of a template, or empty.
+	// BadgeAnnotation on a pod requests a badge: a ConfigMap that shows the pod's image. The value names a template ConfigMap, or is empty.
 	BadgeAnnotation = "learn.millrace.dev/badge"
-	// TextKey is the data key of badges and templates. Both are ConfigMaps in the pod's namespace.
+	// TextKey is the key in Data that holds the text of a badge or a template. Badges and templates are ConfigMaps in the pod's namespace.
 	TextKey = "text"
 	// Finalizer keeps a pod until it has been removed from the Directory.
 	Finalizer = "learn.millrace.dev/directory"
-	// BadgeReady is the type of the pod condition that reports the outcome.
+	// BadgeReady is the type of the pod condition that reports whether the controller could write the pod's badge.
 	BadgeReady corev1.PodConditionType = "learn.millrace.dev/BadgeReady"
 )
 
@@ -40,7 +40,7 @@ type Controller struct {
 	Queue            *WorkQueue
 }
 
-// NewController connects the stages. An empty namespace means all namespaces.
+// NewController creates a controller with its informers, index and work queue. An empty namespace means all namespaces.
 func NewController(client typedv1.CoreV1Interface, namespace string, directory Directory, logf func(string, ...any)) *Controller {
 	c := &Controller{Client: client, Directory: directory, Logf: logf}
 	c.Queue = NewWorkQueue()                  // chapter 4
@@ -100,7 +100,7 @@ func (c *Controller) syncPod(ctx context.Context, pod *corev1.Pod) error {
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
 		return err // a stale cache is not a failure to show to the user
 	case errors.Is(err, ErrNoTemplate):
-		return c.setCondition(ctx, pod, err) // no retry: the template's creation enqueues the pod
+		return c.setCondition(ctx, pod, err) // no retry is needed, because the pod is enqueued when its template is created
 	default:
 		return errors.Join(err, c.setCondition(ctx, pod, err)) // chapter 9
 	}

@@ -18,7 +18,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// A testDirectory is the external system. It outlives a controller.
+// A testDirectory is a fake of the external Directory service. It keeps its entries when a check restarts the controller.
 type testDirectory struct {
 	s       *scenario
 	entries sync.Map
@@ -67,7 +67,7 @@ func (s *scenario) startController(directory *testDirectory) *background {
 	return s.run(c.Run)
 }
 
-// requireUnmodified compares each cached object with the server's object of the same resourceVersion.
+// requireUnmodified fails the check if the learner's code modified a cached object. It compares each object with the API server's copy.
 func (s *scenario) requireUnmodified(resource string, cache *program.Cache) {
 	for key, cached := range cache.Snapshot() {
 		stored, exists := s.Server.Object(resource, keyOf(key))
@@ -86,7 +86,7 @@ func (s *scenario) requireUnmodified(resource string, cache *program.Cache) {
 	}
 }
 
-// reconciles returns how often f makes the controller reconcile a pod.
+// reconciles calls f, and returns how many times the controller then reconciles the named pod.
 func (s *scenario) reconciles(name string, f func()) int {
 	line := "controller: reconciles " + keyOf(name).String()
 	before := s.Count(line)

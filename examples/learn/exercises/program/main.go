@@ -53,7 +53,7 @@ func (l requestLogger) RoundTrip(request *http.Request) (*http.Response, error) 
 	if err == nil {
 		outcome = response.Status
 	}
-	log.Printf("%s %s: %s", verb, request.URL.Path, outcome) //nolint:gosec // the path is this program's own
+	log.Printf("%s %s: %s", verb, request.URL.Path, outcome) //nolint:gosec // this program builds the path, so it is not untrusted input
 	return response, err
 }
 

@@ -54,7 +54,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 		defer startWatchdog()()
 		s := &scenario{afterWait: func() {}}
 		defer func() {
-			// synctest panics if goroutines remain blocked. Only the checks about stopping treat that as a mistake.
+			// synctest panics if goroutines are still blocked at the end. Ignore that panic if the check has finished; separate checks cover shutdown.
 			if r := recover(); r != nil && !strings.HasPrefix(fmt.Sprint(r), "deadlock:") {
 				panic(r)
 			} else if !s.over.Swap(true) {
@@ -75,7 +75,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 	})
 }
 
-// Write prints a line of the lab's transcript with its time.
+// Write prints one line of the scenario's event log, prefixed with the time since the scenario started.
 func (s *scenario) Write(line []byte) (int, error) {
 	if text := strings.TrimSpace(string(line)); text != "" && !s.over.Load() {
 		_, _ = fmt.Fprintf(s.t.Output(), "event: %s %s\n", time.Since(s.start).Round(time.Millisecond), text)
@@ -98,7 +98,7 @@ func (s *scenario) requiref(ok bool, format string, args ...any) {
 	select {} // the check has passed, and this goroutine is left over
 }
 
-// limitRate stops a loop that would keep the fake clock from advancing.
+// limitRate fails the check with problem if it is called 200 times without the fake clock advancing, which indicates a hot loop.
 func (s *scenario) limitRate(problem string) {
 	s.mu.Lock()
 	if now := time.Now(); !now.Equal(s.instant) {
@@ -137,7 +137,7 @@ func (s *scenario) run(f func(context.Context)) *background {
 	return b
 }
 
-// stop cancels the function's context, and requires that it returns.
+// stop cancels the context of the background function b, and fails the check unless b then returns.
 func (s *scenario) stop(b *background, name string) {
 	s.requiref(!b.returned.Load(), "%s returned although ctx is not done. It must block until then.", name)
 	s.Printf("ctx is cancelled")

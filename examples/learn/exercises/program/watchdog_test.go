@@ -12,8 +12,8 @@ import (
 
 var patience = flag.Duration("patience", 0, "report a busy loop if a check takes this long in real time (0: never)")
 
-// startWatchdog explains the two mistakes that stop the fake clock, and exits: a busy loop, and blocking while holding a mutex.
-// It must be called outside the bubble.
+// startWatchdog detects two mistakes that stop the fake clock: a busy loop, and blocking while holding a mutex. If it finds one, it
+// prints an explanation and exits the process. It must be called outside the synctest bubble.
 func startWatchdog() (stop func()) {
 	done := make(chan struct{})
 	go func() {
@@ -44,8 +44,8 @@ func exitWith(problem, place string) {
 
 var learnerFrame = regexp.MustCompile(`exercises/program/(\w+\.go:\d+)`)
 
-// inspectBubble returns the place of a goroutine that can run, and of one that waits for a mutex. A place is empty if
-// there is no such goroutine, and blank if that goroutine is not in the learner's code.
+// inspectBubble returns the source locations of two goroutines in the synctest bubble: a runnable one, and one that waits for a mutex.
+// A location is "" if there is no such goroutine. It is a single space if the goroutine is not in the learner's code.
 func inspectBubble() (busy, locked string) {
 	stacks := make([]byte, 4<<20)
 	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
