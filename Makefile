@@ -403,10 +403,11 @@ clean: ## remove .build and dist
 help:
 	@hack/targets.sh help '$(WHAT)'
 
-# Each tool's version is pinned by a module in hack/tools.
+# Each tool's version is pinned by a module in hack/tools. Unlike go build, go run keeps the linked program in the build cache.
 define BUILD_TOOL
 @echo "building $(@F) (only the first time; this can take a few minutes)"
-$(GO) -C $(<D) build -o $(CURDIR)/$@
+@mkdir -p $(@D)
+$(GO) -C $(<D) run -exec 'install -t "$(CURDIR)/$(@D)"'
 endef
 
 $(BUILD)/bin/actionlint: hack/tools/actionlint/go.mod hack/tools/actionlint/go.sum
@@ -420,6 +421,9 @@ $(BUILD)/bin/cyclonedx-gomod: hack/tools/cyclonedx/go.mod hack/tools/cyclonedx/g
 
 $(BUILD)/bin/golangci-lint: hack/tools/golangci/go.mod hack/tools/golangci/go.sum
 	$(BUILD_TOOL) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+
+$(BUILD)/bin/kwok: hack/tools/kwok/go.mod hack/tools/kwok/go.sum
+	$(BUILD_TOOL) sigs.k8s.io/kwok/cmd/kwok
 
 # The build tag omits the cloud providers' SDKs, which only service discovery needs.
 $(BUILD)/bin/promtool: hack/tools/promtool/go.mod hack/tools/promtool/go.sum

@@ -120,7 +120,7 @@ const (
 	AnnotationReserveLargestStep = "millrace.dev/reserve-largest-step"
 )
 
-// These keys pass a workspace's files through a registry. Written and read by pipelinerun, taskrun and the command run.
+// These keys pass a workspace's files through a registry. Packages pipelinerun and taskrun and "millrace run" write and read them.
 const (
 	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces. A PipelineRun that starts also stores them under this key in its status.
 	AnnotationWorkspaceInputs = "millrace.dev/workspace-inputs"
@@ -128,7 +128,7 @@ const (
 	// AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task overrides it.
 	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
 	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs"  // the WorkspaceDigests after a run or its last failed attempt
-	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds"  // how long a TaskRun's last pod moved files; read by describe
+	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds"  // the time that a TaskRun's last pod spent on transfers; read by describe
 	StatusWorkspaceWarning      = "millrace.dev/workspace-warning"  // how the files that a TaskRun got may differ from a PVC's; read by describe and run
 	StatusWorkspaceProblems     = "millrace.dev/workspace-problems" // a run's WorkspaceProblems; also read by rerun
 	StatusWorkspaceSaving       = "millrace.dev/workspace-saving"   // the outcome of a stopped attempt while its pod pushes its files, as JSON
@@ -136,7 +136,7 @@ const (
 	StatusDefinitionRepository = "millrace.dev/definition-repository"
 )
 
-// The command run writes these annotations on a run, and its children inherit them. See PreventSigning.
+// The "millrace run" command writes these annotations on a run, and its children inherit them. See PreventSigning.
 const (
 	AnnotationLocalSource = "millrace.dev/local-source"    // the workspaces that hold uploaded files, separated by commas
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by taskrun
@@ -155,7 +155,7 @@ const (
 	EngineMillrace = "millrace" // the value of LabelEngine that selects Millrace
 )
 
-// The command run writes these labels.
+// The "millrace run" command writes these labels.
 const (
 	LabelUploading = "millrace.dev/uploading" // on a pending run until its files have arrived; such a run never starts
 	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later upload may delete
@@ -164,7 +164,7 @@ const (
 // Package concurrency writes and reads these keys on runs.
 const (
 	LabelQueue             = "millrace.dev/queue"         // a hash of the name of the run's concurrency group
-	LabelSlot              = "slot.millrace.dev/"         // plus the group's hash: the UID of the member that a run or pod belongs to
+	LabelSlot              = "slot.millrace.dev/"         // a prefix for the group's hash; the value is the UID of the run in that group
 	AnnotationQueueTicket  = "millrace.dev/queue-ticket"  // the run's group and its place in the queue, as JSON
 	AnnotationParentQueues = "millrace.dev/parent-queues" // the group hashes of a child run's ancestors
 )
@@ -196,17 +196,17 @@ const (
 	StatusFailedAttempt   = "millrace.dev/failed-attempt"   // the condition of an attempt whose retry waits, as JSON; written and read by retrywait
 )
 
-// Package pipelinerun writes and reads these status annotations. The commands describe and preflight read some of them.
+// Package pipelinerun writes and reads these status annotations. A key that ends with a dot is completed by a task's or workspace's name.
 const (
 	StatusSubstituted     = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
 	StatusAssistants      = "millrace.dev/affinity-assistants" // StatefulSet names, separated by commas
 	StatusFailedFirst     = "millrace.dev/failed-first"        // the task that made the run fail fast
-	StatusClaimOf         = "millrace.dev/pvc."                // plus a workspace: its template's PVC, if Tekton or another run created it
-	StatusCombinations    = "millrace.dev/combinations."       // plus a task: the size of a limited or partly created matrix; also read by rerun
-	StatusRejected        = "millrace.dev/rejected."           // plus a task: why its children cannot be created
-	StatusMistyped        = "millrace.dev/mistyped."           // plus a task: a result whose type does not match the task's param
-	StatusBindingParams   = "millrace.dev/binding-params."     // plus a task: the references in workspace bindings that its own params replace
-	StatusBindingDefaults = "millrace.dev/binding-defaults."   // plus a task: the references in workspace bindings for which it may have a param
+	StatusClaimOf         = "millrace.dev/pvc."                // per workspace: the PVC's name, if Tekton or another run created the PVC
+	StatusCombinations    = "millrace.dev/combinations."       // per task: the size of a limited or partly created matrix; also read by rerun
+	StatusRejected        = "millrace.dev/rejected."           // per task: why the task's child runs cannot be created
+	StatusMistyped        = "millrace.dev/mistyped."           // per task: a result whose type does not match the task's param
+	StatusBindingParams   = "millrace.dev/binding-params."     // per task: the variables in workspace bindings that the task's params replace
+	StatusBindingDefaults = "millrace.dev/binding-defaults."   // per task: the variables in workspace bindings that may name its params
 )
 
 // Packages rerun and pipelinerun write and read these status annotations.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds the programs of a cluster into .build/bin, each from its Go module:
 #
-#   kube/        etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubectl (one binary)
+#   kube/        etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet (one binary), and kubectl
 #   containerd/  containerd, containerd-shim-runc-v2, ctr
 #   .            imgserver, relay, pause, volumes
 #
@@ -31,18 +31,18 @@ inputs() (
   { go version && cat "$here/build.sh" && find "$@" -type f -not -path '*/.*' -print0 | sort -z | xargs -0 cat; } | sha256sum
 )
 
-# compile MODULE OUTPUT LINKER-FLAGS PACKAGE... runs go build and reports progress
-# every 20 s. The count excludes packages that are already in the build cache.
+# compile MODULE LINKER-FLAGS PACKAGE... builds the programs into $bin, and reports progress every 20 s. The count excludes
+# packages that are already in the build cache. It uses go run, which also keeps each linked program in that cache.
 compile() {
-  local log=$build/${1/#./tools}.log output=$2 flags=$3 next=$((SECONDS + 20)) pid all='' compiled
+  local log=$build/${1/#./tools}.log flags=$2 next=$((SECONDS + 20)) pid all='' compiled
   cd "$here/$1"
-  shift 3
-  go build -v -buildvcs=false -trimpath -ldflags "$flags" -o "$output" "$@" >"$log" 2>&1 &
+  shift 2
+  { go list "$@" | xargs -n 1 go run -v -buildvcs=false -trimpath -ldflags "$flags" -exec "install -t '$bin'"; } >"$log" 2>&1 &
   pid=$!
   while kill -0 "$pid" 2>/dev/null; do
     sleep 0.2
     if [ "$SECONDS" -ge "$next" ]; then
-      # go build downloads all modules before it compiles any package.
+      # Go downloads all modules before it compiles any package.
       if compiled=$(grep -vc 'downloading' "$log"); then
         all=${all:-$(go list -deps "$@" | wc -l)}
         say "  $compiled of $all packages compiled"
@@ -63,9 +63,9 @@ build_kube() {
   hash=$(inputs kube .)
   ! up_to_date kube "$hash" kube || return 0
   say "building Kubernetes $kube_version (the first time on a machine: 5 to 10 minutes on two cores)"
-  compile kube "$bin/kube" "-s -w $(version_flags)" .
+  compile kube "-s -w $(version_flags)" . ./kubectl
   local name
-  for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl; do
+  for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet; do
     ln -sf kube "$bin/$name"
   done
   echo "$hash" >"$build/kube.inputs"
@@ -77,7 +77,7 @@ build_containerd() {
   hash=$(inputs containerd .)
   ! up_to_date containerd "$hash" containerd || return 0
   say "building containerd $containerd_version (the first time on a machine: a minute or two)"
-  compile containerd "$bin/" "-s -w -X github.com/containerd/containerd/v2/version.Version=$containerd_version" tool
+  compile containerd "-s -w -X github.com/containerd/containerd/v2/version.Version=$containerd_version" tool
   echo "$hash" >"$build/containerd.inputs"
   say "built containerd"
 }
@@ -86,7 +86,7 @@ build_tools() {
   local hash
   hash=$(inputs . go.mod go.sum imgserver relay pause volumes)
   ! up_to_date tools "$hash" imgserver || return 0
-  compile . "$bin/" "-s -w" ./imgserver ./relay ./pause ./volumes
+  compile . "-s -w" ./imgserver ./relay ./pause ./volumes
   echo "$hash" >"$build/tools.inputs"
   say "built imgserver, relay, pause and volumes"
 }

@@ -12,7 +12,7 @@
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 select_binaries
-export PATH=$bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+export PATH=$bin:$packaged/crun/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 node=/run/node
 config=$node/etc
 worker=${1:-}
@@ -34,6 +34,10 @@ own_mounts() {
   mkdir -p "$node" /run/containerd /run/netns /run/lock
   mount --bind "$disk" "$node"
   [ -z "$worker" ] || mount --bind "$state/pki" "$node/pki"
+  # On a disk, every container that ends makes the kernel flush the whole file system. A worker needs its disk to survive a reboot.
+  [ "$KUBELET" != fast ] || [ -n "$worker" ] || mount -t tmpfs -o mode=711 tmpfs "$node/containerd"
+  # crun refuses to run if cgroup v2 is mounted beside cgroup v1 and has a controller. This hides it from the node only.
+  [ "$OCI_RUNTIME" != crun ] || ! mountpoint -q /sys/fs/cgroup/unified || umount /sys/fs/cgroup/unified
 }
 
 # own_cgroup creates a root cgroup for the node in each hierarchy, which separates its pods from other clusters'.
@@ -110,10 +114,15 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.
   disable_apparmor = true
   registry = {config_path = "$config/certs.d"}
   cni = {bin_dir = "/usr/lib/cni", conf_dir = "$config/cni"}
+  [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+    runtime_type = "io.containerd.runc.v2"
+    options = {BinaryName = "$(command -v "$OCI_RUNTIME")"}
 Y
 }
 
 write_containerd_config() {
+  local fast=false
+  [ "$KUBELET" != fast ] || fast=true
   # Unused plugins are disabled, because they create directories on the host or warn about missing kernel modules.
   cat >"$config/containerd.toml" <<Y
 version = 3
@@ -125,6 +134,8 @@ disabled_plugins = [
   "io.containerd.snapshotter.v1.blockfile", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.devmapper",
   "io.containerd.snapshotter.v1.erofs", "io.containerd.snapshotter.v1.zfs",
 ]
+[plugins."io.containerd.metadata.v1.bolt"]
+  no_sync = $fast
 [grpc]
   address = "/run/containerd/containerd.sock"
 [plugins."io.containerd.cri.v1.images"]
@@ -138,13 +149,14 @@ disabled_plugins = [
   disable_apparmor = true
   [plugins."io.containerd.cri.v1.runtime".cni]
     bin_dirs = ["/usr/lib/cni"]
+    use_internal_loopback = $fast
     conf_dir = "$config/cni"
   [plugins."io.containerd.cri.v1.runtime".containerd]
     default_runtime_name = "runc"
     [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc]
       runtime_type = "io.containerd.runc.v2"
       [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
-        BinaryName = "$(command -v runc)"
+        BinaryName = "$(command -v "$OCI_RUNTIME")"
         SystemdCgroup = false
 Y
 }

@@ -4,6 +4,8 @@
 #   conda-forge   Kubernetes and etcd
 #   Debian        containerd
 #   compiled      imgserver, relay, pause, volumes
+#
+# "packages.sh crun" installs only conda-forge's crun.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 
@@ -16,14 +18,20 @@ quietly() {
   die "$1 failed; its output is in $log"
 }
 
-install_kubernetes() {
-  [ "$(cat "$packaged/specs" 2>/dev/null)" != "${specs[*]}" ] || return 0
-  local client name
+# from_conda_forge FOLDER PACKAGE... installs the packages into a new folder of .build/packaged.
+from_conda_forge() {
+  local client
   client=$(type -P micromamba || type -P mamba || type -P conda) ||
     die "packaged binaries need micromamba, mamba or conda on the PATH"
-  say "installing ${specs[*]} from conda-forge"
-  rm -rf "$packaged/conda"
-  quietly "$client" create --yes --prefix "$packaged/conda" --override-channels --channel conda-forge "${specs[@]}"
+  say "installing ${*:2} from conda-forge"
+  rm -rf "${packaged:?}/$1"
+  quietly "$client" create --yes --prefix "$packaged/$1" --override-channels --channel conda-forge "${@:2}"
+}
+
+install_kubernetes() {
+  [ "$(cat "$packaged/specs" 2>/dev/null)" != "${specs[*]}" ] || return 0
+  local name
+  from_conda_forge conda "${specs[@]}"
   for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl; do
     ln -sf "../conda/bin/$name" "$packaged/bin/"
   done
@@ -48,6 +56,10 @@ unpack_containerd() {
 
 mkdir -p "$packaged/bin"
 lock "$packaged/lock"
+if [ "${1:-}" = crun ]; then
+  [ -x "$packaged/crun/bin/crun" ] || from_conda_forge crun crun=1.27
+  exit
+fi
 install_kubernetes
 unpack_containerd
 [ -x "$packaged/bin/imgserver" ] || say "compiling imgserver, relay, pause and volumes"

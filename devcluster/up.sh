@@ -8,6 +8,7 @@
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
 #   KUBELET=fast        default: without the settings that speed tests up
+#   OCI_RUNTIME=runc    crun: conda-forge's crun, which starts containers with less CPU time
 #   NODES=1             up to 9; see workers.sh
 #   MAX_PODS=110        each node's pod limit
 #   AUDIT=1             0 writes no log/audit.log
@@ -18,7 +19,7 @@ source "$here/machine.sh"
 source "$here/workers.sh"
 
 trap 'exit 130' INT # exit even if the current command ignores SIGINT
-settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES)
+settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES OCI_RUNTIME)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
 
 # load_settings applies the defaults for a new cluster. For an existing one, it loads the saved settings and rejects changes.
@@ -27,6 +28,7 @@ load_settings() {
   if ! [ -e "$state/settings" ]; then
     PORT=${PORT:-6443} MAX_PODS=${MAX_PODS:-110} AUDIT=${AUDIT:-1} KUBELET=${KUBELET:-fast}
     [[ $KUBELET =~ ^(fast|default)$ ]] || die "KUBELET must be fast or default, not $KUBELET"
+    [[ ${OCI_RUNTIME:=runc} =~ ^(runc|crun)$ ]] || die "OCI_RUNTIME must be runc or crun, not $OCI_RUNTIME"
     [[ ${NODES:=1} =~ ^[1-9]$ ]] || die "NODES must be a number from 1 to 9, not $NODES"
     return 0
   fi
@@ -44,9 +46,11 @@ saved_settings() {
   is_packaged || echo BINARIES=compiled
   grep -q ^KUBELET= "$state/settings" || echo KUBELET=fast
   grep -q ^NODES= "$state/settings" || echo NODES=1
+  grep -q ^OCI_RUNTIME= "$state/settings" || echo OCI_RUNTIME=runc
 }
 
 get_binaries() {
+  [ "$OCI_RUNTIME" = runc ] || "$here/packages.sh" crun
   case ${BINARIES:=compiled} in
     compiled) "$here/build.sh" ;;
     packaged) "$here/packages.sh" ;;

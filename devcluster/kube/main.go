@@ -13,12 +13,9 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdmain"
 	_ "k8s.io/client-go/plugin/pkg/client/auth"
 	"k8s.io/component-base/cli"
-	"k8s.io/component-base/logs"
 	_ "k8s.io/component-base/logs/json/register"
 	_ "k8s.io/component-base/metrics/prometheus/clientgo"
 	_ "k8s.io/component-base/metrics/prometheus/version"
-	kubectlcmd "k8s.io/kubectl/pkg/cmd"
-	kubectlutil "k8s.io/kubectl/pkg/cmd/util"
 	apiserver "k8s.io/kubernetes/cmd/kube-apiserver/app"
 	kcm "k8s.io/kubernetes/cmd/kube-controller-manager/app"
 	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
@@ -29,10 +26,10 @@ func main() {
 	name := filepath.Base(os.Args[0])
 	args := os.Args
 	known := map[string]bool{"etcd": true, "kube-apiserver": true, "kube-controller-manager": true,
-		"kube-scheduler": true, "kubelet": true, "kubectl": true}
+		"kube-scheduler": true, "kubelet": true}
 	if !known[name] {
 		if len(os.Args) < 2 || !known[os.Args[1]] {
-			fmt.Fprintln(os.Stderr, "usage:  kube etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubelet|kubectl [flags]")
+			fmt.Fprintln(os.Stderr, "usage:  kube etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubelet [flags]")
 			os.Exit(2)
 		}
 		name = os.Args[1]
@@ -43,13 +40,6 @@ func main() {
 	switch name {
 	case "etcd":
 		etcdmain.Main(args)
-		return
-	case "kubectl":
-		logs.GlogSetter(kubectlcmd.GetLogVerbosity(args)) // nolint:errcheck
-		c := kubectlcmd.NewDefaultKubectlCommand()
-		if err := cli.RunNoErrOutput(c); err != nil {
-			kubectlutil.CheckErr(err)
-		}
 		return
 	case "kube-apiserver":
 		cmd = apiserver.NewAPIServerCommand()

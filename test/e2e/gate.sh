@@ -139,7 +139,7 @@ on_other_clusters() {
   unset NAME PORT KUBECONFIG KEEP
   part "three kubelets" make e2e-lost-nodes SHORT="$([ -n "${FULL:-}" ] || echo 1)"
   part "kwok nodes" make e2e-nodes
-  part "beside Tekton" make e2e-beside
+  part "beside Tekton" env OCI_RUNTIME=runc make e2e-beside # one suite always runs on the most common runtime
   part "RBAC and shard simulations" make --keep-going rbac sim-shards
   part "lint" make --keep-going lint
 }

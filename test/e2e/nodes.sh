@@ -16,7 +16,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-[ .build/bin/kwok -nt hack/tools/kwok/go.sum ] || go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
+make --silent .build/bin/kwok
 make_image
 [ "${KEEP:-}" = 1 ] || devcluster/down.sh
 devcluster/up.sh

@@ -43,10 +43,7 @@ build() {
     fresh_copy "$checkout/.build/bin/millrace" baseline
     baseline=$dir/baseline
   fi
-  if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
-    say "building kwok (only the first time)"
-    go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
-  fi
+  make --silent .build/bin/kwok
 }
 
 started=no kwok=

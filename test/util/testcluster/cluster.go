@@ -125,8 +125,9 @@ func (c *Cluster) Kubectl(ctx context.Context, stdin string, args ...string) (st
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "kubectl", args...)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
+	cmd.Env = append(os.Environ(), "GOGC=off") // kubectl exits soon, so collecting garbage would only cost CPU time
 	if c.Kubeconfig != "" {
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+c.Kubeconfig)
+		cmd.Env = append(cmd.Env, "KUBECONFIG="+c.Kubeconfig)
 	}
 	out, err := cmd.Output()
 	if err != nil {
