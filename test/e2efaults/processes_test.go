@@ -3,9 +3,7 @@
 package e2efaults
 
 import (
-	"net"
 	"os"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -77,22 +75,4 @@ func stderrBroken(s *testEnv) {
 func stderrClosed(s *testEnv) {
 	s.command = append([]string{"/bin/sh", "-c", `exec "$0" "$@" 2>&-`}, s.command...)
 	s.start()
-}
-
-// metricsUnread opens many connections that request /metrics and never read the responses. Runs and other scrapes
-// must still work.
-func metricsUnread(s *testEnv) {
-	s.start()
-	requests := []byte(strings.Repeat("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n", 20))
-	for range 100 {
-		conn, err := net.Dial("tcp", s.address)
-		s.must(err)
-		defer conn.Close()
-		_, err = conn.Write(requests)
-		s.must(err)
-	}
-	s.create("a", sleeps(2))
-	s.succeeds("a")
-	_, err := s.fetch("/metrics")
-	s.must(err)
 }

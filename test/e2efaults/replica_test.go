@@ -224,7 +224,7 @@ func (s *testEnv) awaitExit(p *process) int {
 
 // fetch returns the body of one of the controller's HTTP endpoints, or an error unless the status is 200.
 func (r *replica) fetch(path string) ([]byte, error) {
-	client := http.Client{Timeout: 25 * time.Second} // shorter than the 30 s after which the controller drops a stalled client
+	client := http.Client{Timeout: waitLimit}
 	response, err := client.Get("http://" + r.address + path)
 	if err != nil {
 		return nil, err
