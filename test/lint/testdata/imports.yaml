@@ -123,6 +123,7 @@ test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, tes
 test/util/race: []
 test/util/released: []
 test/util/remotes: []
+test/util/require: []
 test/simulation: [crds, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/simulation/apiserver: [crds, wire]
 test/simulation/conformance: [test/simulation/apiserver]
