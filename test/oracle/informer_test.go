@@ -231,7 +231,7 @@ func (r *coverage) requireAllResponses(t *testing.T) {
 		return
 	}
 	for _, want := range []string{
-		"a page", "410 on a page", "a watch-list", "no watch-list", "410 on a watch",
+		"a page", "410 on a page", "a watch-list", "no watch-list", "410 on a watch", "410 as the first event",
 		"no end of a watch-list", "spoilt", "refused by the transform",
 		"refused", "reset", "429", "500", "503", string(end), string(tear), string(expire), string(down),
 	} {

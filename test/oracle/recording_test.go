@@ -12,8 +12,10 @@ import (
 	"testing"
 	"testing/synctest"
 
+	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/klauspost/compress/zstd"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"millrace/test/simulation/apiserver"
 	"millrace/wire"
@@ -56,6 +58,7 @@ func (r resource) recorded(t *testing.T, file string) resource {
 		r.recording = append(r.recording, model.Put(r.Resource, object))
 	}
 	r.requireExactReplay(t, events)
+	r.requireExactPage(t, unpack(t, "list-"+file))
 	return r
 }
 
@@ -79,6 +82,43 @@ func (r resource) requireExactReplay(t *testing.T, want []*wire.Object) {
 			if !bytes.Equal(got[i].Bytes(), want[i].Bytes()) {
 				t.Fatalf("%s: event %d has the object\n%q\nwant\n%q", r, i, got[i].Bytes(), want[i].Bytes())
 			}
+		}
+	})
+}
+
+// requireExactPage stores the objects of a recorded list page, and checks that the server's first page matches it byte for byte.
+func (r resource) requireExactPage(t *testing.T, want []byte) {
+	t.Helper()
+	var page corev1.PodList // for TaskRuns, only the metadata is decoded
+	if r.format == wire.Protobuf {
+		_, _, err := scheme.Codecs.UniversalDeserializer().Decode(want, nil, &page)
+		must(t, err)
+	} else {
+		must(t, json.Unmarshal(want, &page))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		t.Helper()
+		s := serve(t, serverConfig{Resource: r})
+		for _, o := range r.recording {
+			if slices.ContainsFunc(page.Items, func(item corev1.Pod) bool { return item.ResourceVersion == o.GetResourceVersion() }) {
+				s.model.Replay(o)
+			}
+		}
+		request, remaining := s.ourClient(t).Get().Resource(r.Resource).Param("limit", strconv.Itoa(len(page.Items))), int64(1)
+		if page.RemainingItemCount != nil {
+			remaining = *page.RemainingItemCount
+		} else {
+			request.Param("labelSelector", "!absent") // with a selector, a server omits remainingItemCount
+		}
+		// The objects of later pages give the first page its continue token, and the last of them gives it its resourceVersion.
+		for i := range remaining - 1 {
+			s.model.Apply(r.Resource + "/zz/" + strconv.FormatInt(i, 10))
+		}
+		s.model.Apply(r.Resource+"/zz/last", `metadata: {resourceVersion: "`+page.ResourceVersion+`"}`)
+		got, err := request.DoRaw(t.Context())
+		must(t, err)
+		if !bytes.Equal(got, want) {
+			t.Fatalf("%s: the list page differs from the recording (-want +got):\n%s", r, gocmp.Diff(string(want), string(got)))
 		}
 	})
 }

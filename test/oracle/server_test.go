@@ -2,14 +2,19 @@ package oracle
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"sync"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -181,6 +186,9 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	case "410 on a page":
 		testserver.WriteError(w, apierrors.NewResourceExpired("The provided continue parameter is too old"))
 		return
+	case "410 on a watch":
+		testserver.WriteError(w, apierrors.NewResourceExpired("too old resource version"))
+		return
 	case "a list": // Drop the resourceVersion to get the latest state in pages. A list from the watch cache would not be paginated.
 		query := r.URL.Query()
 		query.Del("resourceVersion")
@@ -193,7 +201,36 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	if s.Resource.format == wire.JSON {
 		r.Header.Set("Accept", runtime.ContentTypeJSON)
 	}
+	if s.Resource.format == wire.JSON && !r.URL.Query().Has("watch") {
+		s.answerJSONList(w, r)
+		return
+	}
 	s.model.Model.ServeHTTP(w, r)
+}
+
+// answerJSONList serves the model's list page with its keys in a real server's order, which the model does not keep.
+// A real server sorts the keys of a custom resource's page, so the items come before the kind and the metadata.
+func (s *server) answerJSONList(w http.ResponseWriter, r *http.Request) {
+	var page any = &struct {
+		APIVersion string          `json:"apiVersion"`
+		Items      json.RawMessage `json:"items"`
+		Kind       string          `json:"kind"`
+		Metadata   map[string]any  `json:"metadata"`
+	}{}
+	if s.Resource.typed {
+		page = &corev1.PodList{}
+	}
+	response := httptest.NewRecorder()
+	s.model.Model.ServeHTTP(response, r)
+	maps.Copy(w.Header(), response.Header())
+	w.WriteHeader(response.Code)
+	if response.Code != http.StatusOK {
+		_, _ = response.Body.WriteTo(w) // the client reports an incomplete response
+		return
+	}
+	if err := errors.Join(json.Unmarshal(response.Body.Bytes(), page), json.NewEncoder(w).Encode(page)); err != nil {
+		panic(http.ErrAbortHandler)
+	}
 }
 
 // classify records a request, and returns the kind of response that it gets.
@@ -209,6 +246,9 @@ func (s *server) classify(r *http.Request) (response string) {
 		response = "a watch-list"
 	case query.Has("watch") && uint64(number(query.Get("resourceVersion"))) < s.compacted:
 		response = "410 on a watch"
+		if s.compacted%2 == 0 { // Clients must handle both forms: the HTTP status, and the model's 200 with an ERROR event.
+			response = "410 as the first event"
+		}
 	case query.Has("watch"):
 		response = "a watch"
 	case query.Has("fieldSelector"):
