@@ -1,11 +1,13 @@
 package certificate
 
 import (
+	"bytes"
 	"encoding/json"
+	"io"
+	"net/http"
 	"regexp"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -68,15 +71,20 @@ func TestCABundlesOfOtherServicesAreIgnored(t *testing.T) {
 		{ResourceMutating, "millrace-webhook", "1", []Bundle{{"/webhooks/2/clientConfig/caBundle", []byte("old")}}},
 		{ResourceCRDs, "tasks.tekton.dev", "3", []Bundle{{"/spec/conversion/webhook/clientConfig/caBundle", []byte("old")}}},
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, got, want)
 }
 
 func TestCABundleUpdateUsesResourceVersionPrecondition(t *testing.T) {
 	server := testserver.Start(t, apiserver.Config{})
 	server.Apply(ResourceMutating+"/m", `webhooks: [{clientConfig: {}}, {clientConfig: {caBundle: b2xk}}, {clientConfig: {caBundle: b2xk}}]`)
 	server.Apply(ResourceCRDs+"/c", `spec: {}`)
+	var sent string // the path, content type and body of the last patch
+	server.Handle("^PATCH ", func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // an incomplete body fails the comparison below
+		sent = r.URL.Path + " " + r.Header.Get("Content-Type") + " " + string(body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		server.Model.ServeHTTP(w, r)
+	})
 	client := func(group string) rest.Interface {
 		rc := server.Config()
 		rc.APIPath, rc.GroupVersion, rc.NegotiatedSerializer = "/apis", &schema.GroupVersion{Group: group, Version: "v1"}, scheme.Codecs.WithoutConversion()
@@ -88,14 +96,30 @@ func TestCABundleUpdateUsesResourceVersionPrecondition(t *testing.T) {
 	for _, c := range []struct {
 		resource string
 		bundles  []Bundle
+		path     string
+		adds     string // the patch's operations after the precondition
 		want     string // matches the stored object; "bmV3" is "new", and "b2xk" is "old"
 	}{
-		{ResourceMutating, []Bundle{{"/webhooks/0/clientConfig/caBundle", nil}, {"/webhooks/2/clientConfig/caBundle", []byte("old")}}, `bmV3.*b2xk.*bmV3`},
-		{ResourceCRDs, []Bundle{{"/spec/caBundle", nil}}, `"spec":{"caBundle":"bmV3"}`},
+		{
+			ResourceMutating, []Bundle{{"/webhooks/0/clientConfig/caBundle", nil}, {"/webhooks/2/clientConfig/caBundle", []byte("old")}},
+			"/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/m",
+			`{"op":"add","path":"/webhooks/0/clientConfig/caBundle","value":"bmV3"},{"op":"add","path":"/webhooks/2/clientConfig/caBundle","value":"bmV3"}`,
+			`bmV3.*b2xk.*bmV3`,
+		},
+		{
+			ResourceCRDs, []Bundle{{"/spec/caBundle", nil}},
+			"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/c",
+			`{"op":"add","path":"/spec/caBundle","value":"bmV3"}`,
+			`"spec":{"caBundle":"bmV3"}`,
+		},
 	} {
 		before := server.Objects(c.resource)[0]
 		holder := Holder{c.resource, before.GetName(), before.GetResourceVersion(), c.bundles}
 		must(t, p.Publish(t.Context(), holder, []byte("new")))
+		precondition := `{"op":"replace","path":"/metadata/resourceVersion","value":"` + holder.ResourceVersion + `"}`
+		if want := c.path + " application/json-patch+json [" + precondition + "," + c.adds + "]"; sent != want {
+			t.Errorf("Publish sent the patch\n%s\nwant\n%s", sent, want)
+		}
 		if err := p.Publish(t.Context(), holder, []byte("newer")); !apierrors.IsConflict(err) {
 			t.Errorf("Publish to %s with a stale resourceVersion returned %v, want a conflict", holder, err)
 		}
