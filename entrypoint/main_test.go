@@ -15,6 +15,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"millrace/test/util/race"
+	"millrace/test/util/require"
 )
 
 // TestMain builds the entrypoint binary, which the tests run as a subprocess.
@@ -37,7 +40,7 @@ func buildAndRun(m *testing.M) int {
 	}
 	program = filepath.Join(dir, "entrypoint")
 	args := []string{"build", "-o", program}
-	if raceEnabled {
+	if race.Enabled {
 		args = append(args, "-race") // The test binary's race detector does not cover subprocesses.
 		_ = os.Setenv("GORACE", "atexit_sleep_ms=0")
 	}
@@ -325,9 +328,4 @@ func equal[T comparable](tb testing.TB, what string, got, want T) {
 	}
 }
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
+var must = require.NoError

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"millrace/test/util/race"
 )
 
 func TestResultBytesArePreserved(t *testing.T) {
@@ -74,12 +76,9 @@ func TestStepFailsIfAResultFileIsADeviceNode(t *testing.T) {
 
 // The second step runs as a user who cannot read the first step's result file. Nothing is lost: the first step already reported the result.
 func TestUnreadableResultOfAnEarlierStepIsIgnored(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as another user")
-	}
 	p := newPod(t)
 	c := p.isolated([]string{"-results", "r"}, "umask 077; printf x > ../../results/r", "true")[1]
-	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
+	c.runAs(1000)
 	p.allSucceed()
 	p.steps[0].wantMessage("1/r", "x")
 	c.wantMessage()
@@ -100,7 +99,7 @@ func TestHugeResultIsNotLoadedIntoMemory(t *testing.T) {
 	c := p.sh("truncate -s 1G "+p.path("results", "r"), "-results", "r")
 	c.wantExit(exitFailed).wantStderr(tooLargeMessage).wantMessage("3/TooLarge", `"r" has 1073741824 bytes (a step can report 4096 bytes, JSON included)`)
 	equal(t, "posted", c.posted(), "out.err")
-	if rss := c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss; rss > 64<<10 && !raceEnabled {
+	if rss := c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss; rss > 64<<10 && !race.Enabled {
 		t.Errorf("took %d KiB of memory", rss)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"os"
 	"strings"
-	"syscall"
 	"testing"
 )
 
@@ -28,13 +27,10 @@ func TestLongScriptCanBeSplitAcrossSeveralFlags(t *testing.T) {
 }
 
 func TestScriptRunsAsANonRootUser(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as another user")
-	}
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
 	c := p.step([]string{"-script_file", file, "-script", "#!/bin/sh\nid -u"}, file)
-	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
+	c.runAs(1000)
 	c.wantExit(0)
 	equal(t, "user", c.stdout.String(), "1000\n")
 	info, err := os.Stat(file)

@@ -5,7 +5,6 @@ import (
 	"debug/elf"
 	"os"
 	"strings"
-	"syscall"
 	"testing"
 )
 
@@ -110,13 +109,10 @@ func withoutLoader(t *testing.T) []byte {
 }
 
 func TestErrorNamesTheUserWhoCannotAccessTheCommandDirectory(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as another user")
-	}
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("closed"), 0o700))
 	p.must(os.WriteFile(p.path("closed", "tool"), []byte("#!/bin/sh\n"), 0o755))
 	c := p.step(nil, p.path("closed", "tool"))
-	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
+	c.runAs(1000)
 	c.wantExit(exitFailed).wantStderr("not accessible to user 1000")
 }

@@ -76,10 +76,15 @@ func TestWaitPollsWithoutInotify(t *testing.T) {
 	})
 }
 
-func TestStepsCanRunAsDifferentUsers(t *testing.T) {
+// runAs sets the step's user and group ID. It skips the test unless the test runs as root.
+func (c *container) runAs(id uint32) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as another user")
+		c.pod.t.Skip("only root can run steps as another user")
 	}
+	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: id, Gid: id}}
+}
+
+func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 	p := newPod(t)
 	users := []uint32{0, 1000, 2000, 0}
 	for i, uid := range users {
@@ -88,8 +93,7 @@ func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 		if i > 0 {
 			line += fmt.Sprintf(" && cat %s", p.path("steps", fmt.Sprint("step-", i-1), "exitCode"))
 		}
-		c := p.sh(line)
-		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uid, Gid: uid}}
+		p.sh(line).runAs(uid)
 	}
 	for i := range users {
 		p.steps[len(users)-1-i].start()

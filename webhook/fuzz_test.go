@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	admissionv1 "k8s.io/api/admission/v1"
+
+	"millrace/test/util/require"
 )
 
 // postChecked posts body and checks that the response is JSON with status 200, 400 or 413. It returns the body only for 200.
@@ -55,9 +57,7 @@ func FuzzAdmissionReview(f *testing.F) {
 		patched := apply(t, string(in.Request.Object.Raw), out.Response.Patch)
 		in.Request.Object.Raw = []byte(patched)
 		again, err := json.Marshal(in)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var settled admissionv1.AdmissionReview
 		decode(t, string(postChecked(t, PathDefault, string(again))), &settled)
 		if len(settled.Response.Patch) > 0 {

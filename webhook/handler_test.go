@@ -20,6 +20,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
+	"millrace/test/util/require"
 )
 
 // A review describes an AdmissionReview request. Empty fields get defaults.
@@ -303,11 +304,7 @@ func TestDefaultingPatchAddsDefaultsAndLeavesOtherFieldsUnchanged(t *testing.T) 
 		t.Fatalf("got %+v", r)
 	}
 	patched := apply(t, odd, r.Patch)
-	for _, kept := range []string{`"inTheFuture":{"n":12345678901234567890}`, `"params":[]`, `"timeout":"3600s"`, `"a/b~c":"1"`, `"status":null`} {
-		if !strings.Contains(patched, kept) {
-			t.Errorf("%s is gone: %s", kept, patched)
-		}
-	}
+	require.Contains(t, patched, `"inTheFuture":{"n":12345678901234567890}`, `"params":[]`, `"timeout":"3600s"`, `"a/b~c":"1"`, `"status":null`)
 	var want, got crds.TaskRun
 	decode(t, odd, &want)
 	decode(t, patched, &got)
@@ -425,17 +422,13 @@ func TestFieldsThatExistOnlyInV1beta1CauseWarnings(t *testing.T) {
 
 func decode(t *testing.T, raw string, into any) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(raw), into); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(raw), into))
 }
 
 func apply(t *testing.T, object string, raw []byte) string {
 	t.Helper()
 	patch, err := jsonpatch.DecodePatch(raw)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out, err := patch.Apply([]byte(object))
 	if err != nil {
 		t.Fatalf("%v: %s does not fit %s", err, raw, object)

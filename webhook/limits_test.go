@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"millrace/test/util/require"
 )
 
 // Any client can start a request and then stall. If that blocked other requests, synctest would report a deadlock.
@@ -28,9 +30,8 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 				request.Header.Set("Content-Type", "application/json")
 				h.ServeHTTP(httptest.NewRecorder(), request)
 			}()
-			if _, err := sender.Write(bytes.Repeat([]byte(" "), sent)); err != nil {
-				t.Fatal(err)
-			}
+			_, err := sender.Write(bytes.Repeat([]byte(" "), sent))
+			require.NoError(t, err)
 			synctest.Wait()
 			return func() {
 				sender.CloseWithError(io.ErrUnexpectedEOF)
@@ -93,9 +94,7 @@ func TestDecompressionBombsAreRejected(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
 	_, _ = fmt.Fprintf(zip, `"%s"`, strings.Repeat("0", 1<<19))
-	if err := zip.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, zip.Close())
 	bomb := fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"x","annotations":{"tekton.dev/v1beta1Resources":%q}},"spec":{}}`,
 		base64.StdEncoding.EncodeToString(packed.Bytes()))
 	objects := slices.Repeat([]string{bomb}, 500)

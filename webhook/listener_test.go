@@ -5,6 +5,8 @@ import (
 	"net"
 	"testing"
 	"testing/synctest"
+
+	"millrace/test/util/require"
 )
 
 // busyListener returns a new connection from every Accept call without blocking.
@@ -38,22 +40,16 @@ func TestAcceptBlocksWhileTheConnectionLimitIsReached(t *testing.T) {
 		}
 		gone := <-accepted
 		for range 2 { // net/http may close a connection twice, which must free only one slot.
-			if err := gone.Close(); err != nil {
-				t.Error(err)
-			}
+			require.NoError(t, gone.Close())
 		}
 		synctest.Wait()
 		if len(accepted) != 3 {
 			t.Errorf("%d connections after one has gone", len(accepted))
 		}
-		if err := l.Close(); err != nil {
-			t.Error(err)
-		}
+		require.NoError(t, l.Close())
 		if err := <-end; !errors.Is(err, net.ErrClosed) {
 			t.Error(err)
 		}
-		if err := l.Close(); err != nil {
-			t.Error(err)
-		}
+		require.NoError(t, l.Close())
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"millrace/crds/conversion"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
+	"millrace/test/util/require"
 )
 
 // admitYAML converts, defaults and validates an object as the API server would. It
@@ -27,9 +28,7 @@ func admitYAML(t *testing.T, document string) string {
 func admitReview(t *testing.T, document string, r review) string {
 	t.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(document))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var meta metav1.TypeMeta
 	decode(t, string(raw), &meta)
 	if raw, err = convertObject(raw, crds.APIVersion); err != nil {
@@ -59,9 +58,7 @@ func admitReview(t *testing.T, document string, r review) string {
 
 func TestFieldValidationModeDecidesIfUnknownOrWrongCaseFieldsAreRejected(t *testing.T) {
 	raw, err := os.ReadFile("testdata/fields.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var cases []struct {
 		Kind, Verdicts, Tekton, Want, Gone string
 		Beta                               bool
@@ -136,9 +133,7 @@ func TestUpdateKeepsObsoleteV1beta1FieldsThatAreAlreadyStored(t *testing.T) {
 			return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":%q,"metadata":{"name":"x"},"spec":{%s}}`, c.version, c.kind, spec)
 		}
 		old, err := convertObject([]byte(object(c.spec)), crds.APIVersion)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := admitReview(t, object(c.spec+","+c.edit), review{operation: "UPDATE", old: string(old), fieldValidation: metav1.FieldValidationStrict})
 		if !strings.HasPrefix(got, "warned") || !strings.Contains(got, c.edit) {
 			t.Errorf("%s: got %s, want a warning and %s", c.spec, got, c.edit)
@@ -167,11 +162,7 @@ func TestValidSampleManifestsAreAdmittedAndInvalidOnesRejected(t *testing.T) {
 		{"cycle-unnamed", "rejected", "clone-repository after deploy-to-staging, deploy-to-staging after build-container"},
 		{"v1beta1-misspelt", "rejected", `spec.pipelineSpec.tasks[0].wehn: Forbidden: unknown field "wehn"`}, //nolint:misspell // the typo is the input
 	} {
-		raw, err := os.ReadFile("testdata/scenarios/" + c.file + ".yaml")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for document := range strings.SplitSeq(string(raw), "\n---\n") {
+		for document := range strings.SplitSeq(require.ReadFile(t, "testdata/scenarios/"+c.file+".yaml"), "\n---\n") {
 			if got := admitYAML(t, document); !strings.HasPrefix(got, c.verdict) || !strings.Contains(got, c.want) {
 				t.Errorf("%s: got %s\nwant %s with %s", c.file, got, c.verdict, c.want)
 			}
@@ -231,9 +222,7 @@ func TestNewPipelineRunGetsPipelineLabel(t *testing.T) {
 		{`"name": "run"`, `"pipelineSpec": {}, "managedBy": "example.com/other"`, ""},
 	} {
 		var run crds.PipelineRun
-		if err := json.Unmarshal([]byte(`{"metadata": {`+c.metadata+`}, "spec": {`+c.spec+`}}`), &run); err != nil {
-			t.Fatal(err)
-		}
+		decode(t, `{"metadata": {`+c.metadata+`}, "spec": {`+c.spec+`}}`, &run)
 		defaultPipelineRun(defaulting.Defaults{}, &run)
 		if got, labelled := run.Labels[crds.LabelPipeline]; got != c.want || labelled != (c.want != "") {
 			t.Errorf("%s, %s: labels %v, want the Pipeline %q", c.metadata, c.spec, run.Labels, c.want)

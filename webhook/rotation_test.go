@@ -23,6 +23,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/race"
 	"millrace/test/util/testserver"
 	"millrace/webhook"
 	"millrace/webhook/certificate"
@@ -193,7 +194,7 @@ func rotateUnderLoad(t *testing.T) {
 	for n := range 4 {
 		clients.Go(func() {
 			for i := n; !rotated() && time.Since(began) < 3*time.Minute; i++ {
-				time.Sleep(pauseUnderRotation)
+				time.Sleep(time.Duration(race.Pick(20, 100)) * time.Millisecond) // the race detector makes each TLS handshake much slower
 				serving, authority, err := servers[i%2].admit(replicas[i/2%2])
 				mu.Lock()
 				asked++

@@ -3,7 +3,6 @@ package webhook
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/test/util/require"
 )
 
 func TestDefaultRepositoryAppliesOnlyToTemplatesWithoutAChoice(t *testing.T) {
@@ -43,9 +43,7 @@ func TestOnlyATopLevelRunIsWarnedAboutItsRepository(t *testing.T) {
 	run := &crds.TaskRun{Spec: crds.TaskRunSpec{Workspaces: []crds.WorkspaceBinding{{VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}}}}
 	run.Namespace = "team"
 	defaultWorkspaceRepository("r.example/$(context.namespace)", run)
-	if got := repositoryWarnings(run, o); !slices.Equal(got, []string{"r.example/team"}) {
-		t.Errorf("got the warnings %q, want one for r.example/team", got)
-	}
+	require.Equal(t, repositoryWarnings(run, o), []string{"r.example/team"})
 	run.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}
 	if got := repositoryWarnings(run, o); got != nil {
 		t.Errorf("a child got the warnings %q", got)

@@ -2,10 +2,8 @@ package main
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,10 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
-
-var update = flag.Bool("update", false, "rewrite each chapter's output.txt")
 
 // Each tutorial chapter must print its output.txt. The fake clock fires a timeout only when
 // every goroutine is blocked, so a slow machine cannot cause the failure that a chapter demonstrates.
@@ -25,15 +22,7 @@ func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 		number := strconv.Itoa(i + 1)
 		check := func(t *testing.T) {
 			t.Helper()
-			got, file := output(t, number), "ch"+number+"/output.txt"
-			if *update {
-				if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if diff := cmp.Diff(read(t, file), got); diff != "" {
-				t.Errorf("%s differs from the output; check the change and run with -update:\n%s", file, diff)
-			}
+			golden.Compare(t, "ch"+number+"/output.txt", output(t, number))
 		}
 		t.Run(number+"/fake clock", func(t *testing.T) { synctest.Test(t, check) })
 		t.Run(number+"/real clock", check)
@@ -65,9 +54,7 @@ func TestEachChapterShowsAFailureAndItsFix(t *testing.T) {
 func TestRetryChapterShowsImmediateRetriesAndThenBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &attempts{start: time.Now()}
-		if err := run(t.Context(), out, "5"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, run(t.Context(), out, "5"))
 		if got, want := fmt.Sprint(out.times), "[0s 0s 0s 0s 0s 5ms 15ms 35ms]"; got != want {
 			t.Errorf("attempts at %s, want %s", got, want)
 		}
@@ -98,7 +85,7 @@ func TestUnknownChapterIsRejected(t *testing.T) {
 
 // test/lint can compare a quoted block with its source only if the block names the source file.
 func TestEveryTutorialCodeBlockNamesItsSourceFile(t *testing.T) {
-	for i, block := range strings.Split(read(t, "../../docs/learn/course.md"), "```") {
+	for i, block := range strings.Split(require.ReadFile(t, "../../docs/learn/course.md"), "```") {
 		info, _, _ := strings.Cut(block, "\n")
 		if i%2 == 1 && info != "sh" && !strings.Contains(info, " examples/learn/") {
 			t.Errorf("this block names no file:\n%s", block)
@@ -109,17 +96,6 @@ func TestEveryTutorialCodeBlockNamesItsSourceFile(t *testing.T) {
 func output(t *testing.T, number string) string {
 	t.Helper()
 	var out strings.Builder
-	if err := run(t.Context(), &out, number); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, run(t.Context(), &out, number))
 	return strings.TrimSuffix(out.String(), "\n")
-}
-
-func read(t *testing.T, file string) string {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -24,22 +24,19 @@ func TestExamplePrintsPodEventsFromWatchToReconcile(t *testing.T) {
 		synctest.Wait()
 
 		user, key := server.Actor("user"), types.NamespacedName{Namespace: "default", Name: "web"}
-		if _, err := user.Create("pods", map[string]any{
+		_, err := user.Create("pods", map[string]any{
 			"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"namespace": key.Namespace, "name": key.Name},
 			"spec": map[string]any{"containers": []any{map[string]any{"name": "web", "image": "nginx"}}},
-		}); err != nil {
-			t.Fatal(err)
-		}
+		})
+		require.NoError(t, err)
 		synctest.Wait()
-		if _, err := user.Patch("pods", "status", key, `{"status": {"phase": "Running"}}`); err != nil {
-			t.Fatal(err)
-		}
+		_, err = user.Patch("pods", "status", key, `{"status": {"phase": "Running"}}`)
+		require.NoError(t, err)
 		synctest.Wait()
-		if _, err := user.Delete("pods", key, metav1.DeleteOptions{GracePeriodSeconds: new(int64)}); err != nil {
-			t.Fatal(err)
-		}
+		_, err = user.Delete("pods", key, metav1.DeleteOptions{GracePeriodSeconds: new(int64)})
+		require.NoError(t, err)
 		time.Sleep(time.Second)
-		for _, want := range []string{
+		require.Contains(t, out.String(),
 			"watch      watch-listing → watching\n",
 			"event      create default/web, ",
 			"key        default/web because of pods create →1001\n",
@@ -47,14 +44,7 @@ func TestExamplePrintsPodEventsFromWatchToReconcile(t *testing.T) {
 			"reconcile  default/web is Pending [pods create →1001]\n",
 			"reconcile  default/web is Running [pods update 1001→1002]\n",
 			"reconcile  default/web is gone [",
-		} {
-			if !strings.Contains(out.String(), want) {
-				t.Errorf("the output lacks %q", want)
-			}
-		}
-		if t.Failed() {
-			t.Log(out.String())
-		}
+		)
 	})
 }
 

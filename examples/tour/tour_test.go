@@ -2,13 +2,13 @@ package main
 
 import (
 	"bufio"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"millrace/test/stagetest"
+	"millrace/test/util/require"
 	"millrace/test/util/transcript"
 )
 
@@ -24,9 +24,7 @@ func TestScriptMatchesGoldenOutput(t *testing.T) {
 
 func TestEveryStageHasASceneAndEverySceneAStage(t *testing.T) {
 	scenes, err := parseScript(tourScript)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	unexplained := stages()
 	for _, s := range scenes {
 		if s.stage() == "" {
@@ -62,38 +60,28 @@ func TestTourOnRealClockMatchesGoldenFileUpToServerOutage(t *testing.T) {
 func played(t *testing.T, script string) string {
 	t.Helper()
 	var out strings.Builder
-	if err := (terminalPlayer{out: &out}).play(t.Context(), script); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, (terminalPlayer{out: &out}).play(t.Context(), script))
 	return words(out.String())
 }
 
 // goldenText returns the normalized contents of life.txt.
 func goldenText(t *testing.T) string {
 	t.Helper()
-	written, err := os.ReadFile("life.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return words(string(written))
+	return words(require.ReadFile(t, "life.txt"))
 }
 
 // The reflector keeps retrying during an outage, so pausing there for the user would change the output.
 func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 	var out strings.Builder
 	stdin := &enterReader{out: &out}
-	if err := (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(stdin, 16)}).play(t.Context(), tourScript); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(stdin, 16)}).play(t.Context(), tourScript))
 	for _, seen := range stdin.seen {
 		if strings.Contains(seen[strings.LastIndex(seen, "›"):], "server down") {
 			t.Error("step mode paused while the server was down")
 		}
 	}
 	scenes, err := parseScript(tourScript)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if n := len(stdin.seen); n < 10 || n >= len(scenes)-1 {
 		t.Errorf("it stopped %d times in %d scenes", n, len(scenes))
 	}

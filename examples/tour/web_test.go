@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/require"
 )
 
 func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "localhost:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	over := make(chan error, 1)
 	go func() {
@@ -27,13 +27,9 @@ func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	ask := func(method, path string) (string, http.Header) {
 		t.Helper()
 		request, err := http.NewRequestWithContext(ctx, method, base+path, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		answer, err := client.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer func() { _ = answer.Body.Close() }()
 		body, err := io.ReadAll(answer.Body)
 		if err != nil || answer.StatusCode != http.StatusOK {
@@ -59,9 +55,7 @@ func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	var story progressJSON
 	for i, want := range []int{1, 2, 3, 5, 6, 6} { // /next skips ahead while the API server is down, and stops at the end of the script
 		told, _ := ask("POST", "/next")
-		if err := json.Unmarshal([]byte(told), &story); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(told), &story))
 		if len(story.Played) != want {
 			t.Errorf("%d scenes were played after %d times, want %d", len(story.Played), i+1, want)
 		}

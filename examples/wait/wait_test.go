@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -36,16 +37,13 @@ func TestWaitControllerCompletesOnlyItsOwnCustomRuns(t *testing.T) {
 		for _, r := range []*crds.CustomRun{
 			customRun("waits", kind, "90s"), customRun("stops", kind, "1h"), customRun("nonsense", kind, "soon"), customRun("foreign", "Other", "1s"),
 		} {
-			if _, err := user.Create(crds.ResourceCustomRuns, r); err != nil {
-				t.Fatal(err)
-			}
+			_, err := user.Create(crds.ResourceCustomRuns, r)
+			require.NoError(t, err)
 		}
 		time.Sleep(time.Minute)
 		expect(t, user, map[string]string{"waits": "Unknown Waiting", "stops": "Unknown Waiting", "nonsense": "False BadDuration", "foreign": "Unknown "})
-		if _, err := user.Patch(crds.ResourceCustomRuns, "", types.NamespacedName{Namespace: "default", Name: "stops"},
-			`{"spec": {"status": "RunCancelled"}}`); err != nil {
-			t.Fatal(err)
-		}
+		_, err := user.Patch(crds.ResourceCustomRuns, "", types.NamespacedName{Namespace: "default", Name: "stops"}, `{"spec": {"status": "RunCancelled"}}`)
+		require.NoError(t, err)
 		time.Sleep(40 * time.Second)
 		expect(t, user, map[string]string{"waits": "True Waited", "stops": "False CustomRunCancelled", "foreign": "Unknown "})
 	})
@@ -64,8 +62,6 @@ func expect(t *testing.T, user apiserver.Actor, want map[string]string) {
 				t.Errorf("%s: %+v", name, r.Status)
 			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 }

@@ -21,16 +21,11 @@ import (
 	"millrace/internal/controller/inspect"
 	"millrace/reconcile"
 	"millrace/reflector"
+	"millrace/test/util/require"
 	"millrace/workqueue"
 )
 
 func TestDebugPageIsUsableWithKeyboardOnly(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	inspector := inspect.New("v1.2.3", func() bool { return true })
 	store := indexer.New("taskruns")
 	deltas := fifo.New(store, fifo.Config{})
@@ -44,7 +39,7 @@ func TestDebugPageIsUsableWithKeyboardOnly(t *testing.T) {
 	queue.Add(types.NamespacedName{Namespace: "ci", Name: "build"}, workqueue.Cause{Source: "pods", Event: "update"})
 	var workers errgroup.Group
 	workers.Go(func() error { return pool.Run(klog.NewContext(t.Context(), klog.Logger{})) })
-	t.Cleanup(func() { check(workers.Wait()) })
+	t.Cleanup(func() { require.NoError(t, workers.Wait()) })
 	server := httptest.NewServer(inspector.Handler())
 	defer server.Close()
 
@@ -52,7 +47,7 @@ func TestDebugPageIsUsableWithKeyboardOnly(t *testing.T) {
 	defer closeBrowser()
 	for width, scheme := range map[int]string{375: "dark", 1280: "light"} {
 		_, err := screenshot(ctx, server.URL+"/debug/pipeline", width, scheme)
-		check(err)
+		require.NoError(t, err)
 		for id, want := range map[string]string{
 			"replica": "v1.2.3, this replica is the leader", "connection": "live", "resources": "taskruns", "report-title": "ci/build",
 			"events": "<b>quota</b>", // shown as text, not parsed as HTML
@@ -62,9 +57,9 @@ func TestDebugPageIsUsableWithKeyboardOnly(t *testing.T) {
 				t.Errorf("%d px: #%s is %q, want %q in it (error: %v)", width, id, got, want, err)
 			}
 		}
-		check(chromedp.Do(ctx, chromedp.KeyEvent("p")))
-		check(waitFor(ctx, `document.getElementById("connection").textContent === "paused"`))
-		check(chromedp.Do(ctx, chromedp.KeyEvent(kb.Escape)))
-		check(waitFor(ctx, `document.getElementById("report").hidden`))
+		require.NoError(t, chromedp.Do(ctx, chromedp.KeyEvent("p")))
+		require.NoError(t, waitFor(ctx, `document.getElementById("connection").textContent === "paused"`))
+		require.NoError(t, chromedp.Do(ctx, chromedp.KeyEvent(kb.Escape)))
+		require.NoError(t, waitFor(ctx, `document.getElementById("report").hidden`))
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"image/color"
 	"image/png"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 // The test image has a thin red line, and more shades of grey than the palette can hold. Each shade covers more pixels than the line does.
@@ -21,17 +23,11 @@ func TestPaletteReductionKeepsTheColourOfAThinLine(t *testing.T) {
 		full.Set(x, 7, red)
 	}
 	var in bytes.Buffer
-	if err := png.Encode(&in, full); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, png.Encode(&in, full))
 	out, err := shrink(in.Bytes(), 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	small, err := png.Decode(bytes.NewReader(out))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := small.At(3, 7); got != red {
 		t.Errorf("the line is %v", got)
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"millrace/test/util/require"
 )
 
 // startTour serves the web tour on loopback and returns its URL.
@@ -27,14 +29,10 @@ func startTour(t *testing.T) string {
 	if err == nil {
 		err = tour.Start()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = tour.Wait() }) // the process is killed when the test's context is cancelled
 	line, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return regexp.MustCompile(`http://[^;]+`).FindString(line)
 }
 
@@ -62,26 +60,20 @@ const sceneProblems = `(() => {
 func TestTourShowsEachScenesStageWithoutScrolling(t *testing.T) {
 	ctx, closeBrowser := newBrowser(t.Context(), "chromium")
 	defer closeBrowser()
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	check(chromedp.Do(ctx, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(startTour(t))))
+	require.NoError(t, chromedp.Do(ctx, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(startTour(t))))
 	for clicks := 0; ; clicks++ {
-		check(waitFor(ctx, `document.getElementById("progress").textContent.startsWith("scene")`))
+		require.NoError(t, waitFor(ctx, `document.getElementById("progress").textContent.startsWith("scene")`))
 		progress, err := chromedp.Run(ctx, chromedp.Evaluate[string](`document.getElementById("progress").textContent`))
-		check(err)
+		require.NoError(t, err)
 		if clicks >= 2 { // the second scene starts the informer
-			check(waitFor(ctx, `document.querySelector("iframe").contentDocument.querySelector("#resources svg")`))
+			require.NoError(t, waitFor(ctx, `document.querySelector("iframe").contentDocument.querySelector("#resources svg")`))
 		}
 		problems, err := chromedp.Run(ctx, chromedp.Evaluate[[]string](sceneProblems))
-		if check(err); len(problems) > 0 {
+		if require.NoError(t, err); len(problems) > 0 {
 			t.Errorf("%s: %s", progress, strings.Join(problems, "; "))
 		}
 		ended, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`((next) => next.disabled || (next.click(), false))(document.getElementById("next"))`))
-		if check(err); ended {
+		if require.NoError(t, err); ended {
 			return
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func TestVersionWithoutLinkerFlagUsesReleaseNumberAndGitRevision(t *testing.T) {
@@ -43,14 +45,13 @@ func TestChangelogStartsWithThisVersion(t *testing.T) {
 }
 
 func TestVersionHasDevSuffixExceptOnACleanReleaseCommit(t *testing.T) {
-	script, err := os.ReadFile("../../hack/version.sh")
-	must(t, err)
+	script := require.ReadFile(t, "../../hack/version.sh")
 	dir := t.TempDir()
 	run := func(line string) string {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "bash", "-ec", line)
 		cmd.Dir = dir
-		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CEILING_DIRECTORIES=" + dir + "/..", "SCRIPT=" + string(script)}
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CEILING_DIRECTORIES=" + dir + "/..", "SCRIPT=" + script}
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)

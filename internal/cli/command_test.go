@@ -3,10 +3,8 @@ package cli
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"io"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -18,9 +16,9 @@ import (
 
 	"millrace/internal/controller/config"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 const version = "v0.1.0-0-g5b0e61e"
 
@@ -32,25 +30,12 @@ func runCLI(t *testing.T, env map[string]string, args ...string) (code int, out,
 	return code, o.String(), e.String()
 }
 
-func compareGolden(t *testing.T, golden, text string) {
-	t.Helper()
-	golden = filepath.Join("testdata", golden)
-	if *update {
-		must(t, os.WriteFile(golden, []byte(text), 0o644))
-	}
-	want, err := os.ReadFile(golden)
-	must(t, err)
-	if text != string(want) {
-		t.Errorf("it differs from %s (go test -update writes it):\n%s", golden, text)
-	}
-}
-
 func TestHelpListsEveryCommandAndFlag(t *testing.T) {
 	code, out, errOut := runCLI(t, nil, "--help")
 	if code != 0 || errOut != "" {
 		t.Errorf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
-	compareGolden(t, "help.txt", out)
+	golden.Compare(t, "testdata/help.txt", out)
 	if _, again, _ := runCLI(t, nil, "help"); again != out {
 		t.Errorf("millrace help differs from --help:\n%s", again)
 	}
@@ -129,7 +114,7 @@ func TestManPageIsUpToDate(t *testing.T) {
 	if code != 0 || errOut != "" {
 		t.Errorf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
-	compareGolden(t, "../../../docs/millrace.1", out)
+	golden.Compare(t, "../../docs/millrace.1", out)
 	for _, r := range new(config.Config).Rows() {
 		if !strings.Contains(out, strings.ReplaceAll("--"+r.Flag, "-", `\-`)) && r.Flag != "v" || !strings.Contains(out, r.Env) {
 			t.Errorf("the manual page does not mention --%s", r.Flag)
@@ -258,9 +243,4 @@ func TestConfigCommandWorksWithoutACluster(t *testing.T) {
 	}
 }
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
+var must = require.NoError

@@ -1,13 +1,12 @@
 package cli
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"millrace/internal/controller/config"
+	"millrace/test/util/require"
 )
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
@@ -48,8 +47,7 @@ func TestSecretsAreNotShown(t *testing.T) {
 // Users may mistakenly write tracing headers as a YAML map or list. The error must not echo the secret value.
 func TestMalformedSecretIsNotShown(t *testing.T) {
 	for _, headers := range []string{`{Authorization: "Bearer s3cr3t"}`, `["Authorization=Bearer s3cr3t"]`} {
-		file := filepath.Join(t.TempDir(), "millrace.yaml")
-		must(t, os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600))
+		file := require.TempFile(t, "millrace.yaml", header+"tracing: {headers: "+headers+"}\n")
 		code, out, errOut := runCLI(t, nil, "config", "--config="+file)
 		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") ||
 			!strings.Contains(errOut, "tracing.headers has the wrong type (value redacted): want a string") {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -41,9 +42,7 @@ func ranAt(hour int, status string) string {
 // sharedPVC returns a cluster with two PipelineRuns that share a PVC: "0-old", and the later "a", which failed after cloning.
 func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
 	t.Helper()
-	raw, err := os.ReadFile("testdata/rerun/shared-pvc.yaml")
-	must(t, err)
-	claim, run, _ := strings.Cut(string(raw), "---\n")
+	claim, run, _ := strings.Cut(require.ReadFile(t, "testdata/rerun/shared-pvc.yaml"), "---\n")
 	run += `status:
   pipelineSpec: {tasks: [{name: clone}, {name: deploy, runAfter: [clone]}]}
   childReferences: [{kind: TaskRun, name: a-clone, pipelineTaskName: clone}, {kind: TaskRun, name: a-deploy, pipelineTaskName: deploy}]`

@@ -1,12 +1,11 @@
 package cli
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 )
 
 const localTask = `apiVersion: tekton.dev/v1
@@ -19,9 +18,7 @@ spec:
 
 func writeInput(t *testing.T, text string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "input.yaml")
-	must(t, os.WriteFile(path, []byte(text), 0o644))
-	return path
+	return require.TempFile(t, "input.yaml", text)
 }
 
 func TestRunDryRunNeedsNoCluster(t *testing.T) {
@@ -98,11 +95,7 @@ func TestRunWarnsOfAnErrorInAnUnusedObject(t *testing.T) {
 	if code != 0 || !strings.Contains(errOut, "warning: spec.description") {
 		t.Errorf("exit code %d, stderr %q", code, errOut)
 	}
-	for _, want := range []string{"value: 1,2\n", "value: $(params.millrace-a-r) y\n", "serviceAccountName: ci\n"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("stdout lacks %q:\n%s", want, out)
-		}
-	}
+	require.Contains(t, out, "value: 1,2\n", "value: $(params.millrace-a-r) y\n", "serviceAccountName: ci\n")
 	if code, _, errOut := runCLI(t, nil, "run", "-f", input, "other", "--dry-run"); code != exitUsage || !strings.Contains(errOut, "fix the errors above") {
 		t.Errorf("exit code %d, stderr %q", code, errOut)
 	}

@@ -2,12 +2,12 @@ package cli
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 )
 
 func TestRunRefusesACloneThatWouldReplaceTheUpload(t *testing.T) {
@@ -36,11 +36,10 @@ func TestErrorInAnOmittedTaskDoesNotStopTheRun(t *testing.T) {
 }
 
 func TestRunWarnsOfADefinitionThatTwoFilesHave(t *testing.T) {
-	pipeline, err := os.ReadFile("testdata/run/stale-duplicate-task.yaml")
-	must(t, err)
+	pipeline := require.ReadFile(t, "testdata/run/stale-duplicate-task.yaml")
 	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: check}, spec: {steps: [{image: %s}]}}"
 	for kind, tc := range map[string]struct{ referrer, definition string }{
-		"Task": {string(pipeline), task},
+		"Task": {pipeline, task},
 		"Pipeline": {
 			"{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {pipelineRef: {name: check}}}",
 			"{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: check}, spec: {tasks: [{name: t, taskSpec: {steps: [{image: %s}]}}]}}",
@@ -51,15 +50,14 @@ func TestRunWarnsOfADefinitionThatTwoFilesHave(t *testing.T) {
 		},
 	} {
 		t.Chdir(t.TempDir())
-		must(t, os.Mkdir("tasks", 0o755))
-		must(t, os.WriteFile("pipeline.yaml", []byte(tc.referrer), 0o644))
-		must(t, os.WriteFile("check.old.yaml", fmt.Appendf(nil, tc.definition, "old"), 0o644))
+		require.WriteFile(t, "pipeline.yaml", tc.referrer)
+		require.WriteFile(t, "check.old.yaml", fmt.Sprintf(tc.definition, "old"))
 		for image, want := range map[string]string{
 			"old": "",
 			"new": "millrace: warning: " + kind + ` "check" is defined in check.old.yaml:1, which the run uses, and differently in tasks/check.yaml:1; ` +
 				"remove one, or leave it out of -f\n",
 		} {
-			must(t, os.WriteFile(filepath.Join("tasks", "check.yaml"), fmt.Appendf(nil, tc.definition, image), 0o644))
+			require.WriteFile(t, filepath.Join("tasks", "check.yaml"), fmt.Sprintf(tc.definition, image))
 			if code, out, errOut := runCLI(t, nil, "run", "-f", ".", "--dry-run"); code != 0 || errOut != want || !strings.Contains(out, "image: old") {
 				t.Errorf("%s, %s: exit code %d, stderr %q, stdout:\n%s", kind, image, code, errOut, out)
 			}

@@ -159,12 +159,12 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			if c.stderrBlocked {
 				fill(t, log)
 			}
-			sendSignal(t, cmd, c.first)
+			must(t, cmd.Process.Signal(c.first))
 			waitForStatus(t, "http://"+address+"/readyz", http.StatusServiceUnavailable, ended) // Graceful shutdown has started.
 			if c.second == 0 {
 				close(unblock)
 			} else {
-				sendSignal(t, cmd, c.second)
+				must(t, cmd.Process.Signal(c.second))
 			}
 			<-ended
 			if code := cmd.ProcessState.ExitCode(); code != c.want {
@@ -200,9 +200,4 @@ func fill(t *testing.T, pipe *os.File) {
 	if err := syscall.Close(end); err != nil {
 		t.Error(err)
 	}
-}
-
-func sendSignal(t *testing.T, cmd *exec.Cmd, s syscall.Signal) {
-	t.Helper()
-	must(t, cmd.Process.Signal(s))
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
 
@@ -73,9 +74,7 @@ func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e WHAT=helm")
 	}
-	text, err := os.ReadFile("../../" + helmPage)
-	must(t, err)
-	left, applies := blocks(helmPage, string(text)), 0
+	left, applies := blocks(helmPage, require.ReadFile(t, "../../"+helmPage)), 0
 	h := &helmTest{installTest: &installTest{t: t, c: newCluster(t)}}
 	h.new = docRunner{t: t, left: &left, applies: &applies, replace: []string{
 		"REGISTRY", h.registry(), "CHART", ".build/manifests/chart", "NAMESPACE", "openshift-pipelines", "TEAM", "team",

@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/registry"
 
+	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
 
@@ -175,9 +176,7 @@ func (p *installTest) versions(what string) []string {
 // writeKustomization saves text as ../mine/kustomization.yaml, relative to the runner's checkout.
 func (p *installTest) writeKustomization(r docRunner, text string) {
 	p.t.Helper()
-	dir := filepath.Join(r.dir, "..", "mine")
-	must(p.t, os.MkdirAll(dir, 0o755))
-	must(p.t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(r.expand(text)+"\n"), 0o644))
+	require.WriteFile(p.t, filepath.Join(r.dir, "..", "mine", "kustomization.yaml"), r.expand(text)+"\n")
 }
 
 // upgradeFromEachRelease installs each older version in turn, and upgrades it with runs in flight.
@@ -219,9 +218,7 @@ func (p *installTest) switchToHA() {
 // kustomization returns the current content of ../mine/kustomization.yaml.
 func (p *installTest) kustomization() string {
 	p.t.Helper()
-	text, err := os.ReadFile(filepath.Join(p.new.dir, "..", "mine", "kustomization.yaml"))
-	must(p.t, err)
-	return strings.TrimSpace(string(text))
+	return strings.TrimSpace(require.ReadFile(p.t, filepath.Join(p.new.dir, "..", "mine", "kustomization.yaml")))
 }
 
 // validateOverlays checks that every overlay passes a strict server-side dry run without warnings.
@@ -346,9 +343,7 @@ func (p *installTest) nothingViolatesPodSecurity() {
 	if restricted == 0 {
 		p.t.Errorf("no pod was evaluated at the restricted level:\n%s", text)
 	}
-	written, err := os.ReadFile(p.c.audit)
-	must(p.t, err)
-	if n := strings.Count(string(written), "pod-security.kubernetes.io/audit-violations"); n > 0 {
+	if n := strings.Count(require.ReadFile(p.t, p.c.audit), "pod-security.kubernetes.io/audit-violations"); n > 0 {
 		p.t.Errorf("the audit log has %d violations", n)
 	}
 	fmt.Printf("\n%d evaluations at the level restricted (enforce, audit and warn), none denied; no violation in the audit log\n", restricted)

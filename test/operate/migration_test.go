@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
 
@@ -53,9 +54,7 @@ func newMigration(t *testing.T) *migration {
 	for _, dir := range []string{"manifests", "crds"} {
 		must(t, os.CopyFS(filepath.Join(checkout, dir), os.DirFS("../../"+dir)))
 	}
-	text, err := os.ReadFile("../../" + migrationPage)
-	must(t, err)
-	left, applies := blocks(migrationPage, string(text)), 0
+	left, applies := blocks(migrationPage, require.ReadFile(t, "../../"+migrationPage)), 0
 	r := docRunner{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", "localhost"}}
 	m := &migration{docRunner: r.in(checkout, os.Getenv("IMAGE_TAG")), audited: newAuditRecorder(t, c, "team-a", "team-b")}
 	for _, ns := range m.audited.namespaces {

@@ -2,10 +2,11 @@ package operate
 
 import (
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 // A block is a Markdown code block, with its page and the heading above it.
@@ -75,11 +76,7 @@ var chapters = map[string][]string{
 func commands(t *testing.T) (all []block) {
 	t.Helper()
 	for _, page := range slices.Sorted(maps.Keys(chapters)) {
-		text, err := os.ReadFile("../../" + page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, b := range blocks(page, string(text)) {
+		for _, b := range blocks(page, require.ReadFile(t, "../../"+page)) {
 			if slices.Contains(chapters[page], b.heading) {
 				all = append(all, b)
 			}
@@ -113,11 +110,7 @@ func TestReleaseReadmeAndManualShowTheSameInstallAndUninstallCommands(t *testing
 
 func firstBlock(t *testing.T, page, heading string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../" + page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, b := range blocks(page, string(text)) {
+	for _, b := range blocks(page, require.ReadFile(t, "../../"+page)) {
 		if b.heading == heading {
 			return b.text
 		}

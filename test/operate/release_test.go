@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
 
@@ -18,9 +19,7 @@ func TestReleaseFilesInstallUpgradeAndUninstall(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e-release")
 	}
-	text, err := os.ReadFile("../../" + releasePage)
-	must(t, err)
-	left, applies := blocks(releasePage, string(text)), 0
+	left, applies := blocks(releasePage, require.ReadFile(t, "../../"+releasePage)), 0
 	p := &installTest{t: t, c: newCluster(t)}
 	// The test registry speaks plain HTTP.
 	r := docRunner{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", p.registry(), "skopeo copy", "skopeo copy --dest-tls-verify=false"}}

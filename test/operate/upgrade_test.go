@@ -133,9 +133,7 @@ func (p *installTest) held(args string) string {
 
 func (p *installTest) wantHeld(args, want string) {
 	p.t.Helper()
-	if got := p.held(args); got != want {
-		p.t.Errorf("kubectl %s: got %q, want %q", args, got, want)
-	}
+	p.wantOutput("kubectl -n "+heldNamespace+" "+args, want)
 }
 
 func (p *installTest) createHeld(file string) {

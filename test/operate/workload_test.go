@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
 
@@ -325,10 +326,9 @@ func (w *workload) checkExactlyOnce(t *testing.T, audited *auditRecorder) {
 			}
 		}
 	}
-	text, err := os.ReadFile(w.ledger)
-	must(t, err)
+	text := require.ReadFile(t, w.ledger)
 	done := map[string]int{}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(text) {
 		done[strings.TrimSuffix(line, "\n")]++
 	}
 	checkCounts(t, "steps in the ledger", done, steps)

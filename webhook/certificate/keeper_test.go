@@ -14,6 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/require"
 )
 
 func TestFirstReplicaCreatesTheCertificateSecretAndSetsCABundles(t *testing.T) {
@@ -94,12 +96,7 @@ func (r *racingSecrets) Get(ctx context.Context, name string, o metav1.GetOption
 	return s, err
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // This test simulates 90 days with stale caches, restarts, network partitions, clock skew, and a Secret
 // that is deleted or corrupted. API servers must accept the certificate of every ready replica throughout.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/require"
 )
 
 // firstGoMod caches the go.mod of the first module that a test created. Later tests reuse it, which saves a run of the go command.
@@ -21,14 +23,12 @@ func newModule(t *testing.T, solved int) module {
 	m := module{dir: filepath.Join(t.TempDir(), "my-informer"), out: t.Output()}
 	if firstGoMod != "" {
 		m.dir = t.TempDir()
-		write(t, filepath.Join(m.dir, "go.mod"), firstGoMod)
+		require.WriteFile(t, filepath.Join(m.dir, "go.mod"), firstGoMod)
 	}
-	if err := m.create(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	firstGoMod = read(t, filepath.Join(m.dir, "go.mod"))
+	require.NoError(t, m.create(t.Context()))
+	firstGoMod = require.ReadFile(t, filepath.Join(m.dir, "go.mod"))
 	for _, c := range chapters()[:solved] {
-		write(t, filepath.Join(m.dir, c.file), read(t, filepath.Join(home, "program", c.file)))
+		require.WriteFile(t, filepath.Join(m.dir, c.file), require.ReadFile(t, filepath.Join(home, "program", c.file)))
 	}
 	return m
 }
@@ -36,18 +36,14 @@ func newModule(t *testing.T, solved int) module {
 func build(t *testing.T, m module) (binary string) {
 	t.Helper()
 	binary, err := m.buildChecks(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return binary
 }
 
 func mustRun(t *testing.T, binary string, c chapter, patience time.Duration) result {
 	t.Helper()
 	r, err := runChecks(t.Context(), binary, c, patience)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return r
 }
 
@@ -88,16 +84,16 @@ func TestCheckShowsProgressAndExplainsTheFirstFailure(t *testing.T) {
 	learn(t, m, nil, "solution", "// A solution to chapter 2", "func Diff(")
 	learn(t, m, nil, "-chapter 9 hint", "UpdateStatus")
 
-	solution := read(t, filepath.Join(home, "program/ch2_cache.go"))
+	solution := require.ReadFile(t, filepath.Join(home, "program/ch2_cache.go"))
 	wrong := strings.Replace(solution, "now == nil || now", "now != nil && now", 1)
-	write(t, file, wrong)
+	require.WriteFile(t, file, wrong)
 	learn(t, m, errFailed, "check", "  ok    takes snapshots\n", "  FAIL  finds a deletion during a disconnect\n", "2s  user: deletes job\n",
 		"server: discards its history\n", "Problem: job was deleted during the disconnect, and your cache still has it.")
-	if read(t, file) != wrong {
+	if require.ReadFile(t, file) != wrong {
 		t.Error("check changed the learner's file")
 	}
 
-	write(t, file, strings.Replace(solution, "return old", "return older", 1))
+	require.WriteFile(t, file, strings.Replace(solution, "return old", "return older", 1))
 	learn(t, m, errFailed, "check", "Your module does not compile", file+":28:9: undefined: older")
 }
 
@@ -107,7 +103,7 @@ func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {
 	if _, err := goCommand(t.Context(), m.dir, "build", "-ldflags=-s", "-buildvcs=false", "-o", os.DevNull, "."); err != nil {
 		t.Error(err)
 	}
-	if goMod := read(t, filepath.Join(m.dir, "go.mod")); strings.Contains(goMod, "millrace") {
+	if goMod := require.ReadFile(t, filepath.Join(m.dir, "go.mod")); strings.Contains(goMod, "millrace") {
 		t.Errorf("go.mod mentions Millrace:\n%s", goMod)
 	}
 }
@@ -115,7 +111,7 @@ func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {
 func TestBadArgumentsAreRejected(t *testing.T) {
 	t.Chdir("../../..")
 	other := t.TempDir()
-	write(t, filepath.Join(other, "go.mod"), "module example.com/other\n")
+	require.WriteFile(t, filepath.Join(other, "go.mod"), "module example.com/other\n")
 	for args, want := range map[string]string{
 		"check":                other + " is not empty, and is not the course's module; set MODULE to a new folder",
 		"-chapter 10 check":    `there is no chapter "10"; set CHAPTER to a number from 1 to 9`,
@@ -133,13 +129,11 @@ func TestSummarizeShortensHotLoopsAndKeepsWhatTheUserDid(t *testing.T) {
 	loop := slices.Repeat([]string{"0s program: fails"}, 100)
 	got := summarize(slices.Concat([]string{"0s user: creates web"}, loop, []string{"1s user: deletes web"}, loop[:3]))
 	want := slices.Concat([]string{"0s user: creates web"}, loop[:5], []string{"… 90 more events"}, loop[:5], []string{"1s user: deletes web"}, loop[:3])
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	require.Equal(t, got, want)
 }
 
 func TestCourseHasASectionForEachChapter(t *testing.T) {
-	course := read(t, "../../../docs/learn/course.md")
+	course := require.ReadFile(t, "../../../docs/learn/course.md")
 	for _, c := range chapters() {
 		if heading := fmt.Sprintf("\n## %d. %s\n", c.number, c.title); !strings.Contains(course, heading) {
 			t.Errorf("the course lacks the heading %q", heading)

@@ -5,12 +5,13 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/require"
 )
 
 // A variant is a chapter's solution with some text replaced, within one function.
@@ -156,7 +157,7 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 	for _, c := range chapters() {
 		addVariants(t, filepath.Join(m.dir, c.file), slices.DeleteFunc(slices.Clone(variants), func(v variant) bool { return v.chapter != c.number }))
 	}
-	write(t, filepath.Join(m.dir, "variant.go"), "package main\nimport \"os\"\nvar variant = os.Getenv(\"VARIANT\")\n")
+	require.WriteFile(t, filepath.Join(m.dir, "variant.go"), "package main\nimport \"os\"\nvar variant = os.Getenv(\"VARIANT\")\n")
 	binary := build(t, m)
 
 	for _, v := range variants {
@@ -186,11 +187,9 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 // Each function that a variant changes gets the prefix "if variant == NAME { CHANGED BODY }".
 func addVariants(t *testing.T, file string, variants []variant) {
 	t.Helper()
-	source, positions := read(t, file), token.NewFileSet()
+	source, positions := require.ReadFile(t, file), token.NewFileSet()
 	parsed, err := parser.ParseFile(positions, file, source, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(slices.DeleteFunc(slices.Clone(variants), func(v variant) bool { return v.problem == "" })) < 3 {
 		t.Errorf("%s has fewer than three wrong variants", file)
 	}
@@ -224,21 +223,5 @@ func addVariants(t *testing.T, file string, variants []variant) {
 			source = strings.Replace(source, "package main\n", fmt.Sprintf("package main\nimport %s %q\n", name, path), 1)
 		}
 	}
-	write(t, file, source)
-}
-
-func read(t *testing.T, file string) string {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-func write(t *testing.T, file, text string) {
-	t.Helper()
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.WriteFile(t, file, source)
 }

@@ -34,19 +34,11 @@ func TestHelmChart(t *testing.T) {
 	if _, err := exec.LookPath(c.helm); err != nil && c.helm == "helm" {
 		t.Skip("needs Helm; export HELM=$(hack/helm.sh)")
 	}
-	roots, err := Overlays(manifestsDir)
-	if err != nil {
-		t.Fatal(err)
-	}
 	release := Release{Image: image, Version: "1.2.3"}
 	for _, name := range []string{"single", "ha", "trial", "controller-only", "monitoring"} {
-		if c.overlays[name], err = Render(roots[name], release); err != nil {
-			t.Fatal(err)
-		}
+		c.overlays[name] = renderedYAML(t, name, release)
 	}
-	if err := writeChart(c.dir, c.overlays, release.Version); err != nil {
-		t.Fatal(err)
-	}
+	must(t, writeChart(c.dir, c.overlays, release.Version))
 	t.Run("EqualsTheOverlays", c.checkEqualsOverlays)
 	t.Run("MovesToAnyNamespace", c.checkOtherNamespace)
 	t.Run("AppliesValues", c.checkValues)
@@ -68,9 +60,7 @@ func (c chartTest) template(t *testing.T, namespace, values string) ([]byte, err
 func (c chartTest) render(t *testing.T, namespace, values string) []byte {
 	t.Helper()
 	out, err := c.template(t, namespace, values)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return out
 }
 
@@ -78,9 +68,7 @@ func (c chartTest) render(t *testing.T, namespace, values string) []byte {
 func byName(t *testing.T, streams ...[]byte) map[string]object {
 	t.Helper()
 	objects, err := parseObjects(bytes.Join(streams, []byte("\n---\n")))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	found := map[string]object{}
 	for _, o := range objects {
 		u := unstructured.Unstructured{Object: o}

@@ -43,9 +43,7 @@ var compiledSchemas = sync.OnceValues(func() (validators, error) {
 func compileSchemas(t *testing.T) validators {
 	t.Helper()
 	compiled, err := compiledSchemas()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return compiled
 }
 
@@ -120,9 +118,7 @@ func TestSchemasAcceptExamplesAndTestInputs(t *testing.T) {
 			}
 			return err
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 	}
 	for name, want := range mistakenInputs {
 		if !strings.Contains(rejections[name], want) {
@@ -139,17 +135,11 @@ func TestSchemasAcceptExamplesAndTestInputs(t *testing.T) {
 }
 
 func TestSchemasAcceptWhatAdmissionAccepts(t *testing.T) {
-	text, err := os.ReadFile("../../../test/parity/testdata/validation.json")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var cases []struct {
 		Name, Verdict string
 		Object        map[string]any
 	}
-	if err := json.Unmarshal(text, &cases); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(read(t, "test/parity/testdata/validation.json")), &cases))
 	schemas, count := compileSchemas(t), 0
 	for _, c := range cases {
 		if c.Verdict != "accept" {
@@ -210,13 +200,9 @@ func TestCombinedSchemaIgnoresOtherAPIs(t *testing.T) {
 
 func TestSchemasOfferEachAnnotationOnItsKinds(t *testing.T) {
 	byKind, err := userAnnotations()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	page, err := os.ReadFile(annotationsPage)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	// Every annotation can be set on a PipelineRun.
 	if got, want := len(byKind["PipelineRun"]), bytes.Count(page, []byte("\nThis annotation ")); got != want {
 		t.Errorf("a PipelineRun has %d annotations, want the %d in %s", got, want, annotationsPage)

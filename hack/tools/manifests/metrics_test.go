@@ -3,8 +3,6 @@ package main
 import (
 	"encoding/json"
 	"maps"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,10 +26,6 @@ func scraped() set {
 // exposed returns the controller's metrics and their labels, from the golden file of internal/controller/metrics and the standard collectors.
 func exposed(t *testing.T) map[string]set {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "internal", "controller", "metrics", "testdata", "series.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	found := map[string]set{}
 	add := func(metric string, names ...string) {
 		if found[metric] == nil {
@@ -41,11 +35,9 @@ func exposed(t *testing.T) map[string]set {
 			found[metric][name] = true
 		}
 	}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(read(t, "internal/controller/metrics/testdata/series.txt")) {
 		series, err := promQL().ParseMetric(strings.TrimSpace(line))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		names := slices.DeleteFunc(slices.Collect(maps.Keys(series.Map())), func(name string) bool { return name == model.MetricNameLabel })
 		metric := series.Get(model.MetricNameLabel)
 		add(metric, names...)
@@ -56,9 +48,7 @@ func exposed(t *testing.T) map[string]set {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	families, err := registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, family := range families {
 		add(family.GetName())
 	}
@@ -167,9 +157,7 @@ func TestDashboardQueriesOnlyMetricsThatTheControllerExports(t *testing.T) {
 		t.Error("the ConfigMap lacks the label grafana_dashboard=1")
 	}
 	var board dashboard
-	if err := json.Unmarshal([]byte(config.Data["millrace.json"]), &board); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(config.Data["millrace.json"]), &board))
 	metrics := exposed(t)
 	ask := func(where, query string) {
 		// Grafana substitutes these variables before it sends the query to Prometheus.
@@ -204,14 +192,8 @@ func TestDashboardQueriesOnlyMetricsThatTheControllerExports(t *testing.T) {
 
 // Grafana rearranges overlapping panels unpredictably.
 func TestDashboardPanelsDoNotOverlap(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "dashboard.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	var board dashboard
-	if err := json.Unmarshal(text, &board); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(read(t, "manifests/components/monitoring/dashboard.json")), &board))
 	taken := map[[2]int]string{}
 	for _, p := range board.Panels {
 		for x := p.GridPos.X; x < p.GridPos.X+p.GridPos.W; x++ {
@@ -229,9 +211,7 @@ func promQL() parser.Parser { return parser.NewParser(parser.Options{}) }
 
 func TestDashboardRunPanelsQueryTheExpectedMetrics(t *testing.T) {
 	var board dashboard
-	if err := json.Unmarshal([]byte(the[corev1.ConfigMap](t, rendered(t, "monitoring")).Data["millrace.json"]), &board); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(the[corev1.ConfigMap](t, rendered(t, "monitoring")).Data["millrace.json"]), &board))
 	const taskRuns, pipelineRuns = "taskrun_duration_seconds pipelinerun_taskrun_duration_seconds", "pipelinerun_duration_seconds"
 	metric := regexp.MustCompile(`(?:tekton_pipelines_controller_)?(\w+?)(?:_bucket)?\{job`)
 	got := map[string][]string{}

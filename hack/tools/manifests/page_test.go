@@ -21,25 +21,17 @@ func manual(t *testing.T) string {
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return text.String()
 }
 
 // Each kustomization in the manual is built where a user would put it: in a folder next to the checkout.
 func TestDocumentedKustomizationsBuild(t *testing.T) {
 	folder := t.TempDir()
-	if err := os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(manifestsDir)); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.CopyFS(filepath.Join(folder, "millrace", "crds"), os.DirFS(filepath.Join(manifestsDir, "..", "crds"))); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(manifestsDir)))
+	must(t, os.CopyFS(filepath.Join(folder, "millrace", "crds"), os.DirFS(filepath.Join(manifestsDir, "..", "crds"))))
 	root := filepath.Join(folder, "mine")
-	if err := os.MkdirAll(root, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.MkdirAll(root, 0o755))
 	n := 0
 	for _, block := range regexp.MustCompile(`(?m)(?:^    .*\n)+`).FindAllString(manual(t), -1) {
 		text := regexp.MustCompile(`(?m)^    `).ReplaceAllString(block, "")
@@ -47,14 +39,7 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 			continue
 		}
 		n++
-		if err := os.WriteFile(filepath.Join(root, "kustomization.yaml"), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		built, err := runKustomize(root)
-		if err != nil {
-			t.Errorf("%v:\n%s", err, text)
-			continue
-		}
+		built := kustomized(t, root, text)
 		decoded(t, "a kustomization of the page", built)
 		if !bytes.Contains(built, []byte("image: REGISTRY/millrace:TAG")) {
 			t.Errorf("the output does not use the kustomization's image:\n%s", text)
@@ -150,8 +135,6 @@ func TestCPUSizingDocsMatchBenchmarkNamesAndDeploymentCPURequest(t *testing.T) {
 func read(t *testing.T, path ...string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(append([]string{"..", "..", ".."}, path...)...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(text)
 }

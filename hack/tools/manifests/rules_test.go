@@ -51,18 +51,8 @@ func rules(t *testing.T) map[string]rulefmt.Rule {
 // allRules returns the installed alerts and recording rules, by name.
 func allRules(t *testing.T) map[string]rulefmt.Rule {
 	t.Helper()
-	roots, err := Overlays(manifestsDir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := Render(roots["monitoring"], Release{Image: image, Version: version, Runbooks: runbooks})
-	if err != nil {
-		t.Fatal(err)
-	}
-	spec, err := ruleSpec(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	spec, err := ruleSpec(renderedYAML(t, "monitoring", Release{Image: image, Version: version, Runbooks: runbooks}))
+	must(t, err)
 	groups, errs := rulefmt.Parse(spec, false, model.UTF8Validation, promQL(), slog.New(slog.DiscardHandler))
 	for _, err := range errs {
 		t.Fatal(err)
@@ -83,13 +73,9 @@ func allRules(t *testing.T) map[string]rulefmt.Rule {
 func tests(t *testing.T) ruleTests {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "rules.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var all ruleTests
-	if err := yaml.UnmarshalStrict(text, &all); err != nil {
-		t.Fatal(err)
-	}
+	must(t, yaml.UnmarshalStrict(text, &all))
 	return all
 }
 
@@ -101,9 +87,7 @@ func TestPromtoolTestsExpectTheConfiguredRunbookURL(t *testing.T) {
 		t.Fatal(files, err)
 	}
 	text, err := os.ReadFile(filepath.Join(out, "rules_test.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	n := strings.Count(string(text), " runbook_url: ")
 	if links := strings.Count(string(text), " runbook_url: "+runbooks+"#millrace"); n == 0 || links != n {
 		t.Errorf("%d of %d runbook links use the URL, want all", links, n)

@@ -43,25 +43,25 @@ func decoder(t *testing.T) runtime.Decoder {
 		corev1.AddToScheme, appsv1.AddToScheme, rbacv1.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme,
 		admissionv1.AddToScheme, apiextensionsv1.AddToScheme, monitoringv1.AddToScheme,
 	} {
-		if err := add(scheme); err != nil {
-			t.Fatal(err)
-		}
+		must(t, add(scheme))
 	}
 	return serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDeserializer()
 }
 
-// rendered renders an overlay and returns its objects.
-func rendered(t *testing.T, overlay string) (objects []runtime.Object) {
+// renderedYAML renders an overlay.
+func renderedYAML(t *testing.T, overlay string, release Release) []byte {
 	t.Helper()
 	roots, err := Overlays(manifestsDir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := Render(roots[overlay], Release{Image: image, Version: version, Runbooks: runbooks})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return decoded(t, overlay, text)
+	must(t, err)
+	text, err := Render(roots[overlay], release)
+	must(t, err)
+	return text
+}
+
+// rendered renders an overlay and returns its objects.
+func rendered(t *testing.T, overlay string) []runtime.Object {
+	t.Helper()
+	return decoded(t, overlay, renderedYAML(t, overlay, Release{Image: image, Version: version, Runbooks: runbooks}))
 }
 
 // decoded strictly decodes every document in a YAML stream.
@@ -88,19 +88,21 @@ func withComponent(t *testing.T, name string) []runtime.Object {
 	t.Helper()
 	above := t.TempDir()
 	text, err := kustomization(above, filepath.Join(manifestsDir, "overlays", "ha"), Release{Image: image, Version: version})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	overlay := regexp.MustCompile(`resources: \[(.*)\]`).FindStringSubmatch(text)[1]
 	text += "components: [" + filepath.Join(overlay, "..", "..", "components", name) + "]\n"
-	if err := os.WriteFile(filepath.Join(above, "kustomization.yaml"), []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	built, err := runKustomize(above)
+	return decoded(t, name, kustomized(t, above, text))
+}
+
+// kustomized saves text as the kustomization of dir, and builds it.
+func kustomized(t *testing.T, dir, text string) []byte {
+	t.Helper()
+	must(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(text), 0o644))
+	built, err := runKustomize(dir)
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%v:\n%s", err, text)
 	}
-	return decoded(t, name, built)
+	return built
 }
 
 // of returns the objects of type T.
@@ -130,23 +132,19 @@ type overlays map[string][]runtime.Object
 func TestRenderedOverlaysAreValid(t *testing.T) {
 	in := overlays{}
 	roots, err := Overlays(manifestsDir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for name := range roots {
 		in[name] = rendered(t, name)
 	}
 	components, err := os.ReadDir(filepath.Join(manifestsDir, "components"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, each := range components {
 		in["ha with "+each.Name()] = withComponent(t, each.Name())
 	}
 	t.Run("ObjectsDecodeAndHaveCommonLabels", func(t *testing.T) { checkObjectsAndLabels(t, in) })
 	t.Run("SelectorsAndPortsMatchTheDeployment", func(t *testing.T) { checkSelectorsAndPorts(t, in) })
 	t.Run("HAOverlayUsesLeaderElection", func(t *testing.T) { checkLeaderElection(t, in) })
-	t.Run("ShardCountMatchesReplicas", func(t *testing.T) { replicasThatShareHaveAShardEach(t, in) })
+	t.Run("ShardCountMatchesReplicas", func(t *testing.T) { checkShardCount(t, in["sharded"], 4) })
 	t.Run("ImageOverrideIsApplied", func(t *testing.T) { checkImageOverride(t, in) })
 	t.Run("GoMemoryLimitIsBelowTheContainerLimit", func(t *testing.T) { checkGoMemoryLimit(t, in) })
 	t.Run("NamespacedOverlayNeedsNoClusterRole", func(t *testing.T) { checkNamespacedOverlay(t, in) })
@@ -374,15 +372,15 @@ func checkDebugAccount(t *testing.T, in overlays) {
 	if !slices.Equal(roles, []string{name}) {
 		t.Fatalf("its ClusterRoles are %v", roles)
 	}
-	for _, role := range of[rbacv1.ClusterRole](in["single"]) {
-		if role.Name != name {
-			continue
-		}
-		want := []rbacv1.PolicyRule{{Verbs: []string{"get"}, NonResourceURLs: []string{"/debug/*"}}}
-		if !reflect.DeepEqual(role.Rules, want) {
-			t.Errorf("its rules are %v", role.Rules)
-		}
-		return
+	want := []rbacv1.PolicyRule{{Verbs: []string{"get"}, NonResourceURLs: []string{"/debug/*"}}}
+	if got := named(t, of[rbacv1.ClusterRole](in["single"]), name).Rules; !reflect.DeepEqual(got, want) {
+		t.Errorf("its rules are %v, want %v", got, want)
 	}
-	t.Error("there is no ClusterRole of that name")
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -15,13 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// The replica count, the SHARDS environment variable and the Role's Lease names must agree. A mismatch causes no error at
+// checkShardCount checks that the replica count, the SHARDS environment variable and the Role's Lease names agree. A mismatch causes no error at
 // install time, but a replica without permission for its Lease stays on standby forever.
-func replicasThatShareHaveAShardEach(t *testing.T, in overlays) {
-	t.Helper()
-	checkShardCount(t, in["sharded"], 4)
-}
-
 func checkShardCount(t *testing.T, objects []runtime.Object, n int) {
 	t.Helper()
 	deployment := the[appsv1.Deployment](t, objects)
@@ -53,24 +47,11 @@ func TestDocumentedKustomizationChangesTheShardCount(t *testing.T) {
 		}
 	}
 	overlay, err := filepath.Abs(filepath.Join(manifestsDir, "overlays", "sharded"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	mine, err := filepath.EvalSymlinks(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	path, err := filepath.Rel(mine, overlay)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	block = strings.Replace(block, "../millrace/manifests/overlays/sharded", path, 1)
-	if err := os.WriteFile(filepath.Join(mine, "kustomization.yaml"), []byte(block), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	out, err := runKustomize(mine)
-	if err != nil {
-		t.Fatalf("%v:\n%s", err, block)
-	}
-	checkShardCount(t, decoded(t, mine, out), 6)
+	checkShardCount(t, decoded(t, mine, kustomized(t, mine, block)), 6)
 }

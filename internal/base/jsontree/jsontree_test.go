@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/jsontree"
+	"millrace/test/util/require"
 )
 
 func TestConversionsMatchEncodingJSON(t *testing.T) {
@@ -52,9 +53,7 @@ func TestConversionsMatchEncodingJSON(t *testing.T) {
 		var want any
 		decoder := json.NewDecoder(bytes.NewReader(marshal(t, value)))
 		decoder.UseNumber()
-		if err := decoder.Decode(&want); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, decoder.Decode(&want))
 		if got, err := jsontree.Of(value); err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("seed %d: the tree differs; error %v", seed, err)
 		}
@@ -96,8 +95,6 @@ func wantSameDecoding[T any](t *testing.T, tree any) {
 func marshal(t *testing.T, value any) []byte {
 	t.Helper()
 	raw, err := json.Marshal(value)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return raw
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/test/util/require"
 )
 
 var accepted = map[string]string{
@@ -137,13 +139,9 @@ type spec struct {
 
 func TestDecodeFillsTypedAndEmbeddedFields(t *testing.T) {
 	var got spec
-	if err := Decode([]byte("tasks: [{name: a, runAfter: [b], retries: 2, timeout: 5ns, labels: null, any: {k: 1}}]"), &got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Decode([]byte("tasks: [{name: a, runAfter: [b], retries: 2, timeout: 5ns, labels: null, any: {k: 1}}]"), &got))
 	want := task{named: named{"a"}, RunAfter: []string{"b"}, Retries: new(int32(2)), Timeout: &metav1.Duration{Duration: 5}, Any: map[string]any{"k": int64(1)}}
-	if diff := cmp.Diff([]task{want}, got.Tasks, cmp.AllowUnexported(task{})); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, got.Tasks, []task{want}, cmp.AllowUnexported(task{}))
 }
 
 func TestDecodeErrorNamesTheFieldAndTheFix(t *testing.T) {
@@ -174,13 +172,9 @@ func TestDecodeErrorNamesTheFieldAndTheFix(t *testing.T) {
 func TestLenientDecodeWarnsAboutCoercedAndIgnoredInput(t *testing.T) {
 	var got task
 	warnings, err := DecodeLenient([]byte("NAME: 7\nlabels: {a: true, b: 1.10, no: c}\nretrys: 1\n---\nenabled: true"), &got)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := task{named: named{"7"}, Labels: map[string]string{"a": "true", "b": "1.1", "false": "c"}}
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(task{})); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, got, want, cmp.AllowUnexported(task{}))
 	if diff := cmp.Diff(`[line 4: a second YAML document starts here: remove it, or merge it into the first`+
 		` line 2: labels.b: 1.10 is read as "1.1": put it in quotes`+
 		` line 2: labels: no is read as "false": put it in quotes`+

@@ -1,12 +1,9 @@
 package describe
 
 import (
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,23 +18,9 @@ import (
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-func compareGolden(t *testing.T, name, got string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if want, err := os.ReadFile(path); err != nil || got != string(want) {
-		t.Errorf("the output differs from %s (go test -update rewrites it; %v):\n%s", path, err, got)
-	}
-}
 
 // A cluster is an API server with runs in the namespace ci. Tests edit the objects in place, and store copies them to the server.
 type cluster struct {
@@ -99,13 +82,9 @@ func at(second int) metav1.Time {
 func (c *cluster) summary(name string, now int) *Summary {
 	c.t.Helper()
 	client, err := newClient(c.store(), DefaultLogLines)
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	s, err := client.summary(c.t.Context(), Target{Namespace: "ci", Name: name}, func() time.Time { return at(now).Time })
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	return s
 }
 
@@ -127,9 +106,7 @@ type pipelineFixture struct {
 // pipelineRun adds a running PipelineRun that was created and started at second 0.
 func (c *cluster) pipelineRun(name, spec string) pipelineFixture {
 	pr := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(0)}}
-	if err := yaml.UnmarshalStrict([]byte(spec), &pr.Status.PipelineSpec); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, yaml.UnmarshalStrict([]byte(spec), &pr.Status.PipelineSpec))
 	pr.Status.StartTime, pr.Status.Conditions = new(at(0)), condition("Unknown", "Running", "")
 	c.objects["pipelineruns"] = append(c.objects["pipelineruns"], pr)
 	return pipelineFixture{pr, c}

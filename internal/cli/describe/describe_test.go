@@ -17,6 +17,8 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/rerun"
 	"millrace/reconcile/retrywait"
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
 
 // Each scenario creates a PipelineRun named "run". The tests run describe on it 100 seconds after its start.
@@ -164,17 +166,15 @@ func scenario(t *testing.T, name string) *cluster {
 
 func TestTextMatchesGoldenFiles(t *testing.T) {
 	for name := range scenarios {
-		t.Run(name, func(t *testing.T) { compareGolden(t, name+".txt", scenario(t, name).text("run", 100)) })
+		t.Run(name, func(t *testing.T) { golden.Compare(t, "testdata/"+name+".txt", scenario(t, name).text("run", 100)) })
 	}
-	compareGolden(t, "taskrun.txt", scenario(t, "failed").text("run-test-1", 100)+"\n"+scenario(t, "waiting").text("run-compile", 100))
+	golden.Compare(t, "testdata/taskrun.txt", scenario(t, "failed").text("run-test-1", 100)+"\n"+scenario(t, "waiting").text("run-compile", 100))
 }
 
 func TestJSONMatchesGoldenFile(t *testing.T) {
 	var out strings.Builder
-	if err := Print(t.Context(), scenario(t, "fail-fast").store(), Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out); err != nil {
-		t.Fatal(err)
-	}
-	compareGolden(t, "fail-fast.json", out.String())
+	require.NoError(t, Print(t.Context(), scenario(t, "fail-fast").store(), Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out))
+	golden.Compare(t, "testdata/fail-fast.json", out.String())
 }
 
 func TestDescribeOutputForRunsExecutedByTektonMatchesGoldenFile(t *testing.T) {
@@ -186,17 +186,13 @@ func TestDescribeOutputForRunsExecutedByTektonMatchesGoldenFile(t *testing.T) {
 	c := newCluster(t)
 	for _, item := range items {
 		var meta metav1.TypeMeta
-		if err := json.Unmarshal(item, &meta); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(item, &meta))
 		object := map[string]metav1.Object{"PipelineRun": &crds.PipelineRun{}, "TaskRun": &crds.TaskRun{}, "Pod": &corev1.Pod{}}[meta.Kind]
-		if err := json.Unmarshal(item, object); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(item, object))
 		resource := strings.ToLower(meta.Kind) + "s"
 		c.objects[resource] = append(c.objects[resource], object)
 	}
-	compareGolden(t, "tekton.txt", c.text("release", 0)+"\n"+c.text("stuck", 0)+"\n"+c.text("stuck-slow", 0))
+	golden.Compare(t, "testdata/tekton.txt", c.text("release", 0)+"\n"+c.text("stuck", 0)+"\n"+c.text("stuck-slow", 0))
 }
 
 func TestCriticalPathListsTheTasksThatDeterminedTheDuration(t *testing.T) {
@@ -216,9 +212,7 @@ func TestCriticalPathListsTheTasksThatDeterminedTheDuration(t *testing.T) {
 	p.task("a", 0).scheduled(0).ran(0, 0, 0)
 	p.task("c", 0).scheduled(0).ran(0, 0, 0)
 	p.Status.SkippedTasks = []crds.SkippedTask{{Name: "skipped", Reason: crds.SkippingReasonWhen}}
-	if got := c.summary("run", 0).CriticalPath; !slices.Equal(got, []string{"a", "c"}) {
-		t.Errorf("tasks within one second: got %q, want a and c", got)
-	}
+	require.Equal(t, c.summary("run", 0).CriticalPath, []string{"a", "c"})
 }
 
 func TestDescribeShowsAChildRunMissingFromChildReferences(t *testing.T) {
@@ -272,9 +266,7 @@ func TestDescribeOfALargeRunMakesABoundedNumberOfRequests(t *testing.T) {
 	s := c.summary("run", 100)
 	requests, logRequests := c.takeRequests()
 	slices.Sort(requests)
-	if want := []string{"customruns", "pipelineruns", "pipelineruns/run", "pods", "taskruns"}; !slices.Equal(requests, want) {
-		t.Errorf("got the requests %q, want %q", requests, want)
-	}
+	require.Equal(t, requests, []string{"customruns", "pipelineruns", "pipelineruns/run", "pods", "taskruns"})
 	if len(s.Failures) != 500 || len(logRequests) != 5 || !strings.HasSuffix(logRequests[0], "/log?container=step-main&limitBytes=262144&tailLines=10") {
 		t.Errorf("got %d failures and the log requests %q", len(s.Failures), logRequests)
 	}
@@ -320,9 +312,7 @@ func TestOutputIsTheSameWhetherAFailedAttemptIsInStatusOrRetriesStatus(t *testin
 	c := scenario(t, "waiting")
 	describe := func() string {
 		var out strings.Builder
-		if err := Print(t.Context(), c.store(), Target{Namespace: "ci", Name: "run"}, Options{}, &out); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Print(t.Context(), c.store(), Target{Namespace: "ci", Name: "run"}, Options{}, &out))
 		return out.String()
 	}
 	want, held := describe(), 0
@@ -366,9 +356,7 @@ func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
 	for _, name := range []string{"failed", "waiting", "nested", "rerun", "limited-matrix"} {
 		client, _ := newClient(scenario(t, name).store(), 0)
 		snap, err := client.fetch(t.Context(), Target{Namespace: "ci", Name: "run"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for range 100 {
 			mutate(reflect.ValueOf([]any{snap.pipelineRun, snap.pipelineRuns, snap.taskRuns, snap.customRuns, snap.pods}), func(v reflect.Value) {
 				if v.Type() == reflect.TypeFor[metav1.Time]() {
@@ -410,9 +398,7 @@ func TestTextFromRunsCannotSendEscapeCodes(t *testing.T) {
 		})
 		out := strings.Join(slices.Concat(render(s, Options{}, 0), (&watcher{}).changes(s)), "\n")
 		var encoded strings.Builder
-		if err := writeJSON(&encoded, s, ""); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, writeJSON(&encoded, s, ""))
 		if text := out + encoded.String(); strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
 			t.Errorf("%s: the output has control characters: %q", name, text)
 		}

@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 // states lists the path and state of each task.
@@ -52,9 +53,7 @@ func TestCriticalPathIncludesACancelledCombinationThatTheRunWaitedFor(t *testing
 	p.task("test#1", 0).scheduled(0).ran(1, 5, 1)
 	p.task("test#2", 0).scheduled(0).cancelled(1, 6, "")
 	p.complete(20, "False", "Failed", "")
-	if got, want := c.summary("run", 100).CriticalPath, []string{"test[shard=1]", "test[shard=0]"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	require.Equal(t, c.summary("run", 100).CriticalPath, []string{"test[shard=1]", "test[shard=0]"})
 }
 
 func TestCriticalPathEndsIfTheFailureDependsOnATaskThatSeemsToCompleteLater(t *testing.T) {
@@ -63,9 +62,7 @@ func TestCriticalPathEndsIfTheFailureDependsOnATaskThatSeemsToCompleteLater(t *t
 	p.Status.Annotations = map[string]string{crds.StatusFailedFirst: "b"}
 	p.task("a", 0).scheduled(0).cancelled(1, 20, "")
 	p.task("b", 2).scheduled(2).ran(3, 5, 1)
-	if got, want := c.summary("run", 100).CriticalPath, []string{"b", "a"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	require.Equal(t, c.summary("run", 100).CriticalPath, []string{"b", "a"})
 }
 
 func TestCompletedRunShowsItsUnconfirmedCancellationsAsCancelled(t *testing.T) {

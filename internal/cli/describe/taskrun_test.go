@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
@@ -30,9 +31,7 @@ func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
 	for _, step := range steps(attempt, Failed, time.Unix(1, 0), time.Unix(2, 0)) {
 		got = append(got, step.State)
 	}
-	if want := []State{Ignored, Failed, Succeeded, Failed, Skipped}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	require.Equal(t, got, []State{Ignored, Failed, Succeeded, Failed, Skipped})
 }
 
 func TestRetryShowsTheMessageOfAnAttemptWithoutASpecificReason(t *testing.T) {

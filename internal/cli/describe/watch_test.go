@@ -12,14 +12,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
 
 // watch runs `describe --watch` on the PipelineRun "run". Between polls, watch advances the clock 10s and calls the next function in events.
 func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
 	client, err := newClient(c.store(), DefaultLogLines)
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	var stdout, stderr strings.Builder
 	polls := 0
 	w := &watcher{client: client, opts: opts, screen: screen, out: &stdout, errOut: &stderr, display: display{out: &stdout}}
@@ -68,7 +68,7 @@ func TestWatchPrintsChangesAndThenASummaryWhenOutputIsNotATerminal(t *testing.T)
 	if _, logRequests := c.takeRequests(); err != nil || len(logRequests) != 1 {
 		t.Errorf("got %v and %d log requests, want one", err, len(logRequests))
 	}
-	compareGolden(t, "watch.txt", out)
+	golden.Compare(t, "testdata/watch.txt", out)
 	if out, _, err := c.watch(Options{Width: 90}, nil); err != nil || out != c.text("run", 100) {
 		t.Errorf("a completed run: got %v and\n%s", err, out)
 	}
@@ -80,9 +80,7 @@ func TestWatchPrintsOneJSONLinePerChange(t *testing.T) {
 	var got []string
 	for line := range strings.Lines(out) {
 		var s Summary
-		if err := json.Unmarshal([]byte(line), &s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(line), &s))
 		got = append(got, fmt.Sprint(s.Tasks[5].State, " ", s.Done))
 	}
 	if want := []string{"starting false", "running false", "failed false", "failed true"}; err != nil || !slices.Equal(got, want) {

@@ -3,6 +3,8 @@ package lint
 import (
 	"strings"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func TestDirectoryScanReportsMisspelledAPIVersionOrKind(t *testing.T) {
@@ -23,7 +25,7 @@ func TestDirectoryScanReportsMisspelledAPIVersionOrKind(t *testing.T) {
 		"apiVersion: example.com/v1\nkind: Task":              0,
 	} {
 		dir := t.TempDir()
-		write(t, dir+"/a.yaml", []byte(header+rest))
+		require.WriteFile(t, dir+"/a.yaml", header+rest)
 		if report := check(t, "", dir); report.Errors != want {
 			t.Errorf("%q: %v, want %d errors", header, report.Findings, want)
 		}

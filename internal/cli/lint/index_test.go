@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func TestTaskRefResolvesToTheTaskInTheNearestDirectoryIfNamesCollide(t *testing.T) {
@@ -22,9 +24,9 @@ func TestTaskRefResolvesToTheTaskInTheNearestDirectoryIfNamesCollide(t *testing.
 		{[]string{"a/x", "a/y", "."}, `warning: spec.taskRef.name: Task "t" is defined in a/x/task.yaml and again in a/y/task.yaml`},
 	} {
 		t.Chdir(t.TempDir())
-		write(t, "a/b/c/run.yaml", []byte("{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}}}"))
+		require.WriteFile(t, "a/b/c/run.yaml", "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}}}")
 		for i, dir := range c.directories {
-			write(t, dir+"/task.yaml", fmt.Appendf(nil, task, i))
+			require.WriteFile(t, dir+"/task.yaml", fmt.Sprintf(task, i))
 		}
 		findings := check(t, "", ".").Findings
 		if len(findings) != 1 {

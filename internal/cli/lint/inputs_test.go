@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 func TestLoadAppliesNoDefaultsAndFindsTasksByName(t *testing.T) {
@@ -17,9 +18,7 @@ func TestLoadAppliesNoDefaultsAndFindsTasksByName(t *testing.T) {
 {apiVersion: tekton.dev/v1, kind: Task, metadata: {name: two}, spec: {steps: [{image: c}]}}
 `
 	in, err := Load([]string{"-"}, strings.NewReader(text), Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	referrer := in.Objects[0]
 	if run := referrer.Typed.(*crds.TaskRun); run.APIVersion != crds.APIVersion || run.Name != "" || run.Namespace != "" {
 		t.Errorf("the run is %+v", run)

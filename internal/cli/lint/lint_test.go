@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -15,34 +14,14 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"millrace/crds/validation"
+	"millrace/test/util/require"
 )
 
 func check(tb testing.TB, stdin string, paths ...string) Report {
 	tb.Helper()
 	report, err := Check(paths, strings.NewReader(stdin), Config{})
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	return report
-}
-
-func read(tb testing.TB, name string) []byte {
-	tb.Helper()
-	text, err := os.ReadFile(name)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	return text
-}
-
-func write(tb testing.TB, name string, text []byte) {
-	tb.Helper()
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		tb.Fatal(err)
-	}
-	if err := os.WriteFile(name, text, 0o644); err != nil {
-		tb.Fatal(err)
-	}
 }
 
 // Run with -rewrite to update the expected output.
@@ -51,9 +30,7 @@ func TestLintFindingsMatchGoldenFileInEveryEncoding(t *testing.T) {
 		t.Helper()
 		report := check(t, d.Input, "-")
 		utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(d.Input)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for name, variant := range map[string]string{"CRLF": strings.ReplaceAll(d.Input, "\n", "\r\n"), "BOM": "\ufeff" + d.Input, "UTF-16": utf16} {
 			if diff := cmp.Diff(report, check(t, variant, "-")); diff != "" {
 				t.Errorf("%s with %s:\n%s", d.Pos, name, diff)
@@ -76,16 +53,14 @@ func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 		".tekton/task.YML": fmt.Sprintf(task, "near"), ".tekton/run.yaml": run, "other/task.yaml": fmt.Sprintf(task, "far"), "run.yaml": run,
 		".git/run.yaml": run, "run.txt": run, "chart/service.yaml": "kind: Service\n{{ end }}: [",
 	} {
-		write(t, name, []byte(text))
+		require.WriteFile(t, name, text)
 	}
 	want := Report{Objects: 4, Errors: 1, UncheckedTasks: 1, Findings: []Finding{
 		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, ruleMissingParam},
 		{"run.yaml", 4, 18, Warning, "spec.taskRef.name",
 			`Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
 	}}
-	if diff := cmp.Diff(want, check(t, "", ".", "./.tekton/task.YML")); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, check(t, "", ".", "./.tekton/task.YML"), want)
 }
 
 func TestLintAppliesTheConfiguredDefaultResolver(t *testing.T) {
@@ -112,7 +87,7 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 			Paths         []string
 			Object        json.RawMessage
 		}
-		if err := json.Unmarshal(read(t, name), &cases); err != nil || len(cases) == 0 {
+		if err := json.Unmarshal([]byte(require.ReadFile(t, name)), &cases); err != nil || len(cases) == 0 {
 			t.Fatalf("%s: %d cases: %v", name, len(cases), err)
 		}
 		for _, c := range cases {
@@ -141,7 +116,7 @@ func TestExamplesHaveNoErrors(t *testing.T) {
 }
 
 func FuzzCheck(f *testing.F) {
-	for block := range strings.SplitSeq(string(read(f, "testdata/findings.txt")), "\nlint\n") {
+	for block := range strings.SplitSeq(require.ReadFile(f, "testdata/findings.txt"), "\nlint\n") {
 		input, _, _ := strings.Cut(block, "\n----\n")
 		f.Add(input)
 	}
@@ -156,12 +131,12 @@ func FuzzCheck(f *testing.F) {
 
 // BenchmarkThousandFiles lints 1,000 copies of the largest example, a Pipeline and its PipelineRun.
 func BenchmarkThousandFiles(b *testing.B) {
-	dir, text := b.TempDir(), read(b, "../../../examples/pipeline.yaml")
+	dir, text := b.TempDir(), require.ReadFile(b, "../../../examples/pipeline.yaml")
 	for i := range 1000 {
-		write(b, filepath.Join(dir, fmt.Sprint(i, ".yaml")), text)
+		require.WriteFile(b, filepath.Join(dir, fmt.Sprint(i, ".yaml")), text)
 	}
 	for b.Loop() {
-		if report := check(b, "", dir); report.Objects != 1000*bytes.Count(text, []byte("\nkind: ")) || report.Errors > 0 {
+		if report := check(b, "", dir); report.Objects != 1000*strings.Count(text, "\nkind: ") || report.Errors > 0 {
 			b.Fatalf("%d objects, %d errors", report.Objects, report.Errors)
 		}
 	}
@@ -170,20 +145,16 @@ func BenchmarkThousandFiles(b *testing.B) {
 func TestLintFollowsLinkedDirectoriesOnce(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"ci/own/t.yaml", "shared/t.yaml", "outside.yaml"} {
-		write(t, name, []byte("{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {}}"))
+		require.WriteFile(t, name, "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {}}")
 	}
 	for link, target := range map[string]string{"ci/a": "own", "ci/shared": "../shared", "ci/up": "..", "shared/back": "../ci", "shared/self": "self"} {
-		if err := os.Symlink(target, link); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Symlink(target, link))
 	}
 	var files []string
 	for _, f := range check(t, "", "ci").Findings {
 		files = append(files, f.File)
 	}
-	if diff := cmp.Diff([]string{"ci/own/t.yaml", "ci/shared/t.yaml"}, files); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, files, []string{"ci/own/t.yaml", "ci/shared/t.yaml"})
 }
 
 func TestLintReportsAByteThatIsNotUTF8(t *testing.T) {

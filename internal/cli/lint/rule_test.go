@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"millrace/test/util/require"
 )
 
 func TestEachRuleIsDocumentedAndCanBeDisabled(t *testing.T) {
-	manual, seen := string(read(t, "../../../docs/use/lint.md")), map[Rule]bool{}
-	for block := range strings.SplitSeq(string(read(t, "testdata/findings.txt")), "\nlint\n") {
+	manual, seen := require.ReadFile(t, "../../../docs/use/lint.md"), map[Rule]bool{}
+	for block := range strings.SplitSeq(require.ReadFile(t, "testdata/findings.txt"), "\nlint\n") {
 		input, _, _ := strings.Cut(block, "\n----\n")
 		all := check(t, input, "-").Findings
 		for _, finding := range all {

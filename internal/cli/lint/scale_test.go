@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/test/util/cputime"
+	"millrace/test/util/require"
 )
 
 func TestLookupStaysFastWhenManyTasksShareAName(t *testing.T) {
@@ -55,8 +56,8 @@ func TestLintMemoryGrowsLinearlyWithTheNumberOfFindings(t *testing.T) {
 func TestNonTektonFilesAreNotParsed(t *testing.T) {
 	dir := t.TempDir()
 	other := "---\napiVersion: v1\nkind: ConfigMap\ndata:\n" + strings.Repeat("  key: [a, b]\n", 2000)
-	write(t, dir+"/other.yaml", []byte(other))
-	write(t, dir+"/mixed.yaml", []byte(other+"---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}"))
+	require.WriteFile(t, dir+"/other.yaml", other)
+	require.WriteFile(t, dir+"/mixed.yaml", other+"---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}")
 	// Parsing the 4,000 ConfigMap lines would take several allocations per line, so a low count shows that they were skipped.
 	allocations := testing.AllocsPerRun(1, func() {
 		if report := check(t, "", dir); report.Objects != 1 || len(report.Findings) > 0 {

@@ -14,11 +14,11 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
 	"millrace/internal/files/uploads"
+	"millrace/test/util/require"
 )
 
 // shell runs a script in dir. Its function w writes a file, as in "w NAME CONTENT".
@@ -226,9 +226,7 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 			}
 			printed := regexp.MustCompile(`(?m)^Downloaded .*\n`).ReplaceAllString(tr.cluster.stderr.String(), "")
 			printed = strings.ReplaceAll(backupPath.ReplaceAllString(printed, "B"), `\u200c`, "\u200c")
-			if diff := cmp.Diff(c.printed, printed); diff != "" {
-				t.Error(diff)
-			}
+			require.Equal(t, printed, c.printed)
 		})
 	}
 }

@@ -9,19 +9,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/internal/files/uploads"
+	"millrace/test/util/require"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // inNewDir changes to a new directory with the given files, as NAME=CONTENT, and hides the user's git configuration.
 func inNewDir(t *testing.T, files ...string) {
@@ -117,9 +112,7 @@ func TestDirectoryBecomesANewPVC(t *testing.T) {
 	inNewDir(t, "a,b/file")
 	p, bindings, err := NewPlan([]string{"one=.", "two=./a,b,into=src/,size=5Gi", "cache=emptyDir"}, nil, false)
 	must(t, err)
-	if diff := cmp.Diff([]string{"one=new-pvc:1Gi", "two=new-pvc:5Gi", "cache=emptyDir"}, bindings); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, bindings, []string{"one=new-pvc:1Gi", "two=new-pvc:5Gi", "cache=emptyDir"})
 	if s := p.sources[1]; s.dir != "./a,b" || s.into != "src" {
 		t.Errorf("got %+v", s)
 	}
@@ -131,9 +124,7 @@ func TestDirectoryBecomesANewPVC(t *testing.T) {
 	must(t, p.Apply(run, decode[crds.PipelineRun](t, fmt.Sprintf(workspaces, size("9Gi"), "storageClassName: fast, "+size("2Gi")))))
 	want := decode[crds.PipelineRun](t, fmt.Sprintf(workspaces, size("9Gi"), "storageClassName: fast, "+size("5Gi")))
 	want.Annotations = map[string]string{"millrace.dev/local-source": "one,two", "chains.tekton.dev/signed": "failed"}
-	if diff := cmp.Diff(want, run); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, run, want)
 }
 
 func TestBadFlagsNameTheFix(t *testing.T) {
@@ -205,9 +196,7 @@ spec:
 		"alpine reporter map[pool:ci] [/tekton/bin/local]",
 		crds.ImageEntrypoint + " builder map[pool:ci] [/tekton/bin/local]",
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, got, want)
 }
 
 func TestExportedChildKeepsItsFilesUnlessItsWorkspaceIsRebound(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"millrace/internal/files/uploads"
+	"millrace/test/util/require"
 )
 
 // An editor changes a tree at random. Each content that it writes is unique.
@@ -111,9 +112,7 @@ func (e *editor) roundTrip() (outcome string) {
 	maps.DeleteFunc(want, func(name, _ string) bool {
 		return strings.Contains(name, "secret") || strings.HasPrefix(name, ".git/") || strings.Contains(name, backupName)
 	})
-	if got := contents(t, tr.workspace); !maps.Equal(got, want) {
-		t.Fatalf("uploaded %v, want %v", got, want)
-	}
+	require.Equal(t, contents(t, tr.workspace), want)
 	e.edit(tr.workspace, "step")
 	e.edit(".", "local")
 	ending := e.IntN(5)

@@ -20,6 +20,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/files/uploads"
+	"millrace/test/util/require"
 )
 
 // A fakeCluster records a session's requests, and answers with the statuses that a controller would have set. Its pod keeps the
@@ -123,9 +124,7 @@ func TestRunStartsOnlyAfterTheUploadAndOwnsEverything(t *testing.T) {
 		"DELETE helper", "start the run",
 		"POST taskruns owned by the run", "GET helper", "pack /workspace/source/missing", "pack /workspace/source/app", "DELETE helper",
 	}
-	if diff := cmp.Diff(want, f.requests); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, f.requests, want)
 	if got, _ := os.ReadFile("out/main.go"); string(got) != "package main" {
 		t.Errorf("out/main.go has %q", got)
 	}

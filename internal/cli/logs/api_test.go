@@ -3,16 +3,15 @@ package logs_test
 import (
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/internal/cli/logs"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -25,9 +24,7 @@ const (
 func follow(t *testing.T, server *testserver.Server, want string) {
 	t.Helper()
 	cluster, err := logs.NewAPI(server.Config())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out strings.Builder
 	err = logs.Print(t.Context(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
 	if err != nil || out.String() != want {
@@ -53,9 +50,7 @@ func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
 		get + "taskruns/build",
 		"GET /api/v1/namespaces/ci/pods/p/log?container=step-s&timestamps=true",
 	}
-	if diff := cmp.Diff(want, server.TakeRequests()); diff != "" {
-		t.Errorf("requests (-want +got):\n%s", diff)
-	}
+	require.Equal(t, server.TakeRequests(), want)
 }
 
 // The log connection drops mid-line and the watch returns 410 Gone. The client must get the run again, resume the log from
@@ -83,7 +78,5 @@ func TestLogStreamResumesAfterConnectionDropsAndWatchExpires(t *testing.T) {
 		testserver.WriteError(w, apierrors.NewResourceExpired("too old resource version"))
 	})
 	follow(t, server, "[s] one\n[s] two\n[s] three\n[s] without an end\n")
-	if want := []string{"true ", "true 2026-01-02T03:04:05Z", "true 2026-01-02T03:04:05Z", " 2026-01-02T03:04:05Z"}; !slices.Equal(since, want) {
-		t.Errorf("requested %q, want %q", since, want)
-	}
+	require.Equal(t, since, []string{"true ", "true 2026-01-02T03:04:05Z", "true 2026-01-02T03:04:05Z", " 2026-01-02T03:04:05Z"})
 }

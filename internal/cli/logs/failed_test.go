@@ -85,13 +85,10 @@ func TestFollowingLogsOfFailedStepsWaitsForTheRunToFinish(t *testing.T) {
 		s.taskRuns["build"] = run("build", "good")
 		done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Running", "")
 		wantLines(t, printed(t, s, Config{Failed: true}), "-- TaskRun ci/build has no failed step: Running")
-		got, err := follow(t, s, Config{Failed: true}, func() {
+		got := followed(t, s, Config{Failed: true}, func() {
 			time.Sleep(time.Minute)
 			s.change(func() { s.addFailedTask("build", crds.TaskRunReasonStepFailed) })
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantLines(t, got, "[bad] output", "-- TaskRun ci/build has failed: StepFailed: m")
 	})
 }

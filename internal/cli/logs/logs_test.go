@@ -19,6 +19,9 @@ import (
 	"millrace/crds"
 )
 
+// build is the run whose logs the tests print.
+var build = types.NamespacedName{Namespace: "ci", Name: "build"}
+
 // fakeCluster implements Cluster with in-memory runs and logs.
 type fakeCluster struct {
 	mu          sync.Mutex
@@ -123,11 +126,16 @@ func done(c *crds.Conditions, status corev1.ConditionStatus, reason, message str
 	*c = crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason, Message: message}}
 }
 
+func withCondition(r *crds.TaskRun, status corev1.ConditionStatus, reason, message string) *crds.TaskRun {
+	done(&r.Status.Conditions, status, reason, message)
+	return r
+}
+
 // printed returns the output of Print for the run ci/build.
 func printed(t *testing.T, s *fakeCluster, cfg Config) string {
 	t.Helper()
 	var out strings.Builder
-	if err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, cfg, &out); err != nil {
+	if err := Print(t.Context(), s, build, cfg, &out); err != nil {
 		t.Error(err)
 	}
 	return out.String()
@@ -169,18 +177,14 @@ func TestStepsArePrintedInOrder(t *testing.T) {
 
 func TestFailureReasonIsPrintedLast(t *testing.T) {
 	s := newFakeCluster()
-	r := run("build", "a", "b")
-	done(&r.Status.Conditions, corev1.ConditionFalse, "StepFailed", `"step-a" exited with code 1`)
-	s.taskRuns["build"] = r
+	s.taskRuns["build"] = withCondition(run("build", "a", "b"), corev1.ConditionFalse, "StepFailed", `"step-a" exited with code 1`)
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("oh\n"), nil
 	wantLines(t, printed(t, s, Config{Follow: true}), "[a] oh", `-- TaskRun ci/build has failed: StepFailed: "step-a" exited with code 1`)
 }
 
 func TestControlCharactersInStepNamesAndStatusMessagesAreEscaped(t *testing.T) {
 	s := newFakeCluster()
-	r := run("build", "a\x1b[2K")
-	done(&r.Status.Conditions, corev1.ConditionFalse, "Failed", "no\r\n[deploy : push] done\x1b[1A")
-	s.taskRuns["build"] = r
+	s.taskRuns["build"] = withCondition(run("build", "a\x1b[2K"), corev1.ConditionFalse, "Failed", "no\r\n[deploy : push] done\x1b[1A")
 	s.logs["build-pod/step-a\x1b[2K"] = strings.NewReader("\x1b[31mred\x1b[0m\n")
 	wantLines(t, printed(t, s, Config{}), "[a\\x1b[2K] \x1b[31mred\x1b[0m", `-- TaskRun ci/build has failed: Failed: no\r\n[deploy : push] done\x1b[1A`)
 }
@@ -200,9 +204,7 @@ func TestPrintingLogsFinishesIfPipelineRunsListEachOtherAsChildren(t *testing.T)
 
 func TestDeletedPodIsReported(t *testing.T) {
 	s := newFakeCluster()
-	r := run("build", "a")
-	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-	s.taskRuns["build"] = r
+	s.taskRuns["build"] = withCondition(run("build", "a"), corev1.ConditionTrue, "Succeeded", "")
 	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: pod build-pod is gone")
 	s.taskRuns["build"] = run("build", "a") // Repeat with a TaskRun that has not completed.
 	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: pod build-pod is gone")
@@ -212,9 +214,7 @@ func TestDeletedPodIsReported(t *testing.T) {
 
 func TestRemovedContainerIsReportedAndNotPrintedAsOutput(t *testing.T) {
 	s := newFakeCluster()
-	r := run("build", "a")
-	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-	s.taskRuns["build"] = r
+	s.taskRuns["build"] = withCondition(run("build", "a"), corev1.ConditionTrue, "Succeeded", "")
 	s.fakeLogs["build-pod/step-a"] = &fakeLog{lines: []string{"unable to retrieve container logs for containerd://0123"}}
 	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: the node cannot find the container, which may have been removed")
 }
@@ -223,7 +223,7 @@ func TestRemovedContainerIsReportedAndNotPrintedAsOutput(t *testing.T) {
 func wantPrintError(t *testing.T, s *fakeCluster, want string) {
 	t.Helper()
 	var out strings.Builder
-	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{}, &out)
+	err := Print(t.Context(), s, build, Config{}, &out)
 	if err == nil || err.Error() != want || out.String() != "" {
 		t.Errorf("%v, printed %q", err, out.String())
 	}
@@ -247,7 +247,7 @@ func TestLogOfAStepThatNeverStartedIsNotReportedAsMissing(t *testing.T) {
 	}
 	s.taskRuns["build"] = r
 	var out strings.Builder
-	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{Follow: true}, &out)
+	err := Print(t.Context(), s, build, Config{Follow: true}, &out)
 	if err == nil || err.Error() != "read the log of step b in TaskRun ci/build: pod build-pod is gone" {
 		t.Errorf("%v, printed %q", err, out.String())
 	}
@@ -271,28 +271,26 @@ func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = &crds.TaskRun{}
-		var got string
-		var reading sync.WaitGroup
-		reading.Go(func() { got = printed(t, s, Config{Follow: true}) })
 		second := func(how func()) { time.Sleep(time.Second); s.change(how) }
-		second(func() { s.taskRuns["build"] = run("build", "a", "b") })
-		second(func() { s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("1\n"), nil })
-		second(func() {
-			s.taskRuns["build"], s.logs["build-pod/step-b"] = withTerminated(run("build", "a", "b"), "a"), strings.NewReader("2\n")
+		got := followed(t, s, Config{}, func() {
+			second(func() { s.taskRuns["build"] = run("build", "a", "b") })
+			second(func() { s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("1\n"), nil })
+			second(func() {
+				s.taskRuns["build"], s.logs["build-pod/step-b"] = withTerminated(run("build", "a", "b"), "a"), strings.NewReader("2\n")
+			})
+			second(func() {
+				again := *s.taskRuns["build"]
+				again.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "build-pod"}}
+				again.Status.PodName, again.Status.Steps = "again", nil
+				s.taskRuns["build"] = &again
+				s.logs["again/step-a"], s.logs["again/step-b"] = strings.NewReader("3\n"), strings.NewReader("4\n")
+			})
+			second(func() {
+				over := *s.taskRuns["build"]
+				done(&over.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
+				s.taskRuns["build"] = &over
+			})
 		})
-		second(func() {
-			again := *s.taskRuns["build"]
-			again.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "build-pod"}}
-			again.Status.PodName, again.Status.Steps = "again", nil
-			s.taskRuns["build"] = &again
-			s.logs["again/step-a"], s.logs["again/step-b"] = strings.NewReader("3\n"), strings.NewReader("4\n")
-		})
-		second(func() {
-			over := *s.taskRuns["build"]
-			done(&over.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-			s.taskRuns["build"] = &over
-		})
-		reading.Wait()
 		wantLines(t, got, "[a] 1", "[b] 2", "-- TaskRun ci/build is tried again", "[a] 3", "[b] 4")
 	})
 }
@@ -313,16 +311,12 @@ func (s *slowReader) Read(into []byte) (int, error) {
 func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
-		pipeline := &crds.PipelineRun{}
+		pipelineOf(s, "left", "right")
 		for _, name := range []string{"left", "right"} {
-			s.taskRuns["build-"+name] = run("build-"+name, "s")
 			s.logs["build-"+name+"-pod/step-s"] = &slowReader{strings.Split("a long |line\nand an|other\n", "|")}
 			done(&s.taskRuns["build-"+name].Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-			child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + name, PipelineTaskName: name}
-			pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 		}
-		done(&pipeline.Status.Conditions, corev1.ConditionFalse, "Failed", "of another")
-		s.pipelines["build"] = pipeline
+		done(&s.pipelines["build"].Status.Conditions, corev1.ConditionFalse, "Failed", "of another")
 		got := printed(t, s, Config{Follow: true})
 		for _, name := range []string{"left", "right"} {
 			for _, line := range []string{"a long line", "and another"} {
@@ -340,16 +334,10 @@ func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 func TestTasksArePrintedInOrder(t *testing.T) {
 	s := newFakeCluster()
 	pipeline := &crds.PipelineRun{}
-	for _, name := range []string{"one", "two"} {
-		s.taskRuns[name] = run(name, "s")
-		s.logs[name+"-pod/step-s"] = strings.NewReader("hello\n")
-		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: name, PipelineTaskName: name}
-		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
-	}
-	for _, name := range []string{"build-m-0", "build-m-1"} { // two combinations of the matrix task m
-		s.taskRuns[name] = run(name, "s")
-		s.logs[name+"-pod/step-s"] = strings.NewReader("hello\n")
-		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: name, PipelineTaskName: "m"}
+	for _, c := range []struct{ name, task string }{{"one", "one"}, {"two", "two"}, {"build-m-0", "m"}, {"build-m-1", "m"}} { // m is a matrix task
+		s.taskRuns[c.name] = run(c.name, "s")
+		s.logs[c.name+"-pod/step-s"] = strings.NewReader("hello\n")
+		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: c.name, PipelineTaskName: c.task}
 		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 	}
 	custom := crds.ChildStatusReference{Kind: crds.KindCustomRun, Name: "w", PipelineTaskName: "wait"}
@@ -368,19 +356,18 @@ func TestLogPrefixOfEachStepHasADifferentColour(t *testing.T) {
 
 func TestErrorsNameTheMissingRun(t *testing.T) {
 	s := newFakeCluster()
-	key := types.NamespacedName{Namespace: "ci", Name: "build"}
-	err := Print(t.Context(), s, key, Config{}, io.Discard)
+	err := Print(t.Context(), s, build, Config{}, io.Discard)
 	if err == nil || !strings.Contains(err.Error(), "no TaskRun and no PipelineRun ci/build") {
 		t.Error(err)
 	}
 	s.taskRuns["build"], s.pipelines["build"] = run("build", "a"), &crds.PipelineRun{}
-	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil ||
+	if err = Print(t.Context(), s, build, Config{}, io.Discard); err == nil ||
 		!strings.Contains(err.Error(), "use taskrun/build or pipelinerun/build with -n ci") {
 		t.Error(err)
 	}
 	broken := forbiddenLogs{s}
 	delete(s.pipelines, "build")
-	if err = Print(t.Context(), broken, key, Config{}, io.Discard); err == nil ||
+	if err = Print(t.Context(), broken, build, Config{}, io.Discard); err == nil ||
 		!strings.Contains(err.Error(), "log of step a") || !apierrors.IsForbidden(err) {
 		t.Error(err)
 	}

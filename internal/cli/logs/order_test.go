@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/reconcile/retrywait"
@@ -76,7 +75,7 @@ func TestUnderAParallelismLimitATaskFollowsTheTaskWhoseSlotItTook(t *testing.T) 
 			s.logs["build-m-0-pod/step-s"] = &slowReader{append(make([]string, 20), "done\n")}
 			s.logs["build-m-1-pod/step-s"] = &slowReader{append(make([]string, 50), "done\n")}
 			setPipeline(corev1.ConditionUnknown, "m-0", "m-1")
-			got, err := follow(t, s, Config{}, func() {
+			got := followed(t, s, Config{}, func() {
 				time.Sleep(5 * time.Second)
 				s.succeed("build-m-0", "s")
 				s.addTask("m-2", 0)
@@ -85,9 +84,6 @@ func TestUnderAParallelismLimitATaskFollowsTheTaskWhoseSlotItTook(t *testing.T) 
 				s.succeed("build-m-1", "s")
 				setPipeline(corev1.ConditionTrue, "m-0", "m-1", "m-2")
 			})
-			if err != nil {
-				t.Error(err)
-			}
 			wantLines(t, got, "[m-0 : s] done", "[m-2 : s] done", "[m-1 : s] done")
 		})
 	}
@@ -111,7 +107,7 @@ func TestFollowPrintsMatrixTaskRunsThatAreCreatedLater(t *testing.T) {
 		s := newFakeCluster()
 		s.addTask("m-0", 0)
 		s.setPipeline(spec, corev1.ConditionUnknown, "m-0")
-		got, err := follow(t, s, Config{}, func() {
+		got := followed(t, s, Config{}, func() {
 			time.Sleep(time.Minute)
 			s.addTask("m-1", 90)
 			s.setPipeline(spec, corev1.ConditionUnknown, "m-0", "m-1")
@@ -119,9 +115,6 @@ func TestFollowPrintsMatrixTaskRunsThatAreCreatedLater(t *testing.T) {
 			s.addTask("next", 0)
 			s.setPipeline(spec, corev1.ConditionTrue, "m-0", "m-1", "next")
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantLines(t, got, "[m-0 : s] done", "[m-1 : s] done", "[next : s] done")
 	})
 }
@@ -147,13 +140,10 @@ func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 				final.Status.PodName = "second"
 			}
 			var progress strings.Builder
-			got, err := follow(t, s, Config{Progress: &progress}, func() {
+			got := followed(t, s, Config{Progress: &progress}, func() {
 				time.Sleep(time.Hour) // The backoff outlasts the timeout for retrying API requests.
 				s.change(func() { s.taskRuns["build"] = &final })
 			})
-			if err != nil {
-				t.Error(err)
-			}
 			wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", last)
 			wantLines(t, progress.String(), "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later")
 		})
@@ -171,7 +161,7 @@ func TestLogsCommandReportsRunStatusIfThereAreNoLogs(t *testing.T) {
 		s.pipelines["build"], s.taskRuns["build"] = &crds.PipelineRun{}, run("build", "s")
 		done(&s.pipelines["build"].Status.Conditions, status, "Why", "because")
 		var out strings.Builder
-		err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{Kind: crds.KindPipelineRun, ExitStatus: true}, &out)
+		err := Print(t.Context(), s, build, Config{Kind: crds.KindPipelineRun, ExitStatus: true}, &out)
 		if got := fmt.Sprint(out.String(), err); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -195,13 +185,10 @@ func TestFailedAttemptIsPrintedOnceDuringRetryBackoff(t *testing.T) {
 		final.Status.PodName, final.Status.RetriesStatus = "second", []crds.TaskRunStatus{failed}
 		done(&final.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 		var progress strings.Builder
-		got, err := follow(t, s, Config{Progress: &progress}, func() {
+		got := followed(t, s, Config{Progress: &progress}, func() {
 			time.Sleep(time.Hour)
 			s.change(func() { s.taskRuns["build"] = final })
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", "[s] 2")
 		wantLines(t, progress.String(), note)
 	})
@@ -216,13 +203,10 @@ func TestFollowWaitsForAQueuedRun(t *testing.T) {
 		final.Status.PodName = "pod"
 		done(&final.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 		s.taskRuns["build"], s.logs["pod/step-s"] = queued, strings.NewReader("done\n")
-		got, err := follow(t, s, Config{}, func() {
+		got := followed(t, s, Config{}, func() {
 			time.Sleep(time.Hour)
 			s.change(func() { s.taskRuns["build"] = final })
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantLines(t, got, "[s] done")
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 // A fakeLog is a container log whose streams can be made to fail partway through.
@@ -132,18 +133,24 @@ func follow(t *testing.T, s *fakeCluster, cfg Config, scenario func()) (printed 
 	var reading sync.WaitGroup
 	cfg.Follow = true
 	reading.Go(func() {
-		err = Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, cfg, &out)
+		err = Print(t.Context(), s, build, cfg, &out)
 	})
 	scenario()
 	reading.Wait()
 	return out.String(), err
 }
 
+// followed is like follow, and fails the test if Print returns an error.
+func followed(t *testing.T, s *fakeCluster, cfg Config, scenario func()) string {
+	t.Helper()
+	printed, err := follow(t, s, cfg, scenario)
+	require.NoError(t, err)
+	return printed
+}
+
 func (s *fakeCluster) succeed(name string, steps ...string) {
 	s.change(func() {
-		over := withTerminated(run(name, steps...), steps...)
-		done(&over.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-		s.taskRuns[name] = over
+		s.taskRuns[name] = withCondition(withTerminated(run(name, steps...), steps...), corev1.ConditionTrue, "Succeeded", "")
 	})
 }
 
@@ -156,13 +163,10 @@ func TestDroppedLogResumesWithoutDuplicates(t *testing.T) {
 		log.drops = []streamDrop{{1234, io.ErrUnexpectedEOF}, {0, errReset}, {0, errReset},
 			{0, apierrors.NewInternalError(errReset)}, {7, errReset}, {2000, errReset}}
 		s.fakeLogs["build-pod/step-s"] = log
-		printed, err := follow(t, s, Config{}, func() {
+		printed := followed(t, s, Config{}, func() {
 			time.Sleep(70 * time.Second)
 			s.succeed("build", "s")
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantNumberedLines(t, printed, "s", 200)
 		if strings.Count(printed, "\n-- no response from the API server; retrying (connection reset by peer)\n") != 1 {
 			t.Errorf("want exactly one outage notice:\n%s", printed)
@@ -191,15 +195,12 @@ func TestLogResumesAfterEarlyEOF(t *testing.T) {
 		log := numberedLog(50, time.Second)
 		log.drops = []streamDrop{{100, io.EOF}, {100, io.EOF}, {900, io.EOF}}
 		s.fakeLogs["build-pod/step-s"], s.fakeLogs["build-pod/step-after"] = log, numberedLog(3, 30*time.Second)
-		printed, err := follow(t, s, Config{}, func() {
+		printed := followed(t, s, Config{}, func() {
 			time.Sleep(61 * time.Second)
 			s.change(func() { s.taskRuns["build"] = withTerminated(run("build", "s", "after"), "s") })
 			time.Sleep(time.Minute)
 			s.succeed("build", "s", "after")
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantNumberedLines(t, printed, "s", 50)
 		wantNumberedLines(t, printed, "after", 3)
 		if strings.Index(printed, "[after]") < strings.LastIndex(printed, "[s]") {
@@ -220,9 +221,7 @@ func TestLogIsReportedAsIncompleteIfTheNodeIsLostDuringAStep(t *testing.T) {
 		printed, err := follow(t, s, Config{}, func() {
 			time.Sleep(time.Minute)
 			s.change(func() {
-				over := run("build", "s", "after")
-				done(&over.Status.Conditions, corev1.ConditionFalse, "PodEvicted", "the pod was deleted")
-				s.taskRuns["build"] = over
+				s.taskRuns["build"] = withCondition(run("build", "s", "after"), corev1.ConditionFalse, "PodEvicted", "the pod was deleted")
 			})
 		})
 		wantNumberedLines(t, printed, "s", 7)
@@ -250,7 +249,7 @@ func TestLogClientBacksOffIfStreamsKeepClosingWithoutOutput(t *testing.T) {
 			return false
 		}
 		s.fakeLogs["build-pod/step-s"] = log
-		printed, err := follow(t, s, Config{}, func() {
+		printed := followed(t, s, Config{}, func() {
 			time.Sleep(time.Minute)
 			s.change(func() {
 				if asked := 10_000 - len(log.drops); asked > 2*60*2+2 {
@@ -259,9 +258,6 @@ func TestLogClientBacksOffIfStreamsKeepClosingWithoutOutput(t *testing.T) {
 			})
 			s.succeed("build", "s")
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantNumberedLines(t, printed, "s", 6000)
 	})
 }
@@ -330,7 +326,7 @@ func TestPartialLineIsPrintedWhenTheLogConnectionIsReset(t *testing.T) {
 	s.fakeLogs["build-pod/step-s"] = &fakeLog{lines: []string{stamped(at, "one"), stamped(at, "two")},
 		drops: []streamDrop{{len(stamped(at, "one")+stamped(at, "two")) - 2, errReset}}}
 	var out strings.Builder
-	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{}, &out)
+	err := Print(t.Context(), s, build, Config{}, &out)
 	if !errors.Is(err, errReset) {
 		t.Error(err)
 	}
@@ -380,7 +376,7 @@ func TestDroppedWatchIsRestarted(t *testing.T) {
 		s := newFakeCluster()
 		pipelineOf(s)
 		s.watchErrors = []error{errReset, apierrors.NewServiceUnavailable("it is started"), nil, apierrors.NewUnauthorized("it has expired")}
-		printed, err := follow(t, s, Config{}, func() {
+		printed := followed(t, s, Config{}, func() {
 			time.Sleep(time.Minute)
 			s.change(func() {
 				pipelineOf(s, "late")
@@ -392,9 +388,6 @@ func TestDroppedWatchIsRestarted(t *testing.T) {
 				done(&s.pipelines["build"].Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 			})
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantNumberedLines(t, printed, "late : s", 3)
 	})
 }
@@ -431,7 +424,7 @@ func TestWriteErrorStopsAllStreams(t *testing.T) {
 		s := newFakeCluster()
 		pipelineOf(s, "left", "right")
 		s.fakeLogs["build-left-pod/step-s"], s.fakeLogs["build-right-pod/step-s"] = hanging(), numberedLog(3, time.Second)
-		err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{Follow: true}, brokenWriter{})
+		err := Print(t.Context(), s, build, Config{Follow: true}, brokenWriter{})
 		if !errors.Is(err, errBrokenPipe) {
 			t.Error(err)
 		}
@@ -452,17 +445,12 @@ func TestSidecarsStreamAlongsideSteps(t *testing.T) {
 		db := numberedLog(12, time.Second)
 		db.drops = []streamDrop{{200, io.EOF}}
 		s.fakeLogs["build-pod/sidecar-db"], s.fakeLogs["build-pod/sidecar-unnamed-1"] = db, numberedLog(1, 0)
-		printed, err := follow(t, s, Config{Sidecars: true}, func() {
+		printed := followed(t, s, Config{Sidecars: true}, func() {
 			time.Sleep(15 * time.Second)
 			s.change(func() {
-				over := with("s")
-				done(&over.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-				s.taskRuns["build"] = over
+				s.taskRuns["build"] = withCondition(with("s"), corev1.ConditionTrue, "Succeeded", "")
 			})
 		})
-		if err != nil {
-			t.Error(err)
-		}
 		wantNumberedLines(t, printed, "s", 10)
 		wantNumberedLines(t, printed, "sidecar-db", 12)
 		wantNumberedLines(t, printed, "sidecar-unnamed-1", 1)
@@ -502,9 +490,7 @@ func TestSidecarLogsArePrintedLastWithoutFollow(t *testing.T) {
 func TestLogRequestUsesTruncatedContainerNameForALongStepName(t *testing.T) {
 	s := newFakeCluster()
 	long := strings.Repeat("x", 57) + "-abcde"
-	r := run("build", long)
-	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-	s.taskRuns["build"] = r
+	s.taskRuns["build"] = withCondition(run("build", long), corev1.ConditionTrue, "Succeeded", "")
 	s.logs["build-pod/step-"+strings.Repeat("x", 57)] = strings.NewReader("here\n")
 	wantLines(t, printed(t, s, Config{}), "["+long+"] here")
 }

@@ -1,34 +1,25 @@
 package preflight
 
 import (
-	"flag"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func readYAML(t *testing.T, file string, into any) {
 	t.Helper()
 	raw, err := os.ReadFile(file)
-	must(t, err)
-	must(t, yaml.Unmarshal(raw, into))
+	require.NoError(t, err)
+	require.NoError(t, yaml.Unmarshal(raw, into))
 }
 
 // serve answers GET requests from a file that maps paths to responses or status codes. The model API server would not
@@ -66,7 +57,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task",
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
-		must(t, err)
+		require.NoError(t, err)
 		var findings []string
 		for _, f := range report.Findings {
 			findings = append(findings, strings.NewReplacer("PipelineRun ci/", "", "TaskRun ci/", "").Replace(strings.Join(f.Objects, " ")))
@@ -79,27 +70,15 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 
 func TestPreflightReportMatchesGoldenFile(t *testing.T) {
 	report, err := Check(t.Context(), serve(t, "testdata/cluster.yaml"), Options{Resolvers: []string{"listed"}})
-	must(t, err)
+	require.NoError(t, err)
 	var got strings.Builder
-	must(t, report.Print(&got))
-	wantGolden(t, "testdata/report.txt", got.String())
-}
-
-func wantGolden(t *testing.T, file, got string) {
-	t.Helper()
-	if *update {
-		must(t, os.WriteFile(file, []byte(got), 0o644))
-	}
-	want, err := os.ReadFile(file)
-	must(t, err)
-	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("%s (-want +got):\n%s", file, diff)
-	}
+	require.NoError(t, report.Print(&got))
+	golden.Compare(t, "testdata/report.txt", got.String())
 }
 
 func TestAPIVersionsKnownToPreflightMatchTheCRDManifests(t *testing.T) {
 	files, err := filepath.Glob("../../../crds/*.dev_*.yaml")
-	must(t, err)
+	require.NoError(t, err)
 	want := map[string][]string{}
 	for _, file := range files {
 		var crd struct {
@@ -111,7 +90,5 @@ func TestAPIVersionsKnownToPreflightMatchTheCRDManifests(t *testing.T) {
 			want[crd.Metadata.Name] = append(want[crd.Metadata.Name], v.Name)
 		}
 	}
-	if diff := cmp.Diff(want, crdVersions()); diff != "" {
-		t.Errorf("crdVersions (-want +got):\n%s", diff)
-	}
+	require.Equal(t, crdVersions(), want)
 }

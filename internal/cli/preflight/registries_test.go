@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
+	"millrace/test/util/require"
 )
 
 const cloudImages = `
@@ -59,15 +59,11 @@ func TestPreflightFindsLookupsThatCanNeedACloudIdentity(t *testing.T) {
 		"look x.azurecr.io":                                 "Task ci/template, TaskRun ci/remote (completed)",
 		"fetch us.gcr.io":                                   "Pipeline ci/bundle",
 	}
-	if diff := cmp.Diff(want, found(cloudImages)); diff != "" {
-		t.Errorf("without the component (-want +got):\n%s", diff)
-	}
+	require.Equal(t, found(cloudImages), want)
 
 	component := deployments(millraceWorkload("volumes: [{name: docker-config, configMap: {name: c}}]")) +
 		`/api/v1/namespaces/tekton-pipelines/configmaps/c: {data: {config.json: '{"credHelpers": {"gcr.io": "gcr", "us.gcr.io": "gcr"}}'}}`
 	delete(want, "look gcr.io")
 	delete(want, "fetch us.gcr.io")
-	if diff := cmp.Diff(want, found(cloudImages+component)); diff != "" {
-		t.Errorf("with the component (-want +got):\n%s", diff)
-	}
+	require.Equal(t, found(cloudImages+component), want)
 }

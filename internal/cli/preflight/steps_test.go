@@ -7,6 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
 
 func tektonWorkload(namespace, version string, replicas int, owner string) string {
@@ -73,9 +76,9 @@ func invalidTaskIn(namespace string) string {
 func check(t *testing.T, cluster string, options Options) *Report {
 	t.Helper()
 	var responses map[string]any
-	must(t, yaml.Unmarshal([]byte("/version: {gitVersion: v1.34.0}\n"+cluster), &responses))
+	require.NoError(t, yaml.Unmarshal([]byte("/version: {gitVersion: v1.34.0}\n"+cluster), &responses))
 	report, err := Check(t.Context(), serveResponses(t, responses), options)
-	must(t, err)
+	require.NoError(t, err)
 	return report
 }
 
@@ -143,9 +146,9 @@ func TestPrintedCommandsMatchGoldenFile(t *testing.T) {
 		{"step 3", deployments(millraceIn("full")), Options{}},
 	} {
 		fmt.Fprintf(&got, "==== %s\n", c.name)
-		must(t, check(t, c.cluster, c.options).Print(&got))
+		require.NoError(t, check(t, c.cluster, c.options).Print(&got))
 	}
-	wantGolden(t, "testdata/commands.txt", got.String())
+	golden.Compare(t, "testdata/commands.txt", got.String())
 }
 
 func TestRemovalIsOfferedOnlyWhenNoRunCanBeStranded(t *testing.T) {

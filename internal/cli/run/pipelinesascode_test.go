@@ -3,11 +3,11 @@ package run
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 // inCheckout changes to a new git checkout with the files, and returns its commit.
@@ -16,12 +16,7 @@ func inCheckout(t *testing.T, files map[string]string) string {
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	for name, text := range files {
-		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.WriteFile(t, name, text)
 	}
 	var out []byte
 	for _, args := range []string{
@@ -69,9 +64,7 @@ the placeholder {{ trigger_comment }} has no value; pass --placeholder trigger_c
 	const comment = "\"'\n- a: {{ revision }} # ["
 	r, err := buildFrom(t, source,
 		Arguments{Placeholders: []string{"pull_request_number=7", "trigger_comment=" + comment, "headers['X-Event']=a=b", "source_branch=other"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if params := specOf(r).Params; params[0].Value.StringVal != revision || params[1].Value.StringVal != comment {
 		t.Errorf("params %v, want %q and %q", params, revision, comment)
 	}
@@ -110,9 +103,7 @@ func TestAnnotatedDefinitionsAreReadFromTheRepository(t *testing.T) {
 	})
 	t.Chdir(".tekton")
 	r, err := buildFrom(t, Source{Paths: []string{"."}}, Arguments{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	expect(t, firstTask(r).TaskSpec.Steps, `[{image: "app:$(params.a)"}]`)
 	expect(t, r.Warnings, `['Task "git-clone" is not in the files, and only Pipelines-as-Code fetches git-clone:0.9 (pipelinesascode.tekton.dev/task-1); `+
 		`add its file with -f, or apply it to the cluster']`)

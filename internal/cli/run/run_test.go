@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/reconcile/variables"
+	"millrace/test/util/require"
 )
 
 // object returns a one-line YAML object. The rest argument is raw YAML that follows metadata.name, such as "}, spec: {...".
@@ -67,9 +68,7 @@ func buildFrom(t *testing.T, source Source, args Arguments) (*Run, error) {
 func mustBuild(t *testing.T, files string, args Arguments) *Run {
 	t.Helper()
 	r, err := build(t, files, "", args)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return r
 }
 
@@ -77,9 +76,7 @@ func mustBuild(t *testing.T, files string, args Arguments) *Run {
 func expect(t *testing.T, got any, want string) {
 	t.Helper()
 	var wanted any
-	if err := yaml.Unmarshal([]byte(want), &wanted); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal([]byte(want), &wanted))
 	gotText, _ := yaml.Marshal(got)
 	wantText, _ := yaml.Marshal(wanted)
 	if string(gotText) != string(wantText) {

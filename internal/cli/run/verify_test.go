@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/lint"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -201,9 +202,7 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		completed := *r.Object.(*crds.PipelineRun)
-		if err := yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+tc.status+`}`), &completed.Status); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+tc.status+`}`), &completed.Status))
 		completed.Namespace, completed.UID, r.completed = "ci", "u", &completed
 		server := testserver.Start(t, apiserver.Config{})
 		server.Apply("taskruns/ci/c", `metadata: {labels: {tekton.dev/pipelineRunUID: u}}`, `status: {taskSpec: `+tc.firstTask+`}`)
@@ -232,9 +231,7 @@ func TestVerifyWarnsIfASavedRunHidesEditedDefinitions(t *testing.T) {
 	first := mustBuild(t, files, args).Object
 	first.SetAnnotations(map[string]string{crds.AnnotationLocalSource: "source"})
 	saved, err := yaml.Marshal(first)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	uploads := map[string]string{"source": "."}
 	if got := verdict(mustBuild(t, string(saved), args).Verify(uploads)); got != "" {
 		t.Errorf("the saved run alone: %q", got)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/shard"
+	"millrace/test/util/require"
 )
 
 // Guarantee 1: a query goes only to the replica whose shard owns the run's namespace.
@@ -67,9 +67,7 @@ func startShardMember(t *testing.T, leases coordination.LeaseInterface, name str
 		t.Fatal("found a free shard Lease, want none")
 	}
 	record := resourcelock.LeaderElectionRecord{HolderIdentity: name, LeaseDurationSeconds: 3600}
-	if err := lock.Create(t.Context(), record); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, lock.Create(t.Context(), record))
 	member := shard.NewMember(lock, shard.MemberConfig{Poll: time.Second, Settle: 5 * time.Second, Weigh: func() (shard.Weights, bool) { return nil, true }})
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
@@ -88,9 +86,7 @@ func startShardMember(t *testing.T, leases coordination.LeaseInterface, name str
 	})
 	for range 30 {
 		time.Sleep(time.Second) // virtual time
-		if err := lock.Update(t.Context(), record); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, lock.Update(t.Context(), record))
 	}
 }
 
@@ -233,11 +229,8 @@ func TestDocumentedRBACRoleAllowsExactlyTheRequestsOfTheWhyCommand(t *testing.T)
 
 func roleInTheDocs(t *testing.T) (role rbac.Role) {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/operate/security.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	block := regexp.MustCompile(`(?m)(^    .*\n)*^    kind: Role\n(^    .*\n)*?^      name: millrace-why\n(^    .*\n)*`).FindString(string(page))
+	page := require.ReadFile(t, "../../../docs/operate/security.md")
+	block := regexp.MustCompile(`(?m)(^    .*\n)*^    kind: Role\n(^    .*\n)*?^      name: millrace-why\n(^    .*\n)*`).FindString(page)
 	first, _, _ := strings.Cut(strings.ReplaceAll("\n"+block, "\n    ", "\n"), "\n---\n")
 	if err := yaml.UnmarshalStrict([]byte(first), &role); err != nil || role.Namespace != "tekton-pipelines" {
 		t.Fatalf("%v in\n%s", err, block)

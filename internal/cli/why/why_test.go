@@ -23,6 +23,7 @@ import (
 	"millrace/internal/controller/inspect"
 	"millrace/shard"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 	"millrace/workqueue"
 )
@@ -132,11 +133,7 @@ func TestLeaderIsQueriedThroughProxyWithDebugToken(t *testing.T) {
 	if asked := c.whoWasAsked(); err != nil || !slices.Equal(asked, []string{"millrace-b"}) {
 		t.Errorf("queried %v and got %v, want one successful query of millrace-b", asked, err)
 	}
-	for _, want := range []string{"pipelinerun ", "ci/build, at ", "pipelineruns create →7", "idle → ready"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the answer lacks %q:\n%s", want, out)
-		}
-	}
+	require.Contains(t, out, "pipelinerun ", "ci/build, at ", "pipelineruns create →7", "idle → ready")
 }
 
 // Guarantee 2: if the Lease holder is not a pod, such as a controller outside the cluster, any ready pod is queried.

@@ -1,8 +1,6 @@
 package config
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,31 +9,20 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"millrace/internal/controller/tracing"
+	"millrace/test/util/require"
 )
 
 func none(string) string { return "" }
 
-// written writes text to a temporary config file and returns its path.
-func written(t *testing.T, text string) string {
-	t.Helper()
-	name := filepath.Join(t.TempDir(), "millrace.yaml")
-	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return name
-}
-
 const header = "apiVersion: config.millrace.dev/v1alpha1\nkind: ControllerConfiguration\n"
 
 func TestFlagsOverrideEnvironmentWhichOverridesFile(t *testing.T) {
-	file := written(t, header+"workers: 2\nresyncPeriod: 2m\ndrainTimeout: 3s\nleaderElection: {leaderElect: true}\nmanagedBy: [x]\n")
+	file := require.TempFile(t, "millrace.yaml", header+"workers: 2\nresyncPeriod: 2m\ndrainTimeout: 3s\nleaderElection: {leaderElect: true}\nmanagedBy: [x]\n")
 	env := func(k string) string {
 		return map[string]string{"CONFIG_FILE": file, "WORKERS": "3", "RESYNC_PERIOD": "1m", "SYSTEM_NAMESPACE": "ci"}[k]
 	}
 	c, err := Parse([]string{"--workers=5", "--leader-elect=false", "--managed-by=a, b", "--resolvers=git,hub", "-v=4"}, env)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if c.Workers != 5 || c.Resync != time.Minute || c.Drain != 3*time.Second || c.Namespace != "ci" || c.LeaderElect || c.Bind != ":9090" || c.Verbosity != 4 {
 		t.Errorf("got %+v", c)
 	}
@@ -123,7 +110,7 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.file != "" || name == "empty" {
-				c.args = append(c.args, "--config="+written(t, c.file))
+				c.args = append(c.args, "--config="+require.TempFile(t, "millrace.yaml", c.file))
 			}
 			_, err := Parse(c.args, func(k string) string { return c.env[k] })
 			if err == nil || !strings.Contains(err.Error(), c.want) {
@@ -186,7 +173,7 @@ func TestOpenTelemetryVariablePrecedence(t *testing.T) {
 		"service flag":  {[]string{"--tracing-service-name=me"}, of("SERVICE_NAME=ci"), "", tracing.Config{ServiceName: "me"}},
 	} {
 		if c.file != "" {
-			c.args = append(c.args, "--config="+written(t, header+c.file))
+			c.args = append(c.args, "--config="+require.TempFile(t, "millrace.yaml", header+c.file))
 		}
 		got, err := Parse(c.args, func(k string) string { return c.env[k] })
 		c.want.SamplingRatePerMillion = 1e6
@@ -223,7 +210,7 @@ func TestConfigFileAcceptsCommonYAML(t *testing.T) {
 		"BOM and CRLF":     "\ufeff" + strings.ReplaceAll("---\n"+body, "\n", "\r\n"),
 		"UTF-16":           "\xff\xfe" + strings.Join(strings.Split(body, ""), "\x00") + "\x00",
 	} {
-		c, err := Parse([]string{"--config=" + written(t, text)}, none)
+		c, err := Parse([]string{"--config=" + require.TempFile(t, "millrace.yaml", text)}, none)
 		if err != nil || c.Resync != 0 || c.Workers != 3 || c.PackAfter != 10*time.Minute || c.LogFormat != "text" {
 			t.Errorf("%s: got %+v, error %v", name, c, err)
 		}

@@ -1,35 +1,19 @@
 package config
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
 	"millrace/internal/controller/settings"
+	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
-
-var update = flag.Bool("update", false, "rewrite the tables in docs/operate/configuration.md")
 
 func TestDocsTablesMatchOptions(t *testing.T) {
 	const page = "../../../docs/operate/configuration.md"
-	raw, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := replaceTable(t, string(raw), "options", optionsTable())
-	text = replaceTable(t, text, "settings", settingsTable())
-	if text == string(raw) {
-		return
-	}
-	if *update {
-		if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	t.Errorf("the tables in %s are out of date; run go test -update", page)
+	text := replaceTable(t, require.ReadFile(t, page), "options", optionsTable())
+	golden.Compare(t, page, replaceTable(t, text, "settings", settingsTable()))
 }
 
 // replaceTable replaces the text between the HTML comment markers for name with table.

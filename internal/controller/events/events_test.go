@@ -10,11 +10,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
+
+	"millrace/test/util/require"
 )
 
 const latency = 100 * time.Millisecond
@@ -47,9 +48,7 @@ func start(t *testing.T, codes ...int) (*Recorder, *fakeServer) {
 	t.Helper()
 	s := &fakeServer{codes: codes, counts: map[string]int{}}
 	core, err := typedcorev1.NewForConfigAndClient(&rest.Config{QPS: -1}, &http.Client{Transport: s})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return Start(core.RESTClient(), func(priority, result string) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -75,9 +74,7 @@ func TestFullEventQueueDropsProgressEventsButNotCompletionEvents(t *testing.T) {
 		time.Sleep(time.Minute)
 		r.Close()
 		want := map[string]int{"final sent": 1000, "progress sent": progressQueueCapacity + 1, "progress queue_full": 999 - progressQueueCapacity}
-		if diff := cmp.Diff(want, s.counts); diff != "" {
-			t.Error(diff)
-		}
+		require.Equal(t, s.counts, want)
 	})
 }
 
@@ -90,9 +87,7 @@ func TestCompletionEventIsSentWhenProgressEventsAreRateLimited(t *testing.T) {
 		}
 		r.Event(taskRun(0), corev1.EventTypeNormal, "Succeeded", "")
 		r.Close()
-		if diff := cmp.Diff(map[string]int{"final sent": 1, "progress sent": 25, "progress rate_limited": 25}, s.counts); diff != "" {
-			t.Error(diff)
-		}
+		require.Equal(t, s.counts, map[string]int{"final sent": 1, "progress sent": 25, "progress rate_limited": 25})
 	})
 }
 

@@ -17,6 +17,8 @@ import (
 	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
+
+	"millrace/test/util/require"
 )
 
 // fakeAuthServer serves TokenReviews and SubjectAccessReviews. The token "reader" may get /debug/key, "nobody" has no
@@ -79,14 +81,7 @@ func (a *fakeAuthServer) access(body []byte) (any, error) {
 func guarded(t *testing.T, a *fakeAuthServer) http.Handler {
 	t.Helper()
 	c := &rest.Config{Host: "https://server", Transport: a, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
-	tokens, err := authenticationclient.NewForConfig(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	access, err := authorizationclient.NewForConfig(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	tokens, access := authenticationclient.NewForConfigOrDie(c), authorizationclient.NewForConfigOrDie(c)
 	return New(tokens.TokenReviews(), access.SubjectAccessReviews()).Wrap(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, "secret")
 	}))
@@ -138,9 +133,7 @@ func TestAccessReviewIncludesAllUserInfo(t *testing.T) {
 	a := &fakeAuthServer{}
 	get(t, guarded(t, a), remotePeer, "/debug/key?key=ci/a", "Authorization: Bearer reader")
 	want := []string{`whose is reader, for []?`, `may reader of ["people"] with map[scopes:[all]] get /debug/key?`}
-	if !slices.Equal(a.reviews, want) {
-		t.Errorf("asked %q, want %q", a.reviews, want)
-	}
+	require.Equal(t, a.reviews, want)
 }
 
 func TestAuthReviewErrorDeniesTheRequestAndIsNotCached(t *testing.T) {
@@ -204,9 +197,7 @@ func TestCacheIsBoundedAndHoldsNoTokens(t *testing.T) {
 	for i := range 5000 {
 		q, _, err := parseRequest(&http.Request{Header: http.Header{"Authorization": {fmt.Sprintf("Bearer token-%d", i)}},
 			URL: httptest.NewRequest(http.MethodGet, "/debug/key", nil).URL})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		g.cacheDecision(q, nil)
 	}
 	if n := len(g.decisions); n > maxCachedDecisions {

@@ -19,6 +19,7 @@ import (
 	"millrace/predicate"
 	"millrace/reconcile"
 	"millrace/reflector"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -91,10 +92,6 @@ func (r *fixture) sendEvent(resource, name string, version, generation int, owne
 		`{"metadata":{"name":%q,"namespace":"ci","uid":"uid-of-%s","resourceVersion":"%d","generation":%d,`+
 			`"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%q,"uid":"u"}]}}`,
 		name, name, version, generation, owner))
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	if err := r.fifos[resource].Update(o); err != nil {
-		r.t.Fatal(err)
-	}
+	require.NoError(r.t, err)
+	require.NoError(r.t, r.fifos[resource].Update(o))
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"millrace/internal/controller/inspect"
+	"millrace/test/util/require"
 	"millrace/workqueue"
 )
 
@@ -93,14 +94,10 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, server.URL+"/debug/events", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	asked := time.Now()
 	response, err := server.Client().Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer response.Body.Close()
 	if kind := response.Header.Get("Content-Type"); kind != "text/event-stream" {
 		t.Errorf("Content-Type is %s, want text/event-stream", kind)
@@ -112,9 +109,7 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 			continue
 		}
 		var s inspect.Snapshot
-		if err := json.Unmarshal([]byte(data), &s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(data), &s))
 		snapshots = append(snapshots, s)
 	}
 	if len(snapshots) != 2 {

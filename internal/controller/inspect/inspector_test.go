@@ -2,9 +2,10 @@ package inspect
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func TestInspectorListsSingleObjectInformersLast(t *testing.T) {
@@ -17,9 +18,7 @@ func TestInspectorListsSingleObjectInformersLast(t *testing.T) {
 	for _, r := range resources {
 		names = append(names, r.name)
 	}
-	if want := []string{"taskruns", "pods", "configmaps/a", "configmaps/b"}; !slices.Equal(names, want) {
-		t.Errorf("%v, want %v", names, want)
-	}
+	require.Equal(t, names, []string{"taskruns", "pods", "configmaps/a", "configmaps/b"})
 }
 
 // The snapshot's "share" field is the fraction of namespaces that a replica owns. It is omitted without sharding, and is 0 for an idle shard.

@@ -13,6 +13,7 @@ import (
 
 	"millrace/reconcile"
 	"millrace/test/util/golden"
+	"millrace/test/util/require"
 	"millrace/workqueue"
 )
 
@@ -23,9 +24,7 @@ func (r *fixture) report(key types.NamespacedName) string {
 		r.t.Fatalf("%s is not known", key)
 	}
 	var text bytes.Buffer
-	if err := report.WriteText(&text); err != nil {
-		r.t.Fatal(err)
-	}
+	require.NoError(r.t, report.WriteText(&text))
 	return text.String()
 }
 
@@ -106,9 +105,7 @@ func TestDebugReportShowsThatAKeyIsQueuedWithHighPriority(t *testing.T) {
 			ask(build, workqueue.Cause{Source: "test", Event: "update"})
 			report, _ := r.inspector.Explain(r.control, build)
 			var text strings.Builder
-			if err := report.WriteText(&text); err != nil {
-				r.t.Fatal(err)
-			}
+			require.NoError(r.t, report.WriteText(&text))
 			if report.Queue.Ahead != urgent || strings.Contains(text.String(), ahead) != urgent {
 				r.t.Errorf("urgent %t:\n%s", urgent, text.String())
 			}

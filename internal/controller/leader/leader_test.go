@@ -19,6 +19,7 @@ import (
 
 	"millrace/internal/controller/config"
 	"millrace/reconcile"
+	"millrace/test/util/require"
 )
 
 func TestMain(m *testing.M) {
@@ -94,9 +95,7 @@ func (h holder) Describe() string   { return LeaseName }
 func defaultConfig(t *testing.T) config.Config {
 	t.Helper()
 	cfg, err := config.Parse(nil, func(string) string { return "" })
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return cfg
 }
 
@@ -112,9 +111,7 @@ func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 			return nil
 		}
 		time.AfterFunc(time.Minute, stop)
-		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }))
 		want := []string{"lease held by a", "work begins", "lease held by a", "work ends", "lease given back by a"}
 		if !slices.Equal(l.events, want) {
 			t.Errorf("%q\nwant %q", l.events, want)
@@ -192,9 +189,7 @@ func TestLeaseHeldByAnotherReplicaIsNotReleased(t *testing.T) {
 			return nil
 		}
 		time.AfterFunc(time.Minute+500*time.Millisecond, stop) // Stop halfway between two Lease renewals.
-		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the Lease loss was detected before shutdown") }); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the Lease loss was detected before shutdown") }))
 		if l.record.HolderIdentity != "b" || slices.Contains(l.events, "lease given back by a") {
 			t.Errorf("b's Lease is now %q's: %q", l.record.HolderIdentity, l.events)
 		}
@@ -213,9 +208,7 @@ func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 			<-ctx.Done()
 			return nil
 		}
-		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(err error) { t.Error(err) }); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(err error) { t.Error(err) }))
 	})
 }
 
@@ -231,9 +224,7 @@ func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 			ended = time.Now()
 			return nil
 		}
-		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) {}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) {}))
 		if late := time.Since(ended); late > releaseTimeout {
 			t.Errorf("gone %s after the work had ended", late)
 		}
@@ -258,9 +249,7 @@ func TestSuccessorWaitsForLeaseExpiry(t *testing.T) {
 			stop()
 			return nil
 		}
-		if err := Run(ctx, cfg, holder{l, "b"}, work, func(error) {}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Run(ctx, cfg, holder{l, "b"}, work, func(error) {}))
 	})
 }
 

@@ -20,6 +20,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/shard"
+	"millrace/test/util/require"
 	"millrace/workqueue"
 )
 
@@ -32,12 +33,18 @@ func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 		t.Errorf("with only pods unsynced, the readiness check returned %v, want an error that names only pods", err)
 	}
 	markSynced(t, pods)
-	if err := ready(); err != nil {
-		t.Errorf("with all caches synced, the readiness check returned %v, want nil", err)
-	}
+	wantProbe(t, "with all caches synced", ready, "")
 	stop()
 	if err := ready(); err == nil {
 		t.Error("ready though stopping")
+	}
+}
+
+// wantProbe checks that a health check fails with an error that contains problem, or passes if problem is empty.
+func wantProbe(t *testing.T, when string, check func() error, problem string) {
+	t.Helper()
+	if err := check(); (err == nil) != (problem == "") || err != nil && !strings.Contains(err.Error(), problem) {
+		t.Errorf("%s, the health check returned %v, want the problem %q", when, err, problem)
 	}
 }
 
@@ -68,23 +75,17 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 	p.electionStart.Store(&time.Time{})
 	ready := p.probes(ctx).checkReady
-	if err := ready(); err != nil {
-		t.Errorf("a standby replica is not ready: %v", err)
-	}
+	wantProbe(t, "on a standby replica", ready, "")
 	first := newUnsyncedScope()
 	p.currentScope.Store(first)
 	if err := ready(); err == nil {
 		t.Error("ready before the caches of the first namespace range synced")
 	}
 	first.markSynced(t)
-	if err := ready(); err != nil {
-		t.Errorf("not ready after the caches synced: %v", err)
-	}
+	wantProbe(t, "after the caches synced", ready, "")
 	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newUnsyncedScope()} {
 		p.currentScope.Store(next)
-		if err := ready(); err != nil {
-			t.Errorf("%s: the readiness check returned %v, want nil", what, err)
-		}
+		wantProbe(t, what, ready, "")
 	}
 	stop()
 	if ready() == nil {
@@ -110,15 +111,11 @@ func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 		mine := newUnsyncedScope()
 		mine.markSynced(t)
 		p.currentScope.Store(mine)
-		if err := ready(); err != nil {
-			t.Errorf("with a shard, the readiness check returned %v, want nil", err)
-		}
+		wantProbe(t, "with a shard", ready, "")
 		p.shardBecameReady.Store(false)
 		p.currentScope.Store(nil)
 		time.Sleep(time.Second)
-		if err := ready(); err != nil {
-			t.Errorf("as a standby after one lease duration, the readiness check returned %v, want nil", err)
-		}
+		wantProbe(t, "as a standby after one lease duration", ready, "")
 	})
 }
 
@@ -156,18 +153,12 @@ func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 		pool := reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{})
 		live := livenessCheck([]*Informer{pods}, pool)
 		time.Sleep(time.Hour)
-		if err := live(); err != nil {
-			t.Errorf("with an idle indexer, the liveness check returned %v, want nil", err)
-		}
+		wantProbe(t, "with an idle indexer", live, "")
 		pods.FIFO.Bookmark("7") // The indexer is not running, so this event stays queued.
 		time.Sleep(indexerStallTimeout)
-		if err := live(); err != nil {
-			t.Errorf("after %v, the liveness check returned %v, want nil", indexerStallTimeout, err)
-		}
+		wantProbe(t, "after "+indexerStallTimeout.String(), live, "")
 		time.Sleep(time.Second)
-		if err := live(); err == nil || !strings.Contains(err.Error(), "the pods indexer is stalled: an event has waited 5m1s") {
-			t.Errorf("a second later, the liveness check returned %v, want an error that the pods indexer is stalled", err)
-		}
+		wantProbe(t, "a second later", live, "the pods indexer is stalled: an event has waited 5m1s")
 	})
 }
 
@@ -177,21 +168,14 @@ func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
 		key := types.NamespacedName{Namespace: "ci", Name: "build"}
 		queue.Add(key, workqueue.Cause{})
 		live := livenessCheck(nil, reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{}))
-		if _, _, err := queue.Get(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		_, _, err := queue.Get(t.Context())
+		must(t, err)
 		time.Sleep(4 * time.Minute)
-		if err := live(); err != nil {
-			t.Errorf("after a reconcile of four minutes, the liveness check returned %v, want nil", err)
-		}
+		wantProbe(t, "after a reconcile of four minutes", live, "")
 		time.Sleep(time.Minute)
-		if err := live(); err == nil || !strings.Contains(err.Error(), "a worker of taskrun") {
-			t.Errorf("after a reconcile of five minutes, the liveness check returned %v, want an error that names the worker", err)
-		}
+		wantProbe(t, "after a reconcile of five minutes", live, "a worker of taskrun")
 		queue.Done(key)
-		if err := live(); err != nil {
-			t.Errorf("after the reconcile returned, the liveness check returned %v, want nil", err)
-		}
+		wantProbe(t, "after the reconcile returned", live, "")
 	})
 }
 
@@ -208,9 +192,4 @@ func get(t *testing.T, url string) string {
 	return response.Status[:4] + string(body)
 }
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
+var must = require.NoError

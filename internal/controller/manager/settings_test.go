@@ -16,6 +16,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
+	"millrace/test/util/require"
 )
 
 // A setting that is invalid at startup also fails /readyz. Once the setting is corrected, its error metric disappears and the new value is logged.
@@ -29,32 +30,24 @@ func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	s := newSettings(ctx, "tekton-pipelines", found, registry, events)
 
 	const gauge = `settings_invalid{configmap="config-defaults",key="default-timeout-minutes"} 1`
-	wantContains := func(what, in string, words ...string) {
-		t.Helper()
-		for _, word := range words {
-			if !strings.Contains(in, word) {
-				t.Errorf("%s does not say %q:\n%s", what, word, in)
-			}
-		}
-	}
-	wantContains("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled",
+	require.Contains(t, log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled",
 		`key="default-timeout-minuets"`)
-	wantContains("the event", <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
-	wantContains("the metrics", scraped(registry), gauge)
+	require.Contains(t, <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
+	require.Contains(t, scraped(registry), gauge)
 	if err := invalidSettingError(s); err == nil {
 		t.Error("/readyz ignores the invalid setting")
 	} else {
-		wantContains("/readyz", err.Error(), "config-defaults", "default-timeout-minutes", `"1h"`)
+		require.Contains(t, err.Error(), "config-defaults", "default-timeout-minutes", `"1h"`)
 	}
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "7"})
-	wantContains("the log", log.String(), `key="default-timeout-minutes" from="60" to="7"`, "for new runs")
+	require.Contains(t, log.String(), `key="default-timeout-minutes" from="60" to="7"`, "for new runs")
 	if err := invalidSettingError(s); err != nil || strings.Contains(scraped(registry), gauge) || !awaitValidSettings(t.Context(), s) {
 		t.Errorf("after the correction: %v\n%s", err, scraped(registry))
 	}
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "seven"})
-	wantContains("the event", <-events.Events, `default-timeout-minutes: "seven"`, `the value in effect is "7"`)
+	require.Contains(t, <-events.Events, `default-timeout-minutes: "seven"`, `the value in effect is "7"`)
 	if err := invalidSettingError(s); err != nil {
 		t.Errorf("not ready despite an earlier valid value: %v", err)
 	}

@@ -34,12 +34,8 @@ func (s *stallFixture) handle(indexer.Change) {
 func (s *stallFixture) sendUpdate(c Informer, name string, n int) {
 	s.t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":%q,"uid":"of-%s","resourceVersion":"%d"}}`, name, name, n))
-	if err == nil {
-		err = c.FIFO.Update(o)
-	}
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	must(s.t, err)
+	must(s.t, c.FIFO.Update(o))
 }
 
 // An event handler that blocks for ten minutes delays only its own informer. Updates are coalesced per object

@@ -25,6 +25,7 @@ import (
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
 	"millrace/test/util/reconciletest"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -89,13 +90,9 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 		o, err := wire.Scan(wire.JSON,
 			[]byte(`{"metadata":{"namespace":"ci","name":"run","uid":"u","resourceVersion":"5","labels":{"l":"`+canary+`"},"annotations":{"a":"`+canary+`"}},
 			"spec":{"params":[{"name":"p","value":"`+canary+`"}],"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"echo $(params.p)"}]}}}`))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		runFIFO.Begin()
-		if err := runFIFO.Item(o); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, runFIFO.Item(o))
 		runFIFO.Commit("5")
 		time.Sleep(time.Minute) // Let the failed reconcile retry.
 		synctest.Wait()

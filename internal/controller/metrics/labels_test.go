@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -58,7 +59,7 @@ func TestMetricLabelsDoNotContainObjectNames(t *testing.T) {
 			hook.Call(args)
 		}
 	}
-	failing := roundTripper(func(*http.Request) (*http.Response, error) { return nil, errors.New(objectName) })
+	failing := promhttp.RoundTripperFunc(func(*http.Request) (*http.Response, error) { return nil, errors.New(objectName) })
 	request := httptest.NewRequest(http.MethodGet, "https://server/api/v1/namespaces/ci/pods/"+objectName, nil)
 	if _, err := r.Transport()(failing).RoundTrip(request); err == nil { //nolint:bodyclose // there is no response
 		t.Error("the transport lost the error")

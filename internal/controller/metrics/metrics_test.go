@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/apimachinery/pkg/types"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -24,6 +25,7 @@ import (
 	"millrace/reflector"
 	"millrace/shard"
 	"millrace/test/util/golden"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 	"millrace/webhook"
 	"millrace/wire"
@@ -83,7 +85,7 @@ func wired(t *testing.T) *Registry {
 	spans.Delivered(512)
 	spans.Dropped(tracing.Full, 3)
 
-	next := roundTripper(func(*http.Request) (*http.Response, error) { return &http.Response{StatusCode: http.StatusOK}, nil })
+	next := promhttp.RoundTripperFunc(func(*http.Request) (*http.Response, error) { return &http.Response{StatusCode: http.StatusOK}, nil })
 	request := httptest.NewRequest(http.MethodGet, "https://server/api/v1/pods", nil)
 	if _, err := r.Transport()(next).RoundTrip(request); err != nil { //nolint:bodyclose // the fake response has no body
 		t.Fatal(err)
@@ -120,26 +122,16 @@ func watched(t *testing.T) *reflector.Reflector {
 	return source
 }
 
-type roundTripper func(*http.Request) (*http.Response, error)
-
-func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
 // fill puts one pod through the FIFO into the store.
 func fill(t *testing.T, f *fifo.FIFO, x *indexer.Indexer) {
 	t.Helper()
 	pod, err := wire.Scan(wire.JSON, []byte(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"ci","uid":"u","resourceVersion":"7"}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.Begin()
-	if err := f.Item(pod); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, f.Item(pod))
 	f.Commit("7")
 	f.Close()
-	if err := x.Run(context.Background(), f); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, x.Run(context.Background(), f))
 }
 
 func scrape(t *testing.T, r *Registry) []string {
@@ -188,9 +180,7 @@ func TestMetricsReportTheRecordedValues(t *testing.T) {
 
 func TestMetricsPassPromlint(t *testing.T) {
 	problems, err := testutil.GatherAndLint(wired(t).registry)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, p := range problems {
 		// These two names violate Prometheus conventions, but must match Tekton's.
 		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" &&

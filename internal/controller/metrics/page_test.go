@@ -3,7 +3,6 @@ package metrics
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -15,15 +14,14 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"millrace/test/util/golden"
+	"millrace/test/util/require"
 )
 
 // own returns Millrace's metric families, without the Go runtime and process metrics.
 func own(t *testing.T) []*dto.MetricFamily {
 	t.Helper()
 	families, err := wired(t).registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool { return !ours(f.GetName()) })
 }
 
@@ -71,34 +69,17 @@ var page = filepath.Join("..", "..", "..", "docs", "reference", "metrics.md")
 
 func TestDocsTableMatchesRegistry(t *testing.T) {
 	const begin, end = "<!-- metrics: go test ./internal/controller/metrics -update -->\n", "<!-- end -->"
-	raw, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, found := strings.Cut(string(raw), begin)
-	table, after, closed := strings.Cut(rest, end)
+	before, rest, found := strings.Cut(require.ReadFile(t, page), begin)
+	_, after, closed := strings.Cut(rest, end)
 	if !found || !closed {
 		t.Fatalf("%s has no markers for the table", page)
 	}
-	want := tableOf(own(t))
-	if table == want {
-		return
-	}
-	if !golden.Updating() {
-		t.Fatalf("the table in %s is out of date; run go test -update", page)
-	}
-	if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	golden.Compare(t, page, before+begin+tableOf(own(t))+end+after)
 }
 
 // The documentation's table of metric labels is not generated, so this test compares that table with the registered metrics.
 func TestEachMetricLabelIsDocumented(t *testing.T) {
-	raw, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(raw), "\n## Labels\n")
+	_, section, _ := strings.Cut(require.ReadFile(t, page), "\n## Labels\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	explained, used := map[string]bool{}, map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w`, ]+)` \\| [^|]+ \\|$").FindAllStringSubmatch(section, -1) {
@@ -124,12 +105,9 @@ func TestEachMetricLabelIsDocumented(t *testing.T) {
 // Gather omits vectors without series, and metrics that were never registered. The test registry must
 // therefore exercise every metric, or the golden file and the documentation would silently omit some.
 func TestFixtureRegistryExposesEveryMetric(t *testing.T) {
-	source, err := os.ReadFile("metrics_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	source := require.ReadFile(t, "metrics_test.go")
 	for method := range reflect.TypeFor[*Registry]().Methods() {
-		if !strings.Contains(string(source), "r."+method.Name+"(") {
+		if !strings.Contains(source, "r."+method.Name+"(") {
 			t.Errorf("no test calls Registry.%s", method.Name)
 		}
 	}

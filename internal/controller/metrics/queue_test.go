@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"millrace/test/util/require"
 	"millrace/workqueue"
 )
 
@@ -19,9 +20,8 @@ func TestQueueKeysAreCountedByState(t *testing.T) {
 	why := workqueue.Cause{Source: "test", Event: "update"}
 	for _, k := range []string{"dirty", "processing"} {
 		q.Add(k, why)
-		if _, _, err := q.Get(context.Background()); err != nil {
-			t.Fatal(err)
-		}
+		_, _, err := q.Get(context.Background())
+		require.NoError(t, err)
 	}
 	q.Add("dirty", why)
 	for _, k := range []string{"ready", "ready too", "ready, the third"} {

@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
@@ -18,6 +17,7 @@ import (
 	"millrace/internal/controller/settings"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/taskrun"
+	"millrace/test/util/require"
 	"millrace/wire"
 )
 
@@ -26,13 +26,9 @@ var succeeded = wire.NewFacet("status.conditions[type=Succeeded].status")
 func scanned(tb testing.TB, text string) *wire.Object {
 	tb.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(text))
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	o, err := wire.NewScanner(succeeded, wire.NewFacet(succeededReasonPath)).Scan(wire.JSON, raw)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	return o
 }
 
@@ -62,9 +58,7 @@ func wantSeries(t *testing.T, r *Registry, containing string, want ...string) {
 	}
 	slices.Sort(got)
 	slices.Sort(want)
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
+	require.Equal(t, got, want)
 }
 
 const scheduledPod = `

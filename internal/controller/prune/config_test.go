@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"millrace/test/util/require"
 )
 
 func TestAmbiguousOrMalformedPrunerPolicyIsRejected(t *testing.T) {
@@ -35,11 +37,7 @@ func TestNamespaceNameThatYAMLReadsAsOctalIsRejected(t *testing.T) {
 func TestPolicyAcceptsUnquotedLabelValuesAndCaseInsensitiveKeys(t *testing.T) {
 	const text = "---\npipelineruns:\n- selector: [{matchLabels: {keep: true, tier: 1}}]\n  TTLSecondsAfterFinished: 60\n---\n"
 	got, err := parseNamespaceSpec(map[string]string{namespaceConfigKey: text}, &limits{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []runGroup{{limits: limits{TTL: new(int32(60))}, Selector: []runSelector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
-	if diff := cmp.Diff(want, got.PipelineRuns, cmp.AllowUnexported(runGroup{})); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, got.PipelineRuns, want, cmp.AllowUnexported(runGroup{}))
 }

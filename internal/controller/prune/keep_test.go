@@ -3,7 +3,6 @@ package prune
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +22,7 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 	"millrace/wire"
 )
@@ -255,20 +255,11 @@ func (c *testCluster) pass(resource, want string) {
 	}
 }
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
-}
-
 const plainRun = "\n---\n{metadata: {name: plain}, spec: {taskRef: {name: t}}}"
 
 func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
-		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
+		c.apply(require.ReadFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		plan, err := c.pruner.Cluster.DryRun(c.ctx)
 		if err != nil || !has(plan.Ignored, "ci/keep: annotation "+ttlKey) ||
 			!has(plan.Problems, "ci/keep-typo: annotation pruner.tekton.dev/ttlSecondsAfterFinish is unknown") {
@@ -297,7 +288,7 @@ func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T
 
 func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
-		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
+		c.apply(require.ReadFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		c.sync()
 		c.server.Forbid("POST .*/events$")
 		for range 2 {
@@ -313,9 +304,9 @@ func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 }
 
 func TestDocumentedSamplePolicyKeepsRunsAnnotatedToBeKept(t *testing.T) {
-	_, sample, _ := strings.Cut(readFile(t, "../../../docs/operate/cleanup.md"), "```yaml\n")
+	_, sample, _ := strings.Cut(require.ReadFile(t, "../../../docs/operate/cleanup.md"), "```yaml\n")
 	sample, _, _ = strings.Cut(sample, "```")
-	_, runs, _ := strings.Cut(readFile(t, "testdata/keep-annotation.yaml"), "\n---\n")
+	_, runs, _ := strings.Cut(require.ReadFile(t, "testdata/keep-annotation.yaml"), "\n---\n")
 	withCluster(t, func(c *testCluster) {
 		c.apply(sample + "\n---\n" + runs + plainRun)
 		for range 2 {
@@ -328,7 +319,7 @@ func TestDocumentedSamplePolicyKeepsRunsAnnotatedToBeKept(t *testing.T) {
 
 func TestSecondYAMLDocumentInPolicySuspendsCleanup(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
-		c.apply(readFile(t, "testdata/second-document.yaml") + plainRun)
+		c.apply(require.ReadFile(t, "testdata/second-document.yaml") + plainRun)
 		c.sync()
 		c.pass("taskruns", "plain")
 		if plan, err := c.pruner.Cluster.DryRun(c.ctx); err != nil || names(plan) != "" || !has(plan.Problems, "line 2: a second YAML document") {
@@ -367,9 +358,7 @@ func TestPrunerKeepsPipelineRunIfAChildTaskRunChangedSinceItWasCached(t *testing
 func TestOriginalRunCanBePrunedOnceItsRerunHasStarted(t *testing.T) {
 	o, err := wire.NewScanner().Scan(wire.JSON, []byte(`{"metadata":{"name":"b","uid":"b","resourceVersion":"1","annotations":{"millrace.dev/rerun-of":"a"}},
 		"status":{"annotations":{"millrace.dev/origin":"a/a"}}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if m := parseAnnotations(o); m != nil {
 		t.Errorf("annotations: %+v, want none", m)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/test/util/require"
 	"millrace/wire"
 )
 
@@ -32,18 +33,14 @@ func (f fixture) json(tb testing.TB) []byte {
 metadata: {namespace: ci, name: %[1]s, uid: %[1]s, resourceVersion: "1", creationTimestamp: %[2]q, %[3]s}
 status: {completionTime: %[2]q, conditions: [{type: Succeeded, status: %[4]q}]}`,
 		f.name, now.Add(-time.Duration(f.age)*time.Minute).Format(time.RFC3339), f.metadata, cmp.Or(f.status, "True")))
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	return raw
 }
 
 func put(tb testing.TB, cache *indexer.Indexer, scanner *wire.Scanner, raw []byte) {
 	tb.Helper()
 	o, err := scanner.Scan(wire.JSON, raw)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, Initial: true}}})
 }
 
@@ -169,9 +166,7 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 		put(tb, cache, scanner,
 			fixture{fmt.Sprint("run-", i), i, "", "labels: {tekton.dev/task: build}, annotations: {text: " + strings.Repeat("word ", 800) + "}"}.json(tb))
 	}
-	if err := indexer.NewPacker(cache, indexer.PackConfig{}).Sweep(tb.Context()); err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, indexer.NewPacker(cache, indexer.PackConfig{}).Sweep(tb.Context()))
 	return cache
 }
 

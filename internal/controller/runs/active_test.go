@@ -10,6 +10,7 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/reconcile/pipelinerun"
+	"millrace/test/util/require"
 	"millrace/wire"
 )
 
@@ -21,9 +22,7 @@ func firstList(t *testing.T, store *indexer.Indexer, facet wire.Facet, list stri
 	_, err := wire.NewScanner(facet).List(wire.JSON, strings.NewReader(list), func(o *wire.Object, err error) error {
 		return errors.Join(err, deltas.Item(o))
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	deltas.Commit("9")
 	return deltas
 }
@@ -74,9 +73,7 @@ func TestPodCountsAsActiveOnlyWhileATaskRunThatOwnsItIsUnfinished(t *testing.T) 
 		`{"name":"good","uid":"good"},{"name":"running","uid":"running"}`: true,
 	} {
 		pod, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"p","ownerReferences":[`+owners+`]}}`))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := working.OwnerRunning(pod); got != live {
 			t.Errorf("OwnerRunning with owners [%s]: %t, want %t", owners, got, live)
 		}
@@ -95,9 +92,7 @@ func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 		w := NewActive(store, wire.NewFacet("status.conditions[type=Succeeded].status"))
 		for name, status := range map[string]string{"good": "True", "bad": "False", "goes-on": "Unknown"} {
 			o, err := wire.NewScanner(facets.List()...).Scan(wire.JSON, fmt.Appendf(nil, run, name, status, strings.Repeat("x", 2048)))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if ended := status != "Unknown"; w.Running(o) == ended {
 				t.Errorf("%s: %s is running: %t", what, name, ended)
 			}

@@ -1,7 +1,6 @@
 package runs
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,22 +8,26 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/indexer"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
 
-func childWithStatus(t *testing.T, facet wire.Facet, status string) (child *wire.Object) {
-	t.Helper()
-	list := `{"metadata":{},"items":[{"metadata":{"namespace":"ci","name":"child","uid":"c","resourceVersion":"1",
-		"ownerReferences":[{"kind":"PipelineRun","name":"parent","uid":"p","controller":true}]},
-		"status":{"conditions":[{"type":"Succeeded","status":"` + status + `"}]}}]}`
-	if _, err := wire.NewScanner(facet).List(wire.JSON, strings.NewReader(list), func(o *wire.Object, err error) error {
-		child = o.Own()
-		return err
-	}); err != nil {
-		t.Fatal(err)
+func newBatcher() *Batcher {
+	return &Batcher{
+		TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
+		PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
+		Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
 	}
-	return child
+}
+
+func childWithStatus(t *testing.T, facet wire.Facet, status string) *wire.Object {
+	t.Helper()
+	child, err := wire.NewScanner(facet).Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"child","uid":"c","resourceVersion":"1",
+		"ownerReferences":[{"kind":"PipelineRun","name":"parent","uid":"p","controller":true}]},
+		"status":{"conditions":[{"type":"Succeeded","status":"`+status+`"}]}}`))
+	require.NoError(t, err)
+	return child.Own()
 }
 
 func TestChildCompletionsAreBatchedOnlyWhileSiblingTaskRunsWaitInTheWorkqueue(t *testing.T) {
@@ -49,12 +52,8 @@ func TestChildCompletionsAreBatchedOnlyWhileSiblingTaskRunsWaitInTheWorkqueue(t 
 		"last sibling completes": {time.Second, []completion{{"True", queued}, {"True", nil}}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			b := Batcher{
-				TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
-				PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
-				Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
-				HasControls:  func(types.NamespacedName) bool { return name == "run with controls" },
-			}
+			b := newBatcher()
+			b.HasControls = func(types.NamespacedName) bool { return name == "run with controls" }
 			b.TaskRuns.Add(key("queued"), workqueue.Cause{})
 			b.PipelineRuns.AddAfter(key("parent"), time.Hour, workqueue.Cause{Source: "timeout"})
 			time.Sleep(c.queueWait)
@@ -82,16 +81,11 @@ func TestChildCompletionReconcilesAPipelineRunWithoutWaitingForItsBackoff(t *tes
 		"reconcile fails after the delay": {30 * time.Second, 30 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			b := Batcher{
-				TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
-				PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
-				Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
-				Unfinished:   func(types.UID) []types.NamespacedName { return []types.NamespacedName{sibling} },
-			}
+			b := newBatcher()
+			b.Unfinished = func(types.UID) []types.NamespacedName { return []types.NamespacedName{sibling} }
 			get := func() {
-				if _, _, err := b.PipelineRuns.Get(t.Context()); err != nil {
-					t.Fatal(err)
-				}
+				_, _, err := b.PipelineRuns.Get(t.Context())
+				require.NoError(t, err)
 			}
 			fail := func() {
 				b.PipelineRuns.AddRateLimitedWithin(parent, 5*time.Minute, time.Hour, workqueue.Cause{})

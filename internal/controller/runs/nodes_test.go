@@ -14,6 +14,7 @@ import (
 	"millrace/fifo"
 	"millrace/handler"
 	"millrace/indexer"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -37,9 +38,7 @@ func TestNodeChangeEnqueuesTheTaskRunsRunningOnThatNode(t *testing.T) {
 			object.SetResourceVersion(strconv.Itoa(version))
 			raw, _ := json.Marshal(object)
 			o, err := wire.NewScanner(facets.NodeReady, facets.PodNode, facets.PodPhase).Scan(wire.JSON, raw)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return cache.Apply(fifo.Entry{Key: o.Own().Key(), Deltas: []fifo.Delta{{Type: event, Object: o.Own(), UID: o.UID()}}})[0]
 		}
 		for _, p := range [][3]string{{"running", "n", "Running"}, {"completed", "n", "Succeeded"}, {"elsewhere", "m", "Running"}} {

@@ -12,6 +12,7 @@ import (
 	"millrace/fifo"
 	"millrace/handler"
 	"millrace/indexer"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -26,9 +27,7 @@ func cacheOfRuns() (*indexer.Indexer, Active) {
 func addRun(t *testing.T, store *indexer.Indexer, i int, handle func(indexer.Change)) types.NamespacedName {
 	t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%d","uid":"u%d","resourceVersion":"%d"}}`, i, i, i+1))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range store.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}}) {
 		handle(c)
 	}
@@ -67,9 +66,7 @@ func TestFailoverEnqueuesCopiesOfCacheKeys(t *testing.T) {
 	addRun(t, store, 1, func(indexer.Change) {})
 	s.TakeOver(runs, queue)
 	key, _, err := queue.Get(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for of := range store.Keys() {
 		if key != of || unsafe.StringData(key.Name) == unsafe.StringData(of.Name) || unsafe.StringData(key.Namespace) == unsafe.StringData(of.Namespace) {
 			t.Errorf("%s shares memory with the cached object", key)

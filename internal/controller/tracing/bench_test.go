@@ -2,13 +2,13 @@ package tracing
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/reconcile"
+	"millrace/test/util/require"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -55,18 +55,10 @@ func BenchmarkAKey(b *testing.B) {
 func oneRun(b *testing.B, ctl *Controller) *indexer.Indexer {
 	b.Helper()
 	runs := indexer.New("taskruns")
-	f := fifo.New(runs, fifo.Config{})
 	o, err := wire.NewScanner(ctl.Facets()...).
 		Scan(wire.JSON, []byte(`{"metadata":{"name":"build","namespace":"ci","uid":"57ad0e9e-3c79-4f39-9d9c-0c94f8ad6f1d","resourceVersion":"9"}}`))
-	if err == nil {
-		f.Begin()
-		err = f.Item(o)
-		f.Commit("10")
-		f.Close()
-	}
-	if err = errors.Join(err, runs.Run(b.Context(), f)); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
+	runs.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 	return runs
 }
 
@@ -74,8 +66,6 @@ func oneRun(b *testing.B, ctl *Controller) *indexer.Indexer {
 func nonExportingTracer(b *testing.B, rate int) *Tracer {
 	b.Helper()
 	t, err := New(Config{Endpoint: "http://127.0.0.1:1", SamplingRatePerMillion: rate})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return t
 }

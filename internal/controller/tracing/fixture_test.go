@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/reconcile"
+	"millrace/test/util/require"
 	"millrace/test/util/tracetest"
 	"millrace/wire"
 	"millrace/workqueue"
@@ -124,11 +126,15 @@ func (r *fixture) while(scenario func()) {
 	scenario()
 	cancel()
 	parts.Wait()
-	ended, end := context.WithCancel(context.Background())
+	flush(r.t, r.tracer)
+}
+
+// flush exports the buffered spans, as Run does when its context is cancelled.
+func flush(t *testing.T, tracer *Tracer) {
+	t.Helper()
+	ended, end := context.WithCancel(t.Context())
 	end()
-	if err := r.tracer.Run(ended); err != nil {
-		r.t.Error(err)
-	}
+	require.NoError(t, tracer.Run(ended))
 }
 
 // runBuild delivers one watch event for the TaskRun named "build", and waits for the given number of reconciles.
@@ -155,12 +161,8 @@ func (r *fixture) sendUpdate(key types.NamespacedName, metadata, status string) 
 	o, err := r.scanner.Scan(wire.JSON,
 		fmt.Appendf(nil, `{"metadata":{"name":%q,"namespace":%q,"uid":"uid-of-%s","resourceVersion":"%d","generation":%d,%s},"status":{%s}}`,
 			key.Name, key.Namespace, key.Name, r.version, r.version, metadata, status))
-	if err == nil {
-		err = r.fifo.Update(o)
-	}
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	require.NoError(r.t, err)
+	require.NoError(r.t, r.fifo.Update(o))
 }
 
 // next waits for a reconcile to end.
@@ -177,12 +179,7 @@ func (r *fixture) next() reconcile.Reconciled {
 
 // request sends a request to the fake API server through the tracing transport.
 func (r *fixture) request(ctx context.Context, method, path string) {
-	req, err := http.NewRequestWithContext(ctx, method, "https://server"+path, http.NoBody)
-	if err != nil {
-		r.t.Error(err)
-		return
-	}
-	resp, err := r.server.RoundTrip(req)
+	resp, err := r.server.RoundTrip(httptest.NewRequestWithContext(ctx, method, "https://server"+path, http.NoBody))
 	if err != nil {
 		r.t.Error(err)
 		return

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -18,6 +16,7 @@ import (
 	sdktest "go.opentelemetry.io/otel/sdk/trace/tracetest"
 	"go.opentelemetry.io/otel/trace"
 
+	"millrace/test/util/require"
 	"millrace/test/util/tracetest"
 )
 
@@ -110,9 +109,7 @@ func TestSpansAreBatched(t *testing.T) {
 		}
 		s.OnEnd(span())
 	})
-	if want := []int{maxBatchSize, 3, maxBatchSize, maxBatchSize, 1}; !slices.Equal(sent, want) {
-		t.Errorf("sent %v, want %v", sent, want)
-	}
+	require.Equal(t, sent, []int{maxBatchSize, 3, maxBatchSize, maxBatchSize, 1})
 	if delivered != 3*maxBatchSize+4 || len(losses) != 0 {
 		t.Errorf("%d delivered, lost: %v", delivered, losses)
 	}
@@ -148,9 +145,7 @@ func upload(t *testing.T, cfg Config, list ...func(http.ResponseWriter)) (asked 
 	defer server.Close()
 	cfg.Endpoint = server.URL
 	c, err := newCollectorClient(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	err = c.UploadTraces(t.Context(), nil)
 	return asked, errors.Join(err, c.Stop(t.Context()))
 }
@@ -226,7 +221,7 @@ func TestCollectorURLEndsInV1TracesUnlessATracesEndpointIsSet(t *testing.T) {
 
 // Headers and HeadersFile are merged. If both set the same header, the file wins.
 func TestHeadersFileOverridesHeaders(t *testing.T) {
-	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: fileWith(t, "Authorization=Bearer%20new\n")}
+	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: require.TempFile(t, "file", "Authorization=Bearer%20new\n")}
 	got, err := cfg.exportHeaders()
 	if err != nil || len(got) != 2 || got.Get("Authorization") != "Bearer new" || len(got.Values("Authorization")) != 1 || got.Get("X-Tenant") != "ci" {
 		t.Errorf("got the headers %v and the error %v, want only Authorization: Bearer new and X-Tenant: ci", got, err)
@@ -252,16 +247,10 @@ func TestConfiguredServiceNameAndResourceAttributesOverrideDefaults(t *testing.T
 		defer collector.Close()
 		c.cfg.Endpoint, c.cfg.Transport, c.cfg.SamplingRatePerMillion = collector.URL, collector, 1e6
 		tracer, err := New(c.cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_, span := tracer.otelTracer.Start(t.Context(), "span")
 		span.End()
-		ended, end := context.WithCancel(t.Context())
-		end()
-		if err := tracer.Run(ended); err != nil {
-			t.Error(err)
-		}
+		flush(t, tracer)
 		if got := collector.Services(); !slices.Equal(got, c.want) {
 			t.Errorf("%s: the span is from %q, want %q", name, got, c.want)
 		}
@@ -276,26 +265,13 @@ func TestSpansAreExportedWithCustomCAAndHeaders(t *testing.T) {
 	authorities := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	cfg := Config{
 		Endpoint:        server.URL,
-		CertificateFile: fileWith(t, string(authorities)),
-		HeadersFile:     fileWith(t, "Authorization=Bearer%20abc, X-Tenant = ci\n"),
+		CertificateFile: require.TempFile(t, "file", string(authorities)),
+		HeadersFile:     require.TempFile(t, "file", "Authorization=Bearer%20abc, X-Tenant = ci\n"),
 	}
 	c, err := newCollectorClient(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.UploadTraces(t.Context(), nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, c.UploadTraces(t.Context(), nil))
 	if got := behind.Headers(); len(got) != 1 || got[0].Get("Authorization") != "Bearer abc" || got[0].Get("X-Tenant") != "ci" {
 		t.Errorf("the collector was sent %v", got)
 	}
-}
-
-func fileWith(t *testing.T, text string) string {
-	t.Helper()
-	name := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return name
 }

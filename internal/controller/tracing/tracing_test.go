@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
+	"millrace/test/util/require"
 	"millrace/test/util/tracetest"
 	"millrace/wire"
 	"millrace/workqueue"
@@ -154,9 +154,7 @@ deltafifo tasks
 	for _, c := range changes {
 		want[fmt.Sprint(c.Source, " ", c.Event, " ci/", c.Name, " ", c.OldRV, "→", c.NewRV)]++
 	}
-	if !maps.Equal(linked, want) {
-		t.Errorf("links to %v, want %v", linked, want)
-	}
+	require.Equal(t, linked, want)
 }
 
 // changeOf formats the watch event that a deltafifo span describes.
@@ -169,12 +167,9 @@ func changeOf(s *tracepb.Span) string {
 // Guarantee 2: an event that arrives during a reconcile is linked to the next reconcile's span, not the current one.
 func TestEventDuringAReconcileIsLinkedToTheSpanOfTheNextReconcile(t *testing.T) {
 	r := newFixture(t)
-	asked := false
 	r.setReconcile(func(context.Context, key) (result, error) {
-		if !asked {
-			asked = true
-			r.queue.Add(build, workqueue.Cause{Source: "pods", Event: "update", First: time.Now()})
-		}
+		r.setReconcile(nil)
+		r.queue.Add(build, workqueue.Cause{Source: "pods", Event: "update", First: time.Now()})
 		return result{}, nil
 	})
 	r.runBuild(2)
@@ -186,13 +181,9 @@ func TestEventDuringAReconcileIsLinkedToTheSpanOfTheNextReconcile(t *testing.T) 
 
 func TestSpanOfARetryLinksToTheSpanOfThePreviousReconcile(t *testing.T) {
 	r := newFixture(t)
-	first := true
 	r.setReconcile(func(context.Context, key) (result, error) {
-		defer func() { first = false }()
-		if first {
-			return result{}, errors.New("not yet")
-		}
-		return result{}, nil
+		r.setReconcile(nil)
+		return result{}, errors.New("not yet")
 	})
 	r.runBuild(2)
 	r.wantSpanTree(`deltafifo taskruns
@@ -266,7 +257,6 @@ func TestSpanLinksSurviveWhenAReconcileIsPostponedForAStaleCache(t *testing.T) {
 func TestWatchEventThatEnqueuesTwoKeysProducesOneSpan(t *testing.T) {
 	r := newFixture(t)
 	r.while(func() {
-		r.setReconcile(func(context.Context, key) (result, error) { return result{}, nil })
 		r.run(build, "")
 		r.run(wide, "")
 		r.next()
@@ -518,9 +508,7 @@ func tracingThatIsOff(t *testing.T) {
 		t.Error("the client was wrapped")
 	}
 	ctl.Attach(nil)
-	if err := tracer.Run(t.Context()); err != nil {
-		t.Error(err)
-	}
+	require.NoError(t, tracer.Run(t.Context()))
 	ran := 0
 	fn := ctl.Func(func(context.Context, key) (result, error) { ran++; return result{}, nil })
 	q := workqueue.New(workqueue.Config[key]{Trace: ctl.Queue(workqueue.Trace[key]{})})
@@ -528,9 +516,7 @@ func tracingThatIsOff(t *testing.T) {
 	round := func() {
 		q.Add(build, workqueue.Cause{Source: "pods", Event: "update"})
 		k, _, err := q.Get(ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, err := fn(ctx, k); err != nil {
 			t.Fatal(err)
 		}
@@ -577,7 +563,7 @@ func TestHeaderErrorDoesNotLeakSecret(t *testing.T) {
 		"X-Tenant=ci,s3cret":                   "pair 2",
 		"X-Tenant=ci\n\nAuthorization: s3cret": "pair 2",
 	} {
-		path := fileWith(t, text)
+		path := require.TempFile(t, "file", text)
 		_, err := New(Config{Endpoint: "http://x", HeadersFile: path})
 		if err == nil || !strings.Contains(err.Error(), path+": "+place+": want name=value") {
 			t.Errorf("%q gives %v, want %s of %s", text, err, place, path)

@@ -13,9 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"millrace/test/util/filetest"
+	"millrace/test/util/require"
 )
 
 var must = filetest.Must
@@ -61,9 +60,7 @@ func TestRoundTripKeepsModesLinksAndTimes(t *testing.T) {
 
 	want := []string{"absolute -> /nowhere", "bin drwxr-xr-x", "bin/run -rwxr-xr-x #!/bin/sh", "empty drwxrwxrwx", "link -> bin",
 		"private drwxr-x---", "private/" + long + " -rw------- key"}
-	if diff := cmp.Diff(want, filetest.List(t, to)); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, filetest.List(t, to), want)
 	if got := fmt.Sprint(tree.Files, tree.Bytes, tree.Omitted, progress, extracted); got != "4 12 [pipe] 12 {4 12 []}" {
 		t.Errorf("got the counts %s", got)
 	}
@@ -84,9 +81,7 @@ func TestSingleFileReplacesAHardLinkWithoutWritingThroughIt(t *testing.T) {
 	_, err := Extract(bytes.NewReader(pack(t, from+"/report")), to, Untrusted)
 	must(t, err)
 	want := []string{"kept -rw-r--r-- mine", "report -rw-r--r-- new", "precious -rw-r--r-- old"}
-	if diff := cmp.Diff(want, append(filetest.List(t, to), filetest.List(t, other)...)); diff != "" {
-		t.Error(diff)
-	}
+	require.Equal(t, append(filetest.List(t, to), filetest.List(t, other)...), want)
 }
 
 func TestDestinationMayBeASymlink(t *testing.T) {

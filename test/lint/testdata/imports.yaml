@@ -30,18 +30,18 @@ crds/fields: []
 crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, test/util/cputime]
-entrypoint: []
+entrypoint: [test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
 entrypoint/transfer: [internal/files/layers, internal/network/logins, internal/network/plainhttp]
 internal/files/archive: [test/util/filetest]
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
-internal/files/uploads: [internal/files/archive, test/util/filetest]
+internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/require]
 internal/network/logins: []
 internal/network/plainhttp: []
 webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
-  test/util/testserver, webhook/certificate]
-webhook/certificate: [crds, test/simulation/apiserver, test/util/testserver]
+  test/util/race, test/util/require, test/util/testserver, webhook/certificate]
+webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers. walls_test.go has further rules for them.
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
@@ -143,67 +143,68 @@ test/util/verdicts: []
 internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/local, internal/cli/logs,
   internal/cli/man, internal/cli/preflight, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why, internal/controller/config,
   internal/controller/config/option, internal/controller/inspect, internal/controller/leader, internal/controller/manager, internal/controller/prune,
-  internal/controller/runs, internal/controller/settings, reconcile, reflector, test/simulation/apiserver, test/util/released, test/util/testserver, wire,
-  workqueue]
+  internal/controller/runs, internal/controller/settings, reconcile, reflector, test/simulation/apiserver, test/util/golden, test/util/released,
+  test/util/require, test/util/testserver, wire, workqueue]
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
-  test/simulation/apiserver, test/util/testserver]
+  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
-  reconcile/variables, test/util/cputime, webhook]
+  reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/files/uploads, reconcile/call,
-  reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/testserver]
-internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/testserver]
+  reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
-  internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/testserver]
+  internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
 internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/lint, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver, test/util/testserver]
+  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver, test/util/require,
+  test/util/testserver]
 internal/cli/terminal: []
-internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/testserver,
-  workqueue]
+internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/require,
+  test/util/testserver, workqueue]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
-  internal/network/egress, reconcile/taskrun, shard, test/util/released]
+  internal/network/egress, reconcile/taskrun, shard, test/util/golden, test/util/released, test/util/require]
 internal/controller/config/option: []
 internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, crds/validation, reconcile/call, reconcile/resolution]
 internal/network/egress: []
 internal/base/fastjson: []
-internal/controller/guard: []
+internal/controller/guard: [test/util/require]
 internal/base/hook: []
-internal/base/jsontree: [crds]
-internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, wire, workqueue]
-internal/controller/leader: [internal/controller/config, reconcile, shard, test/util/race]
+internal/base/jsontree: [crds, test/util/require]
+internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, test/util/require, wire, workqueue]
+internal/controller/leader: [internal/controller/config, reconcile, shard, test/util/race, test/util/require]
 internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/config,
   internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader, internal/controller/metrics,
   internal/controller/prune, internal/controller/runs, internal/controller/settings, internal/controller/tracing, internal/network/egress,
   internal/network/plainhttp, internal/network/registry, internal/remote/dryrun, internal/remote/resolver, reconcile, reconcile/call, reconcile/pipelinerun,
-  reconcile/resolution, reconcile/taskrun, reflector, shard, transform, webhook, webhook/certificate, wire, workqueue]
-internal/controller/events: [reconcile/call]
+  reconcile/resolution, reconcile/taskrun, reflector, shard, test/util/require, transform, webhook, webhook/certificate, wire, workqueue]
+internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/prune, internal/controller/runs,
   internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart, reconcile/taskrun, reflector, shard,
-  test/util/golden, test/util/reconciletest, test/util/released, test/util/testserver, webhook, wire, workqueue]
+  test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire, workqueue]
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins]
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,
   test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
-internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, wire, workqueue]
+internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, test/util/require, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver, test/util/released,
-  test/util/testserver, wire]
+  test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, crds/validation, internal/base/yamlread, internal/controller/config/option, internal/network/plainhttp,
   internal/remote/trust, reconcile/coschedule, reconcile/pipelinerun, reconcile/taskrun, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, reconcile, reconcile/pipelinerun, reconcile/taskrun, reflector,
-  test/util/tracetest, wire, workqueue]
+  test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, crds/defaulting, reconcile/resolution]
-internal/base/yamlread: []
+internal/base/yamlread: [test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
-  examples/learn/controller, examples/learn/lab]
+  examples/learn/controller, examples/learn/lab, test/util/golden, test/util/require]
 examples/learn/ch1: [examples/learn/lab]
 examples/learn/ch2: [examples/learn/ch1, examples/learn/lab]
 examples/learn/ch3: [examples/learn/ch2, examples/learn/lab]
@@ -213,18 +214,18 @@ examples/learn/ch6: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5,
 examples/learn/ch7: [examples/learn/ch6, examples/learn/controller, examples/learn/lab]
 examples/learn/cluster: [examples/learn/controller]
 examples/learn/controller: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5]
-examples/learn/exercises: []
+examples/learn/exercises: [test/util/require]
 examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver]
 examples/learn/lab: [test/simulation/apiserver]
 
 # Examples, tests and tools.
 examples/foo: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
   workqueue]
-examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
-examples/tour: [internal/controller/inspect, test/stagetest, test/util/transcript]
-examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/testserver, workqueue]
+examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, transform, wire, workqueue]
+examples/tour: [internal/controller/inspect, test/stagetest, test/util/require, test/util/transcript]
+examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
 hack/demo: []
-hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, workqueue]
+hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes,
   test/util/testcluster]
@@ -233,7 +234,7 @@ test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
   workqueue]
 test/lint: [crds, test/util/released]
-test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
+test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []
