@@ -18,7 +18,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -32,41 +31,34 @@ func (i *installation) bundles() map[string][]byte {
 	i.t.Helper()
 	bundles := map[string][]byte{}
 	for _, name := range []string{"pipelineruns.tekton.dev", "pipelines.tekton.dev", "taskruns.tekton.dev", "tasks.tekton.dev"} {
-		o := i.object("customresourcedefinitions", name)
-		spec := o["spec"].(map[string]any)["conversion"].(map[string]any)["webhook"].(map[string]any)["clientConfig"].(map[string]any)
-		bundles[name] = i.decoded(spec["caBundle"])
+		var crd struct {
+			Spec struct {
+				Conversion struct{ Webhook webhookClient }
+			}
+		}
+		i.read("customresourcedefinitions", types.NamespacedName{Name: name}, &crd)
+		bundles[name] = crd.Spec.Conversion.Webhook.ClientConfig.CABundle
 	}
 	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
-		o := i.object(resource, "millrace-webhook")
-		first := o["webhooks"].([]any)[0].(map[string]any)["clientConfig"].(map[string]any)
-		bundles[resource] = i.decoded(first["caBundle"])
+		var configuration struct{ Webhooks []webhookClient }
+		i.read(resource, types.NamespacedName{Name: "millrace-webhook"}, &configuration)
+		bundles[resource] = configuration.Webhooks[0].ClientConfig.CABundle
 	}
 	return bundles
 }
 
-func (i *installation) object(resource, name string) map[string]any {
-	i.t.Helper()
-	o, there := i.server.Object(resource, types.NamespacedName{Name: name})
-	if !there {
-		i.t.Fatalf("there is no %s/%s", resource, name)
-	}
-	var fields map[string]any
-	if err := json.Unmarshal(o.JSON(), &fields); err != nil {
-		i.t.Fatal(err)
-	}
-	return fields
-}
+type webhookClient struct{ ClientConfig struct{ CABundle []byte } }
 
-func (i *installation) decoded(base64 any) (raw []byte) {
+// read decodes a stored object.
+func (i *installation) read(resource string, key types.NamespacedName, into any) {
 	i.t.Helper()
-	text, err := json.Marshal(base64)
-	if err == nil {
-		err = json.Unmarshal(text, &raw)
+	o, found := i.server.Object(resource, key)
+	if !found {
+		i.t.Fatalf("there is no %s %s", resource, key)
 	}
-	if err != nil {
-		i.t.Fatal(err)
+	if err := json.Unmarshal(o.JSON(), into); err != nil {
+		i.t.Fatalf("decode %s %s: %v", resource, key, err)
 	}
-	return raw
 }
 
 // validate sends an AdmissionReview for a Task to the webhook, trusting only the given CA bundle.
@@ -233,30 +225,38 @@ func TestLeaderMetricIsZeroWhileStartupWaitsForAPIServer(t *testing.T) {
 	})
 }
 
-// leaseListForbidden rejects lists of Leases, as the Role of an older Millrace release does.
-type leaseListForbidden struct {
+// failingLists rejects the lists and watches of one resource while err is set.
+type failingLists struct {
 	apiserver.NoFaults
 
-	over *atomic.Bool
+	resource string
+	err      atomic.Pointer[apierrors.StatusError]
 }
 
-func (u leaseListForbidden) Request(r apiserver.Request) apiserver.Verdict {
-	if r.Verb != "list" || r.Resource != "leases" || u.over.Load() {
-		return apiserver.Verdict{}
+func rejectingLists(resource string, err *apierrors.StatusError) *failingLists {
+	f := &failingLists{resource: resource}
+	f.err.Store(err)
+	return f
+}
+
+func (f *failingLists) Request(r apiserver.Request) (v apiserver.Verdict) {
+	if r.Resource == f.resource && (r.Verb == "list" || r.Verb == "watch") {
+		v.Reject = f.err.Load()
 	}
-	return apiserver.Verdict{Reject: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
+	return v
 }
 
 // A leader that cannot list Leases never reconciles. To alert operators, its metrics must report that it is not leading, and /readyz must say why.
 func TestLeaderIsNotReadyWhenForbiddenToListLeases(t *testing.T) {
-	var over atomic.Bool
+	// The Role of an older Millrace release does not permit this list.
+	leases := rejectingLists("leases", apierrors.NewForbidden(coordinationv1.Resource("leases"), "", errors.New("no right")))
 	setup := func(i *installation) { i.flags = []string{"--leader-elect=true"} }
-	installWith(t, apiserver.Config{Interference: leaseListForbidden{over: &over}}, setup, func(i *installation) {
+	installWith(t, apiserver.Config{Interference: leases}, setup, func(i *installation) {
 		time.Sleep(5 * time.Minute)
 		i.wantMetric(leaderMetric, "0")
 		i.wants("/readyz", "503", "acquired leadership but cannot read shard Leases", "no right")
 		i.wants("/healthz", "200 OK ok")
-		over.Store(true)
+		leases.err.Store(nil)
 		time.Sleep(10 * time.Second)
 		i.wantMetric(leaderMetric, "1")
 		i.wants("/readyz", "200 OK ok")
@@ -292,25 +292,24 @@ func TestShutdownDuringAPIOutageSucceeds(t *testing.T) {
 	installWith(t, apiserver.Config{}, func(i *installation) { i.link.Partition() }, func(*installation) { time.Sleep(time.Minute) })
 }
 
-// failingTasks rejects every request for Tasks.
-type failingTasks struct {
-	apiserver.NoFaults
-	err atomic.Pointer[apierrors.StatusError]
-}
-
-func (f *failingTasks) Request(r apiserver.Request) (v apiserver.Verdict) {
-	if r.Resource == crds.ResourceTasks {
-		v.Reject = f.err.Load()
+// install stops the controller at the end, and fails the test unless it exits without an error.
+func TestShutdownBeforeCachesHaveSyncedSucceeds(t *testing.T) {
+	for _, resource := range []string{"secrets", "customresourcedefinitions", "configmaps", "pods"} {
+		t.Run(resource, func(t *testing.T) {
+			lists := rejectingLists(resource, apierrors.NewServiceUnavailable("not yet"))
+			install(t, apiserver.Config{Interference: lists}, func(i *installation) {
+				time.Sleep(time.Minute)
+				i.wants("/readyz", "503", "first list of "+resource)
+			})
+		})
 	}
-	return v
 }
 
 func TestConversionWebhookErrorOnInitialListDoesNotBlockReadiness(t *testing.T) {
 	other := apierrors.NewInternalError(errors.New("etcd is unavailable"))
 	conversion := apierrors.NewTooManyRequests("storage is (re)initializing: conversion webhook for tekton.dev/v1beta1, Kind=Task failed", 1)
-	var tasks failingTasks
-	tasks.err.Store(other)
-	install(t, apiserver.Config{Interference: &tasks}, func(i *installation) {
+	tasks := rejectingLists(crds.ResourceTasks, other)
+	install(t, apiserver.Config{Interference: tasks}, func(i *installation) {
 		time.Sleep(time.Minute)
 		i.wants("/readyz", "503", "first list of tasks")
 		for _, err := range []*apierrors.StatusError{conversion, other} {
@@ -331,9 +330,9 @@ func TestStartupCreatesMissingConfigMapsAndWritesVersionToPipelinesInfo(t *testi
 			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.15.0-millrace.v1.2.3"}`,
 		} {
 			var got struct{ Data json.RawMessage }
-			o, found := i.server.Object("configmaps", types.NamespacedName{Namespace: "tekton-pipelines", Name: name})
-			if !found || json.Unmarshal(o.JSON(), &got) != nil || string(got.Data) != want {
-				i.t.Errorf("ConfigMap %s: found %t with data %s, want %s", name, found, got.Data, want)
+			i.read("configmaps", types.NamespacedName{Namespace: "tekton-pipelines", Name: name}, &got)
+			if string(got.Data) != want {
+				i.t.Errorf("ConfigMap %s has the data %s, want %s", name, got.Data, want)
 			}
 		}
 	})

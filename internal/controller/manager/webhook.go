@@ -24,6 +24,7 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/config"
+	"millrace/internal/controller/leader"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/reconcile"
@@ -188,7 +189,7 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group, wiring Wi
 	for _, c := range h.policyInformers {
 		wiring.StartInformer(ctx, group, c)
 	}
-	group.Go(func() error { return h.certificateWorkers.Run(ctx) })
+	group.Go(func() error { return leader.UnlessStopped(ctx, h.certificateWorkers.Run)(ctx) })
 	group.Go(func() error {
 		return webhook.Serve(ctx, h.listener, webhook.NewHandler(h.cfg), h.certificateKeeper.Certificate, h.cfg.Trace)
 	})
