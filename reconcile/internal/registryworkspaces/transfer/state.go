@@ -99,7 +99,11 @@ func (u Unfinished) Failed(c crds.Condition) (crds.TaskRunReason, string) {
 	case reason == crds.TaskRunReasonTimedOut, reason == crds.TaskRunReasonFailureIgnored:
 		reason = crds.TaskRunReasonWorkspacePushFailed
 	}
-	if !strings.Contains(c.Message, u.Error) {
+	switch problem, advice, _ := strings.Cut(u.Error, "; "); {
+	case strings.Contains(c.Message, u.Error):
+	case strings.HasSuffix(c.Message, problem):
+		c.Message += "; " + advice
+	default:
 		c.Message += "; " + u.Error
 	}
 	return reason, c.Message
