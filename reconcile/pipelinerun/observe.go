@@ -25,8 +25,9 @@ import (
 type observation struct {
 	planner.Observation
 
-	config         Config
-	childSnapshots []childSnapshot // one snapshot for each entry of Caches.Children
+	config          Config
+	childSnapshots  []childSnapshot // one snapshot for each entry of Caches.Children
+	noTektonObjects bool            // the API server has no PVC or affinity assistant that Tekton created for this run
 }
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
@@ -49,6 +50,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 		Results: last.results, Rejected: planner.Rejections{},
 		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Remote: map[string]check.Remote{}, Pipelines: map[types.NamespacedName]error{}},
 	}}
+	o.noTektonObjects = last.noTektonObjects && !untrusted
 	if o.Gone == nil {
 		o.Gone = map[string]bool{}
 	}

@@ -29,6 +29,7 @@ type decodedRun struct {
 	confirmedByAPIServer bool            // this process wrote this version of the run or read it from the API server
 	deletedChildren      map[string]bool // children that the API server no longer has; ignored for a child that reappears in the cache
 	allChildrenKnown     bool
+	noTektonObjects      bool
 	// results is kept only for a run with a parallelism limit, whose waiting tasks would otherwise
 	// decode their dependencies again in every reconcile.
 	results map[string][]crds.TaskRunResult
@@ -75,7 +76,7 @@ func (s *runStore) save(key types.NamespacedName, o *observation) {
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only of runs that this controller manages. Other runs are not reconciled on completion, so their copy would leak.
 	if o.Run != nil && o.isManaged() && !o.Run.IsDone() && o.Unreadable == nil {
-		decoded = &decodedRun{o.Run, o.Index, o.childSnapshots, o.Confirmed, o.Gone, o.AllChildrenKnown, nil}
+		decoded = &decodedRun{o.Run, o.Index, o.childSnapshots, o.Confirmed, o.Gone, o.AllChildrenKnown, o.noTektonObjects, nil}
 		if scheduling = controls.Of(o.Run); scheduling.HasLimits() {
 			decoded.results = o.Results
 		}
