@@ -291,10 +291,14 @@ func (r *replica) wants(path, status string, words ...string) {
 	}
 }
 
-// metric returns the value of a series on /metrics, or "" if there is no such series.
 func (r *replica) metric(series string) string {
 	r.t.Helper()
-	_, after, _ := strings.Cut(r.probe("/metrics"), "\n"+series+" ")
+	return metricValue(r.probe("/metrics"), series)
+}
+
+// metricValue returns the value of a series on a /metrics page, or "" if there is no such series.
+func metricValue(page, series string) string {
+	_, after, _ := strings.Cut(page, "\n"+series+" ")
 	value, _, _ := strings.Cut(after, "\n")
 	return value
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -133,9 +132,9 @@ func runOnBoth(t *testing.T, files *realFiles, seed schedule.Seed) *apiserver.Se
 		defer stopCluster()
 		defer link.Disconnect()
 		files.check(runController(controller, simulation.Machine{
-			PodName: "millrace", Listener: newIdleListener(cluster), Random: func(use string) rand.Source { return seed.Source(use) },
+			PodName: "millrace", Listener: newPipeListener(), Random: func(use string) rand.Source { return seed.Source(use) },
 			RestConfig: &rest.Config{Host: "http://apiserver", Transport: &http.Transport{DialContext: link.Dial, DisableKeepAlives: true}},
-		}, "--leader-elect=false"))
+		}, nil, "--leader-elect=false"))
 	})
 	running := func(namespace string) bool {
 		status := outcomeIn(server, namespace).Status
@@ -149,26 +148,3 @@ func runOnBoth(t *testing.T, files *realFiles, seed schedule.Seed) *apiserver.Se
 	time.Sleep(time.Hour) // lets the goroutines that still sleep exit
 	return server
 }
-
-// An idleListener accepts nothing until it is closed.
-type idleListener struct {
-	closed <-chan struct{}
-	cancel func()
-}
-
-func newIdleListener(ctx context.Context) idleListener {
-	ctx, cancel := context.WithCancel(ctx)
-	return idleListener{ctx.Done(), cancel}
-}
-
-func (l idleListener) Accept() (net.Conn, error) {
-	<-l.closed
-	return nil, net.ErrClosed
-}
-
-func (l idleListener) Close() error {
-	l.cancel()
-	return nil
-}
-
-func (idleListener) Addr() net.Addr { return &net.TCPAddr{} }

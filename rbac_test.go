@@ -49,22 +49,27 @@ func unused() map[string]string {
 	}
 }
 
+// rbacPlans returns each workload and scenario without random faults, and six plans with random faults.
+func rbacPlans() (plans []simulation.Plan) {
+	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
+		if w.Name != simulation.FloodScenario { // the flood scenario is slow and uses no additional permission
+			plans = append(plans, simulation.Plan{Seed: 1, Workload: w.Name})
+		}
+	}
+	for seed := range 6 {
+		plans = append(plans, randomPlan(seed+1))
+	}
+	return plans
+}
+
 // Every simulation checks that RBAC permits each request. This test runs many simulations to check that each granted permission is also used.
 func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
-	count := func(p simulation.Plan) {
+	for _, p := range rbacPlans() {
 		for g, n := range simulate(t, p).Facts.Used {
 			used[g] += n
 		}
-	}
-	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.FloodScenario { // the flood scenario is slow and uses no additional permission
-			count(simulation.Plan{Seed: 1, Workload: w.Name})
-		}
-	}
-	for seed := range 6 {
-		count(randomPlan(seed + 1))
 	}
 	// Simulations disable the webhook because its TLS keys are random, so run it separately to record the permissions that it uses.
 	for _, noWatchList := range []bool{false, true} {
@@ -146,19 +151,10 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	grants, used := namespacedGrants(t), map[simulation.Grant]int{}
 	program := func(ctx context.Context, on simulation.Machine) error {
-		return runController(ctx, on, "--watch-namespace="+watchedNamespace)
-	}
-	var plans []simulation.Plan
-	for seed := range 6 {
-		plans = append(plans, randomPlan(seed+1))
-	}
-	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.FloodScenario {
-			plans = append(plans, simulation.Plan{Seed: 1, Workload: w.Name})
-		}
+		return runController(ctx, on, nil, "--watch-namespace="+watchedNamespace)
 	}
 	ended, left := 0, 0
-	for _, p := range plans {
+	for _, p := range rbacPlans() {
 		r := simulateWith(t, p, program, grants)
 		for g, n := range r.Facts.Used {
 			used[g] += n

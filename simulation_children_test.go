@@ -1,60 +1,24 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"millrace/test/simulation"
 )
 
-// client-go draws from the global random source, so plans that run in parallel need separate processes.
-
-// childEnv names the environment variable that gives a worker process its input file, which has one simulation plan per line. The worker writes
-// its results to the same directory.
-const childEnv = "SIMULATION_CHILD"
-
-// A summary holds the results of one plan, or the totals of several.
-type summary struct {
-	Plans      int
-	Plan, Kind string
-	Hash       uint64
-	Lasted     time.Duration
-	Requests   int
-	Faults     map[string]int
-	Counts     map[string]int
-	Fired      []string
-	Violations []simulation.Violation
-}
-
-func summarize(r *simulation.Result) summary {
-	s := summary{
-		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
-		Faults: r.Facts.Faults, Counts: r.Facts.Counts, Fired: r.Fired, Violations: r.Violations,
-	}
-	switch {
-	case r.Plan.Crash != nil:
-		s.Kind = "crash"
-	case r.Plan.StaleRestart != nil:
-		s.Kind = "stale"
-	}
-	return s
-}
-
 // total adds up the results of several plans.
-func total(results []summary) summary {
-	s := summary{Faults: map[string]int{}, Counts: map[string]int{}}
+func total(results []simulation.Summary) simulation.Summary {
+	s := simulation.Summary{Faults: map[string]int{}, Counts: map[string]int{}}
 	for _, o := range results {
 		s.Plans, s.Lasted, s.Requests = s.Plans+o.Plans, s.Lasted+o.Lasted, s.Requests+o.Requests
 		s.Violations = append(s.Violations, o.Violations...)
@@ -68,101 +32,76 @@ func total(results []summary) summary {
 	return s
 }
 
-func (s *summary) all() (n int) {
-	for _, kind := range simulation.FaultKinds() {
-		n += s.Faults[kind]
+// faultCounts describes how many faults were injected, and which kind was the rarest.
+func faultCounts(faults map[string]int) string {
+	kinds, all := simulation.FaultKinds(), 0
+	for _, kind := range kinds {
+		all += faults[kind]
 	}
-	return n
+	least := slices.MinFunc(kinds, func(a, b string) int { return faults[a] - faults[b] })
+	return fmt.Sprintf("faults=%d least_hit=%s:%d", all, least, faults[least])
 }
 
-func (s *summary) least() string {
-	kinds := simulation.FaultKinds()
-	least := slices.MinFunc(kinds, func(a, b string) int { return s.Faults[a] - s.Faults[b] })
-	return fmt.Sprintf("%s:%d", least, s.Faults[least])
-}
-
-func (s *summary) breaks(invariant string) bool {
-	return slices.ContainsFunc(s.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
-}
-
-// TestSimulationWorkerProcess is the entry point of the worker processes that runWorker starts.
+// TestSimulationWorkerProcess is the entry point of the worker processes that simulation.Batch starts.
 func TestSimulationWorkerProcess(t *testing.T) {
-	file := os.Getenv(childEnv)
+	file := os.Getenv(simulation.BatchEnv)
 	if file == "" {
-		t.Skip("runs only as a worker process of the simulation tests")
+		t.Skip("runs only as a worker process of the simulation tests and the mutation tests")
 	}
-	plans, err := os.ReadFile(file)
+	var batch simulation.Batch
+	raw, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(raw, &batch)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	var results bytes.Buffer
+	var results []simulation.Summary
 	clean := map[string]*simulation.Result{}
-	for text := range strings.Lines(string(plans)) {
-		p, err := simulation.ParsePlan(text)
-		if err != nil {
-			t.Fatal(err)
+	for i, p := range batch.Plans {
+		if batch.Compare {
+			results = append(results, simulateAndCompare(t, p, clean).Summary())
+		} else {
+			results = append(results, simulate(t, p).Summary())
 		}
-		if err := json.NewEncoder(&results).Encode(summarize(simulateAndCompare(t, p, clean))); err != nil {
-			t.Fatal(err)
+		if results[i].Violates(batch.Until) {
+			break
 		}
 	}
-	if err := os.WriteFile(file+".told", results.Bytes(), 0o600); err != nil {
+	if raw, err = json.Marshal(results); err == nil {
+		err = os.WriteFile(file, raw, 0o600)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-// runWorker runs plans in a single-threaded worker process.
-func runWorker(ctx context.Context, file string, plans []simulation.Plan) ([]summary, error) {
-	texts := make([]string, len(plans))
-	for i, p := range plans {
-		texts[i] = p.String() + "\n"
-	}
-	if err := os.WriteFile(file, []byte(strings.Join(texts, "")), 0o600); err != nil {
-		return nil, err
-	}
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulationWorkerProcess$", "-test.timeout=0")
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", childEnv+"="+file)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("worker process: %w\n%.20000s", err, out)
-	}
-	raw, err := os.ReadFile(file + ".told")
-	var results []summary
-	for d := json.NewDecoder(bytes.NewReader(raw)); err == nil && d.More(); {
-		var s summary
-		err = d.Decode(&s)
-		results = append(results, s)
-	}
-	return results, err
+// runWorker runs plans in a worker process.
+func runWorker(ctx context.Context, plans ...simulation.Plan) ([]simulation.Summary, error) {
+	return simulation.Batch{Plans: plans, Compare: true}.Run(ctx, os.Args[0], ".")
 }
 
 // simulateAll runs plans in one worker process per CPU, and reports those that violate an invariant.
-func simulateAll(t *testing.T, plans []simulation.Plan) []summary {
+func simulateAll(t *testing.T, plans []simulation.Plan) []simulation.Summary {
 	t.Helper()
-	dir := t.TempDir()
-	parts := make(chan []simulation.Plan)
 	var mu sync.Mutex
-	var results []summary
-	var children sync.WaitGroup
-	for c := range runtime.NumCPU() {
-		children.Go(func() {
-			for part := range parts {
-				of, err := runWorker(t.Context(), filepath.Join(dir, fmt.Sprint(c)), part)
-				if err != nil {
-					t.Error(err)
-				}
-				mu.Lock()
-				results = append(results, of...)
-				mu.Unlock()
-			}
+	var results []simulation.Summary
+	var workers errgroup.Group
+	workers.SetLimit(runtime.NumCPU())
+	for left := plans; len(left) > 0; {
+		batch := left[:batchSize(len(left))]
+		left = left[len(batch):]
+		workers.Go(func() error {
+			summaries, err := runWorker(t.Context(), batch...)
+			mu.Lock()
+			defer mu.Unlock()
+			results = append(results, summaries...)
+			return err
 		})
 	}
-	for left := plans; len(left) > 0; {
-		n := batchSize(len(left))
-		parts <- left[:n]
-		left = left[n:]
+	if err := workers.Wait(); err != nil {
+		t.Error(err)
 	}
-	close(parts)
-	children.Wait()
 	if len(results) != len(plans) {
 		t.Errorf("got results for %d of %d plans", len(results), len(plans))
 	}
@@ -185,24 +124,19 @@ func batchSize(left int) int {
 }
 
 // report fails the test for each plan that violated an invariant. For the first three such plans, it also logs a minimized plan with an explanation.
-func report(t *testing.T, results []summary) {
+func report(t *testing.T, results []simulation.Summary) {
 	t.Helper()
 	full := 0
 	for _, s := range results {
 		if len(s.Violations) == 0 {
 			continue
 		}
-		p, err := simulation.ParsePlan(s.Plan)
-		if err != nil {
-			t.Error(err)
-			continue
-		}
-		t.Errorf("SEED=%d COMMIT=%s\n  %s", p.Seed, revision(), p.Command())
+		t.Errorf("SEED=%d COMMIT=%s\n  %s", s.Plan.Seed, revision(), s.Plan.Command())
 		for _, v := range s.Violations {
 			t.Logf("  %s after %s: %.2000s", v.Invariant, v.At, v.Message)
 		}
 		if full++; full <= 3 {
-			if r := simulateAndCompare(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
+			if r := simulateAndCompare(t, s.Plan, map[string]*simulation.Result{}); len(r.Violations) > 0 {
 				t.Log(shrinkAndExplain(t, r))
 			}
 		}
@@ -210,68 +144,27 @@ func report(t *testing.T, results []summary) {
 }
 
 // parallelReproducer returns a Reproducer that runs plans in one worker process per CPU.
-func parallelReproducer(ctx context.Context, t *testing.T, invariant string) simulation.Reproducer {
-	t.Helper()
-	dir := t.TempDir()
+func parallelReproducer(ctx context.Context, invariant string) simulation.Reproducer {
 	return func(plans []simulation.Plan) (first int, fired []string) {
 		for some := range slices.Chunk(plans, runtime.NumCPU()) {
-			results := make([]summary, len(some))
+			results := make([]simulation.Summary, len(some))
 			var wait sync.WaitGroup
 			for i, p := range some {
 				wait.Go(func() {
 					// The error is ignored, because it means that the time limit for minimizing the failing plan has expired.
-					if of, err := runWorker(ctx, filepath.Join(dir, fmt.Sprint(i)), []simulation.Plan{p}); err == nil {
+					if of, err := runWorker(ctx, p); err == nil {
 						results[i] = of[0]
 					}
 				})
 			}
 			wait.Wait()
 			for i, s := range results {
-				if s.breaks(invariant) {
+				if s.Violates(invariant) {
 					return first + i, s.Fired
 				}
 			}
 			first += len(some)
 		}
 		return -1, nil
-	}
-}
-
-// TestMutationWorkerProcess is the subprocess entry point for mutation tests, which build this test binary with injected controller bugs. It runs
-// the simulations listed in the file $PLANTED_TASK until one violates the requested invariant.
-func TestMutationWorkerProcess(t *testing.T) {
-	file := os.Getenv("PLANTED_TASK")
-	if file == "" {
-		t.Skip("runs only as a worker process of test/simulation/mutation")
-	}
-	var task struct {
-		Plans []simulation.Plan
-		Until string
-	}
-	raw, err := os.ReadFile(file)
-	if err == nil {
-		err = json.Unmarshal(raw, &task)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	type planResult struct {
-		Plan       string
-		Violations []simulation.Violation
-	}
-	var results []planResult
-	for _, p := range task.Plans {
-		r := simulate(t, p)
-		results = append(results, planResult{p.String(), r.Violations})
-		if slices.ContainsFunc(r.Violations, func(v simulation.Violation) bool { return v.Invariant == task.Until }) {
-			break
-		}
-	}
-	raw, err = json.Marshal(results)
-	if err == nil {
-		err = os.WriteFile(file+".told", raw, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 }

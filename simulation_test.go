@@ -12,6 +12,7 @@ import (
 	"math"
 	"math/rand"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -65,8 +66,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// runController runs the controller on a simulated machine, with additional flags.
-func runController(ctx context.Context, on simulation.Machine, more ...string) error {
+// runController runs the controller on a simulated machine, with additional flags. collector receives the traces if a flag enables tracing.
+func runController(ctx context.Context, on simulation.Machine, collector http.RoundTripper, more ...string) error {
 	args := append([]string{
 		"--pod-name=" + on.PodName, "--entrypoint-image=registry.example.com/millrace", "--workers=8", "--resolvers=git",
 		// Use a long Lease, because renewals every two seconds would make up most of the simulated requests. The renew deadline is not a
@@ -81,9 +82,10 @@ func runController(ctx context.Context, on simulation.Machine, more ...string) e
 		return err
 	}
 	return manager.Run(ctx, cfg, on.RestConfig, manager.Host{
-		Listen:   func(context.Context, string, string) (net.Listener, error) { return on.Listener, nil },
-		Random:   on.Random,
-		Handling: on.Handling,
+		Listen:    func(context.Context, string, string) (net.Listener, error) { return on.Listener, nil },
+		Random:    on.Random,
+		Handling:  on.Handling,
+		Collector: collector,
 	}, wiring)
 }
 
@@ -108,7 +110,7 @@ func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.
 			{Verb: "list", Resource: "configmaps", Name: "tekton-pruner-namespace-spec"},
 		}...)
 	}
-	return func(ctx context.Context, on simulation.Machine) error { return runController(ctx, on, flags...) }, grants
+	return func(ctx context.Context, on simulation.Machine) error { return runController(ctx, on, nil, flags...) }, grants
 }
 
 // simulateWith runs a plan with the given program and RBAC permissions.
@@ -190,7 +192,7 @@ func fromEnvironment(name string, otherwise int) int {
 // environment variables that apply to this test.
 func onlyIf(t *testing.T, asked ...string) {
 	t.Helper()
-	others := slices.DeleteFunc([]string{seedEnv, planEnv, seedsEnv, replaysEnv, plansEnv, childEnv}, func(name string) bool {
+	others := slices.DeleteFunc([]string{seedEnv, planEnv, seedsEnv, replaysEnv, plansEnv, simulation.BatchEnv}, func(name string) bool {
 		return os.Getenv(name) == "" || slices.Contains(asked, name)
 	})
 	if len(others) > 0 {
@@ -214,8 +216,8 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	onlyIf(t, seedsEnv)
 	s := total(simulateAll(t, seeds(fewSeeds)))
 	checkCoverage(t, randomPlan(0).Workload, s)
-	fmt.Printf("seeds=%d virtual_hours=%.0f requests=%d faults=%d least_hit=%s violations=%d\n",
-		s.Plans, s.Lasted.Hours(), s.Requests, s.all(), s.least(), len(s.Violations))
+	fmt.Printf("seeds=%d virtual_hours=%.0f requests=%d %s violations=%d\n",
+		s.Plans, s.Lasted.Hours(), s.Requests, faultCounts(s.Faults), len(s.Violations))
 }
 
 func TestPodPrestartBreaksNoInvariantUnderFaults(t *testing.T) {
@@ -250,7 +252,7 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
 // checkCoverage fails the test if the simulations never exercised some feature of the workload. The invariants for that feature would pass trivially.
-func checkCoverage(t *testing.T, workload string, s summary) {
+func checkCoverage(t *testing.T, workload string, s simulation.Summary) {
 	t.Helper()
 	want := func(of string, seeds int, effects ...string) {
 		for _, effect := range effects {
@@ -300,6 +302,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1788644916 workload="features" chaos=1`,
 		// A child run that is exempt from cleanup loses its labels, and so is missing from the cache. Cleanup must still keep the parent PipelineRun.
 		`seed=400777374 workload="features" chaos=1`,
+		// A restore erases an ignored cleanup ConfigMap. The check for kept runs (invariant I20b) must then allow cleanup without a notice period.
+		`seed=613554817 workload="features" chaos=1 only="restore of a backup: at about 32m30s" only="user run: overruled/run"`,
 		// A newer run supersedes an older one, but the cancellation is rejected because the cache is stale. The controller must wait before it retries.
 		`seed=400777233 workload="features" chaos=1`,
 		// No pod events arrive while a timed-out TaskRun pushes its workspace files to the registry. The controller must not report the files as lost.
@@ -376,10 +380,11 @@ func TestSimulationIsDeterministic(t *testing.T) {
 	}
 	hashes := map[string]map[uint64]bool{}
 	for _, s := range simulateAll(t, all) {
-		if hashes[s.Plan] == nil {
-			hashes[s.Plan] = map[uint64]bool{}
+		plan := s.Plan.String()
+		if hashes[plan] == nil {
+			hashes[plan] = map[uint64]bool{}
 		}
-		hashes[s.Plan][s.Hash] = true
+		hashes[plan][s.Hash] = true
 	}
 	different := 0
 	for _, p := range some {
@@ -444,7 +449,7 @@ func plans(t *testing.T) (all []simulation.Plan) {
 
 func TestSystematicFaultsDoNotChangeRunOutcomes(t *testing.T) {
 	onlyIf(t, plansEnv)
-	var distinct []summary
+	var distinct []simulation.Summary
 	kinds := map[string]int{}
 	traces := map[uint64]bool{}
 	for _, one := range simulateAll(t, plans(t)) {
@@ -453,7 +458,14 @@ func TestSystematicFaultsDoNotChangeRunOutcomes(t *testing.T) {
 			continue
 		}
 		traces[one.Hash] = true
-		kinds[one.Kind]++
+		switch {
+		case one.Plan.Crash != nil:
+			kinds["crash"]++
+		case one.Plan.StaleRestart != nil:
+			kinds["stale"]++
+		default:
+			kinds["unobserved"]++
+		}
 		distinct = append(distinct, one)
 	}
 	s := total(distinct)
@@ -474,7 +486,7 @@ func shrinkAndExplain(t *testing.T, r *simulation.Result) string {
 	defer cancel()
 	violation := r.Violations[0]
 	if len(r.Fired) > 0 {
-		smallest := simulation.Shrink(ctx, r, violation, parallelReproducer(ctx, t, violation.Invariant))
+		smallest := simulation.Shrink(ctx, r, violation, parallelReproducer(ctx, violation.Invariant))
 		if s := simulateAndCompare(t, smallest, map[string]*simulation.Result{}); len(s.Violations) > 0 {
 			r = s
 		}
@@ -557,16 +569,7 @@ const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
 const sharedEnv = "SHARED"
 
 // shardedPlans returns the plans for sharded simulations. They run sequentially, without worker processes.
-func shardedPlans() (plans []simulation.Plan) {
-	n := fromEnvironment(sharedEnv, 0)
-	if n == 0 {
-		return seeds(fewSeeds)
-	}
-	for i := range n {
-		plans = append(plans, randomPlan(fromEnvironment(fromEnv, 1)+i))
-	}
-	return plans
-}
+func shardedPlans() []simulation.Plan { return seeds(cmp.Or(fromEnvironment(sharedEnv, 0), fewSeeds)) }
 
 // Under random crashes, restarts and partitions, each write must come from the shard that owns the namespace at that
 // time. Every permission that the sharded overlay adds must be used.

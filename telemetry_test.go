@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"maps"
-	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,8 +12,6 @@ import (
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 
-	"millrace/internal/controller/config"
-	"millrace/internal/controller/manager"
 	"millrace/test/simulation"
 	"millrace/test/util/tracetest"
 )
@@ -25,19 +22,7 @@ func traced(t *testing.T, workload string, more ...string) (*tracetest.Collector
 	collector := tracetest.New()
 	t.Cleanup(collector.Close)
 	program := func(ctx context.Context, on simulation.Machine) error {
-		cfg, err := config.Parse(append([]string{
-			"--pod-name=" + on.PodName, "--entrypoint-image=registry.example.com/millrace", "--debug-bind-address=", "--webhook-bind-address=",
-			"--leader-elect-lease-duration=45s", "--leader-elect-renew-deadline=30s", "--leader-elect-retry-period=7s",
-			"--tracing-endpoint=http://collector:4318",
-		}, more...), func(string) string { return "" })
-		if err != nil {
-			return err
-		}
-		return manager.Run(ctx, cfg, on.RestConfig, manager.Host{
-			Listen:    func(context.Context, string, string) (net.Listener, error) { return on.Listener, nil },
-			Random:    on.Random,
-			Collector: collector,
-		}, wiring)
+		return runController(ctx, on, collector, append(more, "--tracing-endpoint=http://collector:4318")...)
 	}
 	r := simulateWith(t, simulation.Plan{Seed: 1, Workload: workload}, program, granted(t))
 	for _, v := range r.Violations {
@@ -213,10 +198,11 @@ func eventsOf(t *testing.T, s *tracepb.Span) map[string]int {
 	return events
 }
 
+// number parses an attribute or a metric value. An absent one counts as 0.
 func number(t *testing.T, text string) int {
 	t.Helper()
 	n, err := strconv.Atoi(text)
-	if err != nil && text != "" { // reconcile spans have no millrace.merged attribute
+	if err != nil && text != "" {
 		t.Error(err)
 	}
 	return n

@@ -8,8 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"regexp"
-	"strconv"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -94,6 +92,16 @@ func notify(c *manager.Informer, change indexer.Change) {
 	}
 }
 
+// scanJSON formats an object and scans it, as a reflector would.
+func scanJSON(t *testing.T, scanner *wire.Scanner, format string, args ...any) *wire.Object {
+	t.Helper()
+	o, err := scanner.Scan(wire.JSON, fmt.Appendf(nil, format, args...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
 // runOf returns a run whose Succeeded condition has the given status. If parent is set, that PipelineRun owns the run. Names also serve as UIDs.
 func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, parent string) *wire.Object {
 	t.Helper()
@@ -101,13 +109,9 @@ func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, parent stri
 	if parent != "" {
 		owners = fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":%q,"uid":%q,"controller":true}`, parent, parent)
 	}
-	o, err := wire.NewScanner(facets.List()...).Scan(wire.JSON,
-		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":%q,"uid":%q,"resourceVersion":"1","ownerReferences":[%s]},
-		"status":{"conditions":[{"type":"Succeeded","status":%q}]}}`, name, name, owners, succeeded))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o
+	return scanJSON(t, wire.NewScanner(facets.List()...),
+		`{"metadata":{"namespace":"ci","name":%q,"uid":%q,"resourceVersion":"1","ownerReferences":[%s]},
+		"status":{"conditions":[{"type":"Succeeded","status":%q}]}}`, name, name, owners, succeeded)
 }
 
 // addToCache stores an object without calling any event handler.
@@ -154,13 +158,9 @@ func TestUnfinishedRunsAreDequeuedBeforeCompletedRuns(t *testing.T) {
 // podOf returns the pod of a TaskRun in the given phase.
 func podOf(t *testing.T, run, phase string) *wire.Object {
 	t.Helper()
-	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON,
-		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
-		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%[1]q,"uid":%[1]q,"controller":true}]},"status":{"phase":%[2]q}}`, run, phase))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o
+	return scanJSON(t, wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")),
+		`{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
+		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%[1]q,"uid":%[1]q,"controller":true}]},"status":{"phase":%[2]q}}`, run, phase)
 }
 
 // During a backlog, a run whose pod has just finished must not wait for all new runs to start. Other pod updates keep
@@ -280,16 +280,13 @@ func (w *harness) check(err error) {
 // triggers returns the value of reconcile_trigger_total for a controller and a cause.
 func (w *harness) triggers(controller, cause string) int {
 	w.t.Helper()
-	row := regexp.MustCompile(fmt.Sprintf(`(?m)^reconcile_trigger_total{cause="%s",controller="%s"} (\d+)$`, cause, controller))
+	return number(w.t, metricValue(metricsPage(w.app), fmt.Sprintf(`reconcile_trigger_total{cause=%q,controller=%q}`, cause, controller)))
+}
+
+func metricsPage(a *app) string {
 	page := httptest.NewRecorder()
-	w.Metrics.Handler().ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))
-	found := row.FindStringSubmatch(page.Body.String())
-	if found == nil {
-		return 0
-	}
-	n, err := strconv.Atoi(found[1])
-	w.check(err)
-	return n
+	a.Metrics.Handler().ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	return page.Body.String()
 }
 
 // wantDecodes checks how many runs have been decoded so far, and that there were no pod decodes or API requests.
@@ -315,32 +312,30 @@ func (w *harness) taskRun(i, version int, owned bool) *wire.Object {
 	if owned {
 		owners = fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"run-%[1]d","uid":"uid-%[1]d","controller":true}`, i)
 	}
-	o, err := wire.NewScanner(w.taskRunFacets.List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"apiVersion":"tekton.dev/v1","kind":"TaskRun",
+	return scanJSON(w.t, wire.NewScanner(w.taskRunFacets.List()...),
+		`{"apiVersion":"tekton.dev/v1","kind":"TaskRun",
 		"metadata":{"namespace":"ci","name":"run-%[1]d-a","uid":"child-%[1]d","resourceVersion":"%[2]d","generation":1,`+
-		`"creationTimestamp":"2026-01-01T00:00:00Z",
+			`"creationTimestamp":"2026-01-01T00:00:00Z",
 			"labels":{"tekton.dev/pipelineTask":"a"},"ownerReferences":[%[3]s]},
 		"spec":{"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"true"}]}},
 		"status":{"podName":"run-%[1]d-a-pod","startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:05Z",
 			"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded","lastTransitionTime":"2026-01-01T00:00:05Z"}],
 			"steps":[{"name":"a","container":"step-a","terminated":{"exitCode":0,"reason":"Completed",`+
-		`"startedAt":"2026-01-01T00:00:01Z","finishedAt":"2026-01-01T00:00:05Z"}}],
-			"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"true"}]}}}`, i, version, owners))
-	w.check(err)
-	return o
+			`"startedAt":"2026-01-01T00:00:01Z","finishedAt":"2026-01-01T00:00:05Z"}}],
+			"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"true"}]}}}`, i, version, owners)
 }
 
 // pipelineRun returns completed PipelineRun number i.
 func (w *harness) pipelineRun(i int) *wire.Object {
 	w.t.Helper()
-	o, err := wire.NewScanner(w.pipelineRunFacets.List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"apiVersion":"tekton.dev/v1","kind":"PipelineRun",
+	return scanJSON(w.t, wire.NewScanner(w.pipelineRunFacets.List()...),
+		`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun",
 		"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"uid-%[1]d","resourceVersion":"%[1]d","generation":1,"creationTimestamp":"2026-01-01T00:00:00Z"},
 		"spec":{"pipelineSpec":{"tasks":[{"name":"a","taskSpec":{"steps":[{"image":"busybox","script":"true"}]}}]}},
 		"status":{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:05Z",
 			"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded","lastTransitionTime":"2026-01-01T00:00:05Z"}],
 			"childReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":"run-%[1]d-a","pipelineTaskName":"a"}],
-			"pipelineSpec":{"tasks":[{"name":"a","taskSpec":{"steps":[{"image":"busybox","script":"true"}]}}]}}}`, i))
-	w.check(err)
-	return o
+			"pipelineSpec":{"tasks":[{"name":"a","taskSpec":{"steps":[{"image":"busybox","script":"true"}]}}]}}}`, i)
 }
 
 // The first reconcile of a completed run decodes it. A resync then enqueues every run, but decodes none and sends no
@@ -448,9 +443,7 @@ func TestStandbyReplicaDoesNotEnqueueCloudEvents(t *testing.T) {
 			notify(s.pipelineRuns, change)
 			notify(s.customRuns, change)
 		}
-		w := httptest.NewRecorder()
-		s.Metrics.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
-		if got := regexp.MustCompile(`cloudevents_total{result="dropped"} (\d+)`).FindStringSubmatch(w.Body.String()); got == nil || got[1] != want {
+		if got := metricValue(metricsPage(s), `cloudevents_total{result="dropped"}`); got != want {
 			t.Errorf("got %q, want %s dropped", got, want)
 		}
 	}
@@ -462,15 +455,11 @@ func TestStandbyReplicaDoesNotEnqueueCloudEvents(t *testing.T) {
 // waitingPodOf returns a running pod that the PipelineRun "parent" created ahead of the named TaskRun.
 func waitingPodOf(t *testing.T, run string) *wire.Object {
 	t.Helper()
-	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON,
-		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
+	return scanJSON(t, wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")),
+		`{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
 		"labels":{%[2]q:"true","tekton.dev/taskRun":%[1]q,"tekton.dev/pipelineRun":"parent","tekton.dev/pipelineRunUID":"parent"},
 		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"parent","uid":"parent","controller":true}]},`+
-			`"status":{"phase":"Running"}}`, run, crds.LabelWaiting))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o
+			`"status":{"phase":"Running"}}`, run, crds.LabelWaiting)
 }
 
 func TestPrestartedPodEventEnqueuesItsPipelineRunOnlyOnTheLeader(t *testing.T) {

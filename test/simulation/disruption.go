@@ -214,19 +214,29 @@ func (e episode) counts(matches func(apiserver.Exchange) bool) (over func()) {
 	})
 }
 
-// backUp backs up the API server's store. The returned function restores the backup, unless a run, pod, PVC or Task has changed since.
+// backUp backs up the API server's store. The returned function restores the backup, unless that would undo a lasting write or another restore.
 func (e episode) backUp() (restore func()) {
 	const bump = 1_000_000 // without a revision bump, clients cannot detect the restore
 	backup := e.Server.Backup()
-	e.record(func(*Facts) { e.busy = false })
+	var before, now int
+	e.record(func(*Facts) { before = e.lastingWrites })
 	return func() {
-		var busy bool
-		if e.record(func(*Facts) { busy = e.busy }); !busy {
-			e.Server.Restore(backup, bump)
-			e.countFault(e.kind)
-			e.notef("the store is restored from a backup at version %d", e.Server.Version())
+		if e.record(func(*Facts) { now = e.lastingWrites }); now != before {
+			return
 		}
+		e.Server.Restore(backup, bump)
+		e.record(func(*Facts) {
+			e.lastingWrites++
+			e.monitor.seeRestore(backup)
+		})
+		e.countFault(e.kind)
+		e.notef("the store is restored from a backup at version %d", e.Server.Version())
 	}
+}
+
+// isLastingWrite reports whether a restore must not undo the API call: the invariants rely on it, or its simulated client would never repeat it.
+func isLastingWrite(e apiserver.Exchange) bool {
+	return e.Committed() && (work(e.Request) || slices.Contains([]string{"tasks", "serviceaccounts", "resolutionrequests"}, e.Resource))
 }
 
 // partition disconnects a random controller process from the API server.

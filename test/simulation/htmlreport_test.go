@@ -2,16 +2,14 @@ package simulation
 
 import (
 	"bytes"
-	"flag"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-)
 
-var update = flag.Bool("update", false, "rewrite the golden files")
+	"millrace/test/util/golden"
+)
 
 // aTimeline returns a result with every kind of timeline line, in which a pod is created twice.
 func aTimeline() *Result {
@@ -43,20 +41,8 @@ func aTimeline() *Result {
 
 func TestReportsMatchGoldenFiles(t *testing.T) {
 	text, html := aTimeline().Report("abcdef1")
-	for file, got := range map[string][]byte{"testdata/timeline.txt": []byte(text), "testdata/timeline.html": html} {
-		if *update {
-			if err := os.WriteFile(file, got, 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !bytes.Equal(got, want) {
-			t.Errorf("%s differs; run go test -update to rewrite it. Got:\n%s", file, got)
-		}
-	}
+	golden.Compare(t, "testdata/timeline.txt", text)
+	golden.Compare(t, "testdata/timeline.html", string(html))
 }
 
 func TestHTMLReportIsSelfContainedAndEscaped(t *testing.T) {

@@ -66,10 +66,15 @@ func (f *Facts) policySelects(run *Run, now time.Time, stale bool) bool {
 func noKeptRunDeleted(c checker) {
 	const notice = time.Hour
 	warned := map[types.UID]time.Time{} // the first IgnoredSetting Event of each object
-	var ignoredConfigMap types.UID
+	var ignoredConfigMap types.UID      // empty while the ConfigMap does not exist
 	c.onWrite("configmaps", func(e apiserver.Exchange) {
 		if e.Key.Namespace == overruled {
 			ignoredConfigMap = e.After.GetUID()
+		}
+	})
+	c.onRestore(func(b apiserver.Backup) {
+		if !b.Contains("configmaps", keyOf(overruled, namespacePolicy)) {
+			ignoredConfigMap = ""
 		}
 	})
 	c.onWrite("events", func(e apiserver.Exchange) {
@@ -82,7 +87,7 @@ func noKeptRunDeleted(c checker) {
 	})
 	c.on(func(e apiserver.Exchange) bool { return deletesRun(e) && keepingLevels()[e.Key.Namespace] != "" }, func(e apiserver.Exchange) {
 		early := func(uid types.UID) bool { return warned[uid].IsZero() || e.At.Sub(warned[uid]) < notice }
-		if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && early(ignoredConfigMap) {
+		if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && ignoredConfigMap != "" && early(ignoredConfigMap) {
 			c.reportf("%s: the namespace's ConfigMap is invalid, or ignored without notice", e.Request)
 		}
 		c.checkKeepMarks(e, early)

@@ -162,6 +162,8 @@ var scripts = map[string][]string{
 		queued + "clock -1m; taskrun r {ours|another}; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
 		queued + "clock -1m; taskrun r; set r is=ResolvingTaskRef; label r {millrace.dev/queue|team}; " + dequeued,
 	},
+	// An ignored ConfigMap protects runs unless a restore has erased it.
+	"I20b": {"{back-up; ignored-policy|ignored-policy; back-up}; restore; prune"},
 	"I21": {
 		prestarted + "succeed a; create b; {adopt b|}; step b",
 		prestarted + "create b; adopt b; {succeed a|}; step b",

@@ -16,6 +16,7 @@ type monitor struct {
 	exchangeHooks []func(apiserver.Exchange)
 	eventHooks    []func(apiserver.Event)
 	stepHooks     []func(kubelet.StepStart, *Pod)
+	restoreHooks  []func(apiserver.Backup)
 	endHooks      []func()
 }
 
@@ -50,6 +51,12 @@ func (m *monitor) seeStep(s kubelet.StepStart) {
 	}
 }
 
+func (m *monitor) seeRestore(b apiserver.Backup) {
+	for _, do := range m.restoreHooks {
+		do(b)
+	}
+}
+
 func (m *monitor) finish() {
 	for _, do := range m.endHooks {
 		do()
@@ -66,6 +73,9 @@ func (m *monitor) onEvent(do func(apiserver.Event)) { m.eventHooks = append(m.ev
 
 // onStep calls do when a step's command starts.
 func (m *monitor) onStep(do func(kubelet.StepStart, *Pod)) { m.stepHooks = append(m.stepHooks, do) }
+
+// onRestore calls do when the store has been restored from a backup. No API request reports the writes that a restore undoes.
+func (m *monitor) onRestore(do func(apiserver.Backup)) { m.restoreHooks = append(m.restoreHooks, do) }
 
 // onEnd calls do when the simulation is over.
 func (m *monitor) onEnd(do func()) { m.endHooks = append(m.endHooks, do) }

@@ -37,6 +37,7 @@ type script struct {
 	violations []string
 	prefix     string            // the prefix of the current command, such as "slow:"
 	pipeline   *apiserver.Object // the PipelineRun that owns new children
+	backup     apiserver.Backup
 }
 
 const leader = "millrace-0.1"
@@ -69,7 +70,9 @@ func (s *script) run(words []string) {
 		return
 	}
 	verb, args := words[0], append(slices.Clone(words[1:]), "", "") // pad, so that omitted arguments read as ""
-	for _, commands := range []func(subject, arg string, rest []string) map[string]func(){s.userCommands, s.runCommands, s.podCommands, s.processCommands} {
+	for _, commands := range []func(subject, arg string, rest []string) map[string]func(){
+		s.userCommands, s.runCommands, s.podCommands, s.processCommands, s.cleanupCommands,
+	} {
 		if do := commands(args[0], args[1], words[min(2, len(words)):])[verb]; do != nil {
 			do()
 			return
@@ -283,6 +286,22 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		},
 		// "damage-pod" records that a pod lost its owner reference. arg is the index of that owner in s.TaskRuns.
 		"damage-pod": func() { s.disturbNext(runKey(subject), s.TaskRuns[number(arg)].UID, "pod loses its owner") },
+	}
+}
+
+// cleanupCommands returns the commands for the namespace whose cleanup ConfigMap is ignored, and for backups.
+func (s *script) cleanupCommands(_, _ string, _ []string) map[string]func() {
+	user := s.server.Actor("user")
+	return map[string]func(){
+		"ignored-policy": func() {
+			s.must(user.Create("configmaps", &corev1.ConfigMap{ObjectMeta: named(overruled, namespacePolicy)}))
+		},
+		"prune": func() { // creates a TaskRun, which the controller then deletes
+			run := s.must(user.Create("taskruns", lasting(time.Second).object(overruled, "run")))
+			s.must(s.controller().Delete("taskruns", run.Key(), metav1.DeleteOptions{}))
+		},
+		"back-up": func() { s.backup = s.server.Backup() },
+		"restore": func() { s.seeRestore(s.backup) },
 	}
 }
 

@@ -75,8 +75,9 @@ type World struct {
 	stalled    []*stall
 	requests   int
 	mayOrphan  bool // an API write may have given the garbage collector something to delete
-	busy       bool // a run, pod, PVC or Task has changed since the last backup
 	downs      int  // number of active disruptions that keep the server down
+
+	lastingWrites int // counts restores, and the API calls that isLastingWrite selects
 }
 
 // Simulate runs a plan. It must be called in a testing/synctest bubble.
@@ -210,7 +211,9 @@ func (w *World) onExchange(e apiserver.Exchange) {
 		w.requests++
 	}
 	w.mayOrphan = w.mayOrphan || e.Committed() && e.Resource != "leases" && e.Resource != "events"
-	w.busy = w.busy || e.Committed() && (work(e.Request) || e.Resource == "tasks")
+	if isLastingWrite(e) {
+		w.lastingWrites++
+	}
 	w.monitor.see(e)
 	w.listeners = slices.DeleteFunc(w.listeners, func(l *listener) bool { return l.notify(e) })
 	if w.trace != nil {

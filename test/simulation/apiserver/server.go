@@ -260,6 +260,11 @@ type Backup struct {
 	objects map[string]map[types.NamespacedName]*Object
 }
 
+// Contains reports whether the object existed when the backup was taken.
+func (b Backup) Contains(resource string, key types.NamespacedName) bool {
+	return b.objects[resource][key] != nil
+}
+
 // Backup takes a snapshot for Restore.
 func (s *Server) Backup() Backup {
 	s.mu.Lock()

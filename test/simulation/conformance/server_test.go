@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -27,11 +26,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/test/simulation/conformance"
+	"millrace/test/util/golden"
 )
-
-var update = flag.Bool("update", false, "record the responses again")
-
-const scriptDir = "testdata"
 
 // TestRealAPIServerMatchesRecordedResponses checks that the recorded responses still match a real API server. Millrace must not be installed in the cluster:
 // its webhooks and CEL rules would change the responses, and the simulated server has neither. The test applies the CRDs itself, and runs the request scripts
@@ -39,15 +35,11 @@ const scriptDir = "testdata"
 func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 	server := connect(t)
 	applyCRDs(t, server)
-	files, err := filepath.Glob(scriptDir + "/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no scripts: %v", err)
-	}
 	var exchanges, equal atomic.Int64
 	var all sync.WaitGroup
-	for _, file := range files {
+	for _, script := range scripts(t) {
 		all.Go(func() {
-			n, same, err := runScript(t, server, file)
+			n, same, err := runScript(t, server, script)
 			if err != nil {
 				t.Error(err)
 			}
@@ -60,17 +52,9 @@ func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 }
 
 // runScript runs a script, and compares or records the responses.
-func runScript(t *testing.T, server realServer, file string) (exchanges, equal int, err error) {
+func runScript(t *testing.T, server realServer, script *conformance.Script) (exchanges, equal int, err error) {
 	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return 0, 0, err
-	}
-	name := strings.TrimSuffix(filepath.Base(file), ".txt")
-	script, err := conformance.Parse(name, string(text))
-	if err != nil {
-		return 0, 0, err
-	}
+	name := strings.TrimSuffix(script.Name, ".txt")
 	ns, err := server.newNamespace(t, name)
 	if err != nil {
 		return 0, 0, err
@@ -80,7 +64,7 @@ func runScript(t *testing.T, server realServer, file string) (exchanges, equal i
 		return 0, 0, err
 	}
 	for i, e := range script.Exchanges {
-		if *update {
+		if golden.Updating() {
 			e.Answer = answers[i]
 		}
 		if e.Answer == answers[i] {
@@ -89,8 +73,8 @@ func runScript(t *testing.T, server realServer, file string) (exchanges, equal i
 			t.Errorf("%s: %s\nrecorded\n%s\nanswered\n%s", name, e.Title, e.Answer, answers[i])
 		}
 	}
-	if *update {
-		err = os.WriteFile(file, []byte(script.String()), 0o644)
+	if golden.Updating() {
+		err = os.WriteFile(filepath.Join("testdata", script.Name), []byte(script.String()), 0o644)
 	}
 	return len(answers), equal, err
 }

@@ -2,8 +2,6 @@ package mutation
 
 import (
 	"bytes"
-	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,15 +10,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"millrace/test/simulation"
+	"millrace/test/util/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite testdata/caught.golden")
 
 const root = "../../.." // the module root
 
@@ -49,56 +45,25 @@ func buildMutatedBinary(t *testing.T) string {
 	return binary
 }
 
-// A workerTask lists the simulations for a child process to run, and names the invariant whose first violation stops the process.
-type workerTask struct {
-	Plans []simulation.Plan
-	Until string
-}
-
-// A planResult holds the invariant violations that a child process found in one simulation.
-type planResult struct {
-	Plan       string
-	Violations []simulation.Violation
-}
-
-// runPlans runs simulations in a child process with the named mutation active. An empty name activates no mutation.
-func runPlans(t *testing.T, binary, name string, task workerTask) []planResult {
+// runPlans runs simulations in a worker process with the named mutation active. An empty name activates no mutation.
+func runPlans(t *testing.T, binary, name string, batch simulation.Batch) []simulation.Summary {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "task")
-	raw, err := json.Marshal(task)
+	batch.Timeout = 15 * time.Minute
+	results, err := batch.Run(t.Context(), binary, root, EnvVar+"="+name)
 	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, raw, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(binary, "-test.run=^TestMutationWorkerProcess$", "-test.timeout=15m")
-	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "PLANTED_TASK="+file, EnvVar+"="+name)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("%s: %v\n%.5000s", name, err, out)
-		return nil
-	}
-	raw, err = os.ReadFile(file + ".told")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var results []planResult
-	if err := json.Unmarshal(raw, &results); err != nil {
-		t.Fatal(err)
+		t.Errorf("%s: %v", name, err)
 	}
 	return results
 }
 
-func (r planResult) violates(invariant string) bool {
-	return slices.ContainsFunc(r.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
-}
-
-func (r planResult) String() string {
+// describe lists each plan with its first violations.
+func describe(results ...simulation.Summary) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "  %s\n", r.Plan)
-	for _, v := range r.Violations[:min(len(r.Violations), 5)] {
-		fmt.Fprintf(&out, "    %s after %s: %.300s\n", v.Invariant, v.At, v.Message)
+	for _, r := range results {
+		fmt.Fprintf(&out, "  %s\n", r.Plan)
+		for _, v := range r.Violations[:min(len(r.Violations), 5)] {
+			fmt.Fprintf(&out, "    %s after %s: %.300s\n", v.Invariant, v.At, v.Message)
+		}
 	}
 	return out.String()
 }
@@ -122,9 +87,13 @@ func TestEachMutationIsCaught(t *testing.T) {
 	built := time.Since(start)
 	queue := make(chan func(), len(mutations)+1)
 	queue <- func() { runControl(t, binary, distinctPlans(mutations)) }
-	caught := make([]bool, len(mutations))
-	for i, m := range mutations {
-		queue <- func() { caught[i] = isCaught(t, binary, m) }
+	var caught atomic.Int64
+	for _, m := range mutations {
+		queue <- func() {
+			if isCaught(t, binary, m) {
+				caught.Add(1)
+			}
+		}
 	}
 	close(queue)
 	var children sync.WaitGroup
@@ -136,12 +105,7 @@ func TestEachMutationIsCaught(t *testing.T) {
 		})
 	}
 	children.Wait()
-	missed := 0
-	for _, ok := range caught {
-		if !ok {
-			missed++
-		}
-	}
+	missed := len(mutations) - int(caught.Load())
 	fmt.Printf("planted=%d caught=%d missed=%d build=%s all=%s\n",
 		len(mutations), len(mutations)-missed, missed, built.Round(time.Second), time.Since(start).Round(time.Second))
 }
@@ -149,27 +113,23 @@ func TestEachMutationIsCaught(t *testing.T) {
 // runControl checks that the simulations violate no invariant while no mutation is active.
 func runControl(t *testing.T, binary string, all []simulation.Plan) {
 	t.Helper()
-	for _, result := range runPlans(t, binary, "", workerTask{Plans: all}) {
+	for _, result := range runPlans(t, binary, "", simulation.Batch{Plans: all}) {
 		if len(result.Violations) > 0 {
-			t.Errorf("with no mutation active:\n%s", result)
+			t.Errorf("with no mutation active:\n%s", describe(result))
 		}
 	}
 }
 
 func isCaught(t *testing.T, binary string, m Mutation) bool {
 	t.Helper()
-	results := runPlans(t, binary, m.Name, workerTask{Plans: m.Plans, Until: m.CaughtBy})
-	if len(results) > 0 && results[len(results)-1].violates(m.CaughtBy) {
+	results := runPlans(t, binary, m.Name, simulation.Batch{Plans: m.Plans, Until: m.CaughtBy})
+	if len(results) > 0 && results[len(results)-1].Violates(m.CaughtBy) {
 		if testing.Verbose() {
 			fmt.Printf("%-24s %-4s plan %d of %d, %d violations\n", m.Name, m.CaughtBy, len(results), len(m.Plans), len(results[len(results)-1].Violations))
 		}
 		return true
 	}
-	var text strings.Builder
-	for _, result := range results {
-		text.WriteString(result.String())
-	}
-	t.Errorf("%s (%s) is not caught by %s:\n%s", m.Name, m.Description, m.CaughtBy, text.String())
+	t.Errorf("%s (%s) is not caught by %s:\n%s", m.Name, m.Description, m.CaughtBy, describe(results...))
 	return false
 }
 
@@ -209,17 +169,5 @@ func TestGoldenFileListsTheCurrentMutations(t *testing.T) {
 	for _, m := range Mutations() {
 		fmt.Fprintln(&got, m)
 	}
-	const golden = "testdata/caught.golden"
-	if *update {
-		if err := os.WriteFile(golden, got.Bytes(), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), got.String()); diff != "" {
-		t.Errorf("(-want +got; -update rewrites it):\n%s", diff)
-	}
+	golden.Compare(t, "testdata/caught.golden", got.String())
 }
