@@ -48,9 +48,8 @@ func validateSecretName(name string) error {
 	return nil
 }
 
-// writeFiles writes the files that git, ssh and container tools read, in Tekton's format.
-// An unusable secret or an unwritable file is logged and skipped, because the step
-// may not need it. It returns the files that belong in HOME.
+// writeFiles writes the credential files for git, ssh and container tools to outputDir, in Tekton's format. It returns the files to copy to HOME.
+// An unusable Secret or an unwritable file is logged and skipped, because the step may not need it.
 func (c credentialConfig) writeFiles() (credentialFiles, error) {
 	files := credentialFiles{}
 	c.addGitFiles(files)

@@ -11,10 +11,10 @@ import (
 	"syscall"
 )
 
-// setUpCredentials writes the credential files, and copies them to HOME.
+// setUpCredentials writes the credential files, and copies them to HOME. If HOME does not exist, it is created.
 //
-// As in Tekton, a missing HOME is created for .docker and .ssh. It is normally created for git's files too. But if HOME is missing and lies in
-// a volume that outlives the pod, such as a workspace, git's files are not copied there. The password would remain in that volume.
+// There is one exception. Git's files never cause HOME to be created in a volume that outlives the pod, such as a workspace,
+// because the password would remain in that volume. The files in .docker and .ssh do create HOME there, as in Tekton.
 func (s stepRunner) setUpCredentials() error {
 	files, err := s.credentials.writeFiles()
 	home := os.Getenv("HOME")
@@ -48,8 +48,9 @@ func (s stepRunner) isMissingInLastingVolume(dir string) bool {
 	})
 }
 
-// configureGitWithoutHome makes git find its credentials without HOME. It saves a copy of config that points to the step's credentials directory.
-// Git loads the copy through GIT_CONFIG_PARAMETERS, which "git -c" uses. Unlike GIT_CONFIG_GLOBAL, that variable works since git 1.7.10.
+// configureGitWithoutHome makes git find its credentials without HOME. The argument config is the content of .gitconfig. A copy is saved,
+// edited to use the step's credentials directory. Git loads the copy through GIT_CONFIG_PARAMETERS, the variable behind "git -c".
+// That variable works since git 1.7.10, whereas GIT_CONFIG_GLOBAL needs a newer git.
 func (s stepRunner) configureGitWithoutHome(config string) error {
 	file, logins := s.runDirPath("gitconfig"), filepath.Join(s.credentials.outputDir, ".git-credentials")
 	if err := overwriteFile(file, strings.Replace(config, "helper = store\n", "helper = store --file "+logins+"\n", 1)); err != nil {
@@ -85,7 +86,7 @@ func writeCredential(path, content string, dirMode fs.FileMode) error {
 	return nil
 }
 
-// writeInPlace overwrites a file and only then truncates it. A step that reads the file thus never sees it empty while another step rewrites it.
+// writeInPlace overwrites a file first and truncates it afterwards, so that another step that reads the file never sees it empty.
 func writeInPlace(path, content string) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {

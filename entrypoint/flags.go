@@ -35,10 +35,10 @@ type stepRunner struct {
 	ignoreExitCode     bool          // exit with 0 even if the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
-	// maxOverflowBytes is the maximum size of a termination message that exceeds maxMessageBytes. Such a message is compressed.
-	// If it still does not fit, it is printed to the log instead.
+	// maxOverflowBytes allows termination messages larger than maxMessageBytes, up to this size. Such a message is compressed.
+	// If it still exceeds maxMessageBytes, it is printed to the log instead.
 	maxOverflowBytes  int
-	resultsInSidecar  bool   // the collector sidecar reports the results
+	resultsInSidecar  bool   // the results sidecar logs the results, so the termination message omits them
 	maxMessageBytes   int    // termination message limit, in bytes
 	stdoutPath        string // receives a copy of stdout
 	stderrPath        string
@@ -58,7 +58,7 @@ type stepRunner struct {
 	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
 	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
 	minLifetime           time.Duration // for a native sidecar: keep running for at least this long, unless a signal arrives
-	replaceProcess        bool          // regular sidecar: replace this process with the command
+	replaceProcess        bool          // for a regular (not native) sidecar: replace this process with the command
 
 	script     resultTemplate // written to scriptFile just before the command runs
 	scriptFile string
@@ -164,8 +164,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	return s, s.validate(onError)
 }
 
-// commandFor adapts an image's command to a CPU architecture. Each entry of archWords has the form ARCH=WORD.
-// If any entries match architecture, their words replace the first n words of command.
+// commandFor adapts an image's command to a CPU architecture. Each entry of archWords has the form ARCH=WORD, such as "arm64=/bin/app".
+// If there are entries for the given architecture, their words replace the first n elements of command.
 func commandFor(architecture string, command, archWords []string, n uint) []string {
 	var own []string
 	for _, entry := range archWords {

@@ -87,7 +87,7 @@ func (s stepRunner) markContainerStarted() error {
 	return err
 }
 
-// lockUntilExit locks file until this process ends, even if it is killed. The step's command does not inherit the lock.
+// lockUntilExit locks file. The lock is released when this process exits or is killed. The step's command does not inherit the lock.
 func lockUntilExit(file string) error {
 	fd, err := syscall.Open(file, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err == nil {

@@ -38,7 +38,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
-	s.workingDir, _ = syscall.Getwd() // empty on error; read it now, before an earlier step can delete the directory
+	s.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
 	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(exitForWaitError(err))
@@ -117,7 +117,7 @@ func (s stepRunner) createStepFiles() error {
 func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
-	// An unreadable result file fails the step. onError treats this failure like a failure of the step's command.
+	// An unreadable result file fails the step. The step's onError setting decides whether the next step runs, as it does after a failed command.
 	_, unreadable := errors.AsType[unreadableResultError](err)
 	unreadable = unreadable && s.continueOnError
 	if (err == nil || unreadable) && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {

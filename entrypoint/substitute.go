@@ -45,7 +45,7 @@ type resultSubstituter struct {
 	hitMissingResult bool
 }
 
-// expandVariable substitutes results into an environment variable.
+// expandVariable replaces the references to earlier steps' results in the named environment variable.
 func (sub *resultSubstituter) expandVariable(name string) error {
 	t, err := parseTemplate(os.Getenv(name), sub.step.marker)
 	if err != nil || len(t) == 0 {

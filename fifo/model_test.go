@@ -83,7 +83,7 @@ func (s *server) held(key types.NamespacedName, o *wire.Object, since int) bool 
 type stream struct {
 	*server
 	r         *fixture
-	delivered int    // number of log entries delivered
+	delivered int    // how many of the changes in server.log have been delivered
 	last      string // the last resourceVersion that the consumer received
 	busy      bool   // the consumer is processing an entry
 
@@ -223,8 +223,7 @@ func (s *stream) deletesNothingAlive(e fifo.Entry) error {
 	return nil
 }
 
-// checkFreshness checks that every stored object, except unparsable ones, is at least as recent as
-// resourceVersion.
+// checkFreshness checks that every stored object is at least as recent as resourceVersion. It skips objects that a list reported as unparsable.
 func (s *stream) checkFreshness(resourceVersion string) error {
 	if resourceVersion == "" {
 		return nil

@@ -1,7 +1,7 @@
 package indexer
 
-// compactIfMostlyEmptyLocked frees memory after a mass deletion. Without it, a few remaining
-// objects would keep every chunk of the object table allocated.
+// compactIfMostlyEmptyLocked frees memory after a mass deletion. The objectTable is allocated in chunks, and without
+// compaction a few remaining objects would keep every chunk allocated.
 func (x *Indexer) compactIfMostlyEmptyLocked() {
 	if !shouldShrink(x.objects.sortedIDs.count, x.objects.table.capacity()) {
 		return

@@ -76,7 +76,7 @@ func (i *Index[V]) recordFailure(id objectID, o *wire.Object, err error) {
 	i.reportFailure(o, err)
 }
 
-// reportFailure counts a failure. Only the first failure of each index is logged, because
+// reportFailure counts a panic of the index function. Only the first panic of each index is logged, because
 // thousands of objects may fail for the same reason.
 func (i *Index[V]) reportFailure(o *wire.Object, err error) {
 	log := &i.indexer.failures

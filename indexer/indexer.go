@@ -24,13 +24,13 @@ type Indexer struct {
 	// to wait until the scheduler had run every reader that holds the lock.
 	mu      sync.Mutex
 	objects objectStore    // a sorted map from key to object (storage.go)
-	indexes []untypedIndex // maps from a computed value to objects (index.go)
+	indexes []untypedIndex // each index maps a computed value to objects (index.go)
 	version cacheVersion   // the resourceVersion that the cache has reached (version.go)
 
 	// The fields below support optimizations and diagnostics. The core cache logic in this file does not depend on them.
 	recent   recentReads     // caches the decoded form of recently read objects (recent.go)
 	failures indexFailureLog // reports index functions that panic (index_failure.go)
-	scope    scopeCheck      // reports lookups that can never succeed (scope.go)
+	scope    scopeCheck      // reports keys that have the wrong scope, namespaced or cluster-scoped (scope.go)
 	counts   counters        // feeds Stats (stats.go)
 }
 

@@ -35,7 +35,7 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 	return runs
 }
 
-// Glance, which reads an object's metadata without decompressing it, must return the same values as for an uncompressed object.
+// The method Glance reads an object's metadata without decompressing the object. Its result must not depend on whether the object is compressed.
 func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	scanner := wire.NewScanner(succeeded)

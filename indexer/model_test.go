@@ -179,7 +179,7 @@ func same(a, b *wire.Object) bool {
 	return a == b || a.Key() == b.Key() && a.UID() == b.UID() && a.ResourceVersion() == b.ResourceVersion() && bytes.Equal(a.Bytes(), b.Bytes())
 }
 
-// sweepAndRead randomly compresses idle objects and reads one, which may decompress it.
+// sweepAndRead may compress the idle objects, and may then read one object, which can decompress it. Both choices are random.
 func (m *model) sweepAndRead() {
 	for range 3 * max(0, m.IntN(3)-1) {
 		m.must(m.packer.Sweep(context.Background()))

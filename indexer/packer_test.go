@@ -148,7 +148,7 @@ func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testi
 	})
 }
 
-// startPipeline runs a FIFO, the indexer and a Packer. The returned function, item, adds objects to the FIFO as items of the initial list.
+// startPipeline runs a FIFO, the indexer and a Packer. It returns the FIFO, and a function that adds objects to it as items of the initial list.
 func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
 	t.Helper()
 	packer, q := startPacker(t, x, cfg), fifo.New(x, fifo.Config{})
@@ -162,8 +162,8 @@ func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, han
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-// The indexer's goroutine compresses a large list as it arrives, so startup needs neither memory for the whole
-// uncompressed list nor a spare CPU.
+// A large initial list is compressed as it arrives, so the whole list is never in memory uncompressed.
+// The indexer's own goroutine does the compression, so it needs no spare CPU.
 func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
@@ -446,7 +446,7 @@ func recordSweeps(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-// The compression dictionary is retrained once poor compression of new objects has cost more memory than a new dictionary would.
+// New objects may compress poorly with the current dictionary. Once they waste more memory than a new dictionary would take, a new one is trained.
 // The old dictionary is freed when no object uses it any more.
 func TestDictionaryIsRetrainedWhenNewObjectsCompressPoorly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

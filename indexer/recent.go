@@ -29,7 +29,7 @@ func newRecentReads() recentReads {
 // scanDetector detects a scan, in which a caller reads many objects once each. During a scan, recentReads
 // caches few decoded values, because caching a value costs a copy and the value would not be read again.
 type scanDetector struct {
-	score  int // goes up by 1 when an unused value is evicted, and down by 1 when a reused value is evicted
+	score  int // each eviction adds 1 if the evicted value never had a cache hit, and subtracts 1 otherwise
 	misses int
 }
 
@@ -68,8 +68,8 @@ func decodedSize(o *wire.Object) int {
 	return 2 * o.Size()
 }
 
-// KeepDecoded sets the memory limit for the decoded objects that [Reader.Get] caches. The default is 1 MiB, and 0 disables that
-// cache. Sizes are estimates. To minimize CPU use, set the limit to four times the total Size of the objects that are read often.
+// KeepDecoded sets the memory limit for the decoded objects that [Reader.Get] caches. The default is 1 MiB, and 0 disables that cache.
+// Sizes are estimates. To minimize CPU use, add up [wire.Object.Size] for the objects that are read often, and set the limit to four times that sum.
 func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.mu.Lock()
 	defer x.recent.mu.Unlock()
@@ -77,7 +77,7 @@ func (x *Indexer) KeepDecoded(maxBytes int) {
 	x.recent.evictLocked()
 }
 
-// get returns the cached decoded value for a type and key, or nil. keep is true if the caller should pass any value that it decodes to put.
+// get returns the cached decoded value for a type and key, or nil. If the result keep is true, the caller should call put to cache what it decodes.
 func (r *recentReads) get(t reflect.Type, key types.NamespacedName) (decoded any, keep bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -145,7 +145,7 @@ func readAt(e *list.Element) *recentRead {
 	return read
 }
 
-// forgetDecodedUnless drops cached decoded values. It keeps a value only if the object is stored uncompressed and live returns true for the object.
+// forgetDecodedUnless drops cached decoded values. It keeps only those of uncompressed objects for which the function live returns true.
 func (x *Indexer) forgetDecodedUnless(live func(*wire.Object) bool) {
 	for _, key := range x.recent.keys() {
 		if ref, _ := x.lookup(key); ref.stored.uncompressed == nil || !live(ref.stored.uncompressed) {

@@ -95,7 +95,7 @@ func TestConcurrentGetsNeverMixOrRevertVersions(t *testing.T) {
 	readers.Wait()
 }
 
-// The test reads more objects in a loop than the cache of decoded values can hold. A plain LRU cache would evict every value before its next read.
+// The test loops over 100 objects, but the cache holds only 50 decoded values. A plain LRU cache would evict every value before its next read.
 func TestRepeatedScanOfMoreThanFitsStillReusesValues(t *testing.T) {
 	pods := makePods(t, 100)
 	x := indexerWith(t, pods...)

@@ -26,7 +26,7 @@ func newPipeline() *pipeline {
 	return &pipeline{fifo.New(x, fifo.Config{}), x}
 }
 
-// start runs a new pipeline until the test ends.
+// start runs a new FIFO and indexer until the test ends.
 func start(t *testing.T, handlers ...func(indexer.Change)) *pipeline {
 	t.Helper()
 	c := newPipeline()

@@ -69,7 +69,7 @@ type counters struct{ reads, decodes, partialDecodes, compressions, decompressio
 type storeSizes struct {
 	uncompressed, compressed TierStats
 	dictionaryUsers          map[*wire.Dictionary]int // the number of cached objects that are compressed with each dictionary
-	strippedBytes            int64                    // total bytes that the transform stripped from objects
+	strippedBytes            int64                    // total bytes that the informer's transform stripped from objects
 }
 
 func (s *storeSizes) add(c storedObject) {

@@ -11,7 +11,7 @@ import (
 // cacheVersion tracks how far the cache has caught up with the API server.
 type cacheVersion struct {
 	current string // the resourceVersion that the cache is up to date with
-	rewinds int    // how often current has gone backward
+	rewinds int    // how many times that resourceVersion has gone backward
 	waiters versionWaiters
 }
 

@@ -58,7 +58,7 @@ func (r *validationReport) validateLabelsUnchanged(updated, old map[string]strin
 	}
 }
 
-// validateGroupParamsUnchanged rejects a change to a queued run's param if the name of the run's concurrency group uses that param.
+// validateGroupParamsUnchanged rejects a change to a param that a queued run uses in the name of its concurrency group, as in "deploy-$(params.env)".
 // After such a change, the run would still count against the old group, and could execute at the same time as the new group's runs.
 func (r *validationReport) validateGroupParamsUnchanged(run runWithCondition, updated, old crds.Params) {
 	if run.Succeeded().Reason != crds.ReasonQueued {

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// validateNestedVariables validates the variables in every string of value, and reports each problem at the string's JSON path.
+// validateNestedVariables validates the $(...) variables in every string inside value. It reports each problem at the JSON path of that string.
 func (r *validationReport) validateNestedVariables(fldPath *field.Path, value any, s *variableScope, rules fieldRules) {
 	if reflect.ValueOf(value).IsZero() {
 		return

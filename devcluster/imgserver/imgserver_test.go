@@ -222,7 +222,7 @@ func TestEmptyOrMissingOCIImageLayoutIsRejected(t *testing.T) {
 	}
 }
 
-// containerd omits the registry from a mirror request's path and passes it in the ns parameter.
+// When containerd pulls through a mirror, the request's path omits the image's original registry. The query parameter "ns" names that registry.
 func TestMirrorRequestResolvesAgainstOriginalRegistry(t *testing.T) {
 	f := newFixture(t)
 	local := f.load(f.layoutOf(f.image()), "localhost/app:1")

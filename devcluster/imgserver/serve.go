@@ -56,7 +56,7 @@ func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 }
 
-// writeError writes an error in the format of the distribution specification.
+// writeError writes an error response in the format of the OCI distribution specification.
 func writeError(w http.ResponseWriter, status int, code string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)

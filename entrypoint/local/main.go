@@ -71,7 +71,7 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	}
 }
 
-// stopFile makes the idle command exit once the file exists. Every user can write to the volume that holds it.
+// stopFile is the file that the subcommand "stop" creates to make the subcommand "idle" exit. Every user can write to the volume that holds it.
 const stopFile = "/tekton/home/.stop-idle"
 
 func idle() error {

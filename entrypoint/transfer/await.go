@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// awaitSteps waits until every step has written its post file, so that no step can still change the workspaces. Checking only the last step
-// is not enough: when the pod is stopped, a waiting step writes its post file while an earlier step may still be running.
+// awaitSteps waits until every step has written its post file, which marks the step as finished. No step can then change the workspaces.
+// Checking only the last step is not enough: when the pod is stopped, a waiting step writes its post file while an earlier step may still be running.
 // ctx is cancelled when the pod is stopped. From then on, awaitSteps ignores steps whose process is gone. The pod's grace period limits the wait.
 func awaitSteps(ctx context.Context, postFiles []string) {
 	poll := time.NewTicker(25 * time.Millisecond)

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/network/logins"
 )
 
-// credentials finds a repository's login in the ServiceAccount's Secrets.
+// credentials finds the login for an OCI repository in the ServiceAccount's Secrets.
 type credentials struct {
 	dir        string
 	repository name.Repository
@@ -21,7 +21,7 @@ type credentials struct {
 	readers []func() map[string]authn.AuthConfig
 }
 
-// addCredentialFlags registers the same flags for Secrets as the entrypoint has. As in the entrypoint, an unreadable Secret is skipped.
+// addCredentialFlags registers the flags that name credential Secrets. The entrypoint has the same flags. Both programs skip an unreadable Secret.
 func addCredentialFlags(flags *flag.FlagSet) *credentials {
 	c := &credentials{}
 	flags.StringVar(&c.dir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")

@@ -27,7 +27,8 @@ import (
 	"millrace/internal/files/layers"
 )
 
-// A transfer holds the flags of the commands pull and push. Workspace number i is mounted at dir/i. pull passes data to push in dir/state.
+// A transfer holds the flags of the subcommands "pull" and "push". Workspace number i is mounted at <dir>/<i>.
+// "pull" leaves data for "push" in <dir>/state.
 type transfer struct {
 	dir, author    string
 	postFiles      []string
@@ -119,7 +120,7 @@ func (t transfer) volume(i int) layers.Workspace {
 
 func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }
 
-// A pullReport is the termination message of pull. It holds the first conflict and the first warning found in any workspace.
+// A pullReport is the termination message of the subcommand "pull". It holds the first file conflict and the first warning found in any workspace.
 // Conflict is the first field, because the kubelet may truncate the message.
 type pullReport struct {
 	Conflict string `json:"conflict,omitempty"`
@@ -151,7 +152,7 @@ func (t transfer) pull(ctx context.Context) (string, error) {
 	return string(message), err
 }
 
-// warn logs text with the workspace's name as a prefix, and returns the prefixed text. For an empty text, it only returns "".
+// warn logs text with the workspace's name as a prefix, and returns the prefixed text. If text is empty, warn logs nothing and returns "".
 func warn(workspace, text string) string {
 	if text != "" {
 		text = fmt.Sprintf("workspace %q: %s", workspace, text)

@@ -40,15 +40,14 @@ func New[T any](v *T) *T {
 // The methods of other types are not used, because an outdated one would return a copy that shares memory with the original.
 func isBuiltIn(t reflect.Type) bool { return strings.HasPrefix(t.PkgPath(), "k8s.io/api/") }
 
-// Supports reports whether values of t can be copied. Interfaces, functions, channels and unexported
-// references cannot, except inside a time.Time, resource.Quantity or runtime.RawExtension.
-// A map[string]any must hold decoded JSON.
+// Supports reports whether values of t can be copied. Interfaces, functions and channels cannot, nor can unexported pointers, slices and maps.
+// The types time.Time, resource.Quantity and runtime.RawExtension are supported anyway. So is map[string]any, but it must hold decoded JSON.
 func Supports(t reflect.Type) bool { return copierFor(t) != nil }
 
 // A copier copies the values of one type.
 type copier struct {
 	kind    reflect.Kind
-	flat    bool    // an assignment is a deep copy
+	flat    bool    // true if a plain assignment already makes a deep copy
 	element *copier // copies the elements of a pointer, slice or map
 	fields  []field // the fields that an assignment does not copy deeply, including those of nested structs
 	special func(dst reflect.Value)
@@ -68,7 +67,7 @@ func (c *copier) detach(dst, src reflect.Value) {
 	case c.special != nil:
 		c.special(dst)
 	case c.kind == reflect.Struct:
-		// Most fields are nil. Checking the first word of a pointer, map or slice for nil is much faster than using reflection.
+		// Most fields are nil. A nil pointer, map or slice starts with a nil machine word, and reading that word is much faster than reflection.
 		base := unsafe.Pointer(dst.UnsafeAddr()) //nolint:gosec // only read, at offsets from reflect
 		for i := range c.fields {
 			if f := &c.fields[i]; !f.nilable || *(*unsafe.Pointer)(unsafe.Add(base, f.offset)) != nil {
@@ -185,7 +184,7 @@ func (a *analysis) analyze(t reflect.Type) *copier {
 	return c
 }
 
-// fieldsOf lists the fields of the struct type t that an assignment does not copy deeply. parent locates t in the outermost struct.
+// fieldsOf lists the fields of the struct type t that an assignment does not copy deeply. If t is nested, the argument parent is the field that holds it.
 func (a *analysis) fieldsOf(t reflect.Type, parent field, exported bool) (fields []field) {
 	for f := range t.Fields() {
 		next := field{parent.offset + f.Offset, f.Type.Kind() != reflect.Struct, a.analyze(f.Type), slices.Concat(parent.index, f.Index)}

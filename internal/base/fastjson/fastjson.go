@@ -38,7 +38,7 @@ func Try(raw []byte, into any, strict bool) bool {
 	return t.supported && jsonv2.Unmarshal(raw, into, jsonv2.RejectUnknownMembers(strict)) == nil
 }
 
-// untypedObjects leaves each map[string]any to Kubernetes' decoder, which stores whole numbers as int64.
+// untypedObjects is an option that hands each map[string]any to Kubernetes' decoder, which stores whole numbers as int64.
 var untypedObjects = jsonv2.WithUnmarshalers(jsonv2.UnmarshalFunc(func(raw []byte, into *map[string]any) error { //nolint:gochecknoglobals // constant
 	return kjson.UnmarshalCaseSensitivePreserveInts(raw, into)
 }))

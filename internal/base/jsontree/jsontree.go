@@ -1,8 +1,8 @@
 // Package jsontree converts between API objects and untyped JSON trees, for code that must visit
-// every string of an object. The results are those of a round trip through encoding/json.
+// every string of an object. The results are the same as from marshaling and then unmarshaling with encoding/json.
 //
-// Strings, and the structs, slices and pointers around them, are converted directly. All other
-// values still take the round trip.
+// Strings, structs, slices and pointers are converted directly, by reflection. All other
+// values do go through encoding/json.
 package jsontree
 
 import (

@@ -49,8 +49,8 @@ func hasOwnEncoding(t reflect.Type) bool {
 
 var ordinaryTag = regexp.MustCompile(`^[a-zA-Z][\w-]*(,omitempty|,omitzero)*$`)
 
-// addFields adds the fields of the struct type t to l. parent is t's index path in the outermost struct. addFields returns false
-// if a field needs one of encoding/json's less common rules, such as those for duplicate names.
+// addFields adds the fields of the struct type t to l. If t is embedded, the argument parent is its index path in the outermost struct.
+// addFields returns false if a field needs one of encoding/json's less common rules, such as those for duplicate names.
 func (l *layout) addFields(t reflect.Type, parent []int) bool {
 	for f := range t.Fields() {
 		tag, index := f.Tag.Get("json"), slices.Concat(parent, f.Index)

@@ -48,8 +48,8 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	}
 }
 
-// lostLogHints returns a hint to set keep-pod-on-cancel if a timeout or cancellation deleted a task's pod and log. Call it after
-// addLogs. If the user may not list pods, the errors that addLogs records are the only way to tell which pods were deleted.
+// lostLogHints suggests the feature flag keep-pod-on-cancel if a timeout or cancellation deleted a task's pod, and with it the log.
+// Call it after addLogs: if the user lacks permission to list pods, only the errors that addLogs records show which pods were deleted.
 func lostLogHints(s *Summary, snap *snapshot) []string {
 	kept := map[string]bool{}
 	for i := range snap.pods {

@@ -97,7 +97,7 @@ func (p *pipeline) countCombinations(node *graph.Node) int {
 	for _, param := range node.Matrix.Params {
 		values := 0
 		for _, value := range param.Value.ArrayVal {
-			if _, isReference := reference.Whole(value); !isReference { // a variable is not counted, because it may expand to an empty array
+			if _, isReference := reference.Whole(value); !isReference { // an element that is just a $(...) reference may expand to an empty array
 				values++
 			}
 		}

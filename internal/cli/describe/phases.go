@@ -73,7 +73,7 @@ func (s *Seconds) add(p Phase) {
 // path ends at the candidate that completed last, and leads back through the dependency of each
 // task that completed last. candidates must be in dependency order.
 func (t *Task) followCriticalPath(candidates []*Task) {
-	visited := map[*Task]bool{} // guards against a cycle: clock skew can make a failed task and a task that it cancelled wait for each other
+	visited := map[*Task]bool{} // guards against a cycle: with clock skew, a failed task and a task that it cancelled can seem to wait for each other
 	for last := lastToComplete(candidates); last != nil && !visited[last]; last = lastToComplete(last.needs) {
 		visited[last] = true
 		if last.Kind != "" && len(last.Phases) > 0 { // the path passes through skipped and reused tasks

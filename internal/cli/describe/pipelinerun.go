@@ -181,8 +181,8 @@ func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
 	return candidates
 }
 
-// failFastCause returns the task whose failure made the run fail fast. That task may be missing from tasks, for example if
-// tasks holds the combinations of a matrix. The result is then the earliest failure in tasks, or nil.
+// failFastCause returns the task whose failure made the run fail fast. The argument tasks may not contain that task, for example if
+// it holds the combinations of a matrix. The result is then the one among them that failed first, or nil.
 func (p *pipeline) failFastCause(tasks []*Task) *Task {
 	name := p.run.Status.Annotations[crds.StatusFailedFirst]
 	if name == "" {
@@ -241,7 +241,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	return t
 }
 
-// outliveRun describes a child that is unfinished although its PipelineRun has completed. A run that
+// outliveRun updates t for a child run (the argument run) that is unfinished although its PipelineRun has completed. A PipelineRun that
 // times out or is cancelled does not wait for its children, and a custom task may never respond.
 func (t *Task) outliveRun(run metav1.Object) {
 	if run, ok := run.(interface{ IsCancelled() bool }); !ok || !run.IsCancelled() {
@@ -252,7 +252,8 @@ func (t *Task) outliveRun(run metav1.Object) {
 	t.Detail = "its controller has not confirmed the cancellation"
 }
 
-// markCancelled marks t and its unfinished steps and descendants as Cancelled. A task with no run yet becomes NotRun, and a waiting step Skipped.
+// markCancelled marks t and its unfinished steps and descendants as Cancelled.
+// However, a waiting task that has no run yet becomes NotRun, and a waiting step becomes Skipped.
 func (t *Task) markCancelled() {
 	switch {
 	case t.State.done():

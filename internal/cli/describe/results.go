@@ -40,7 +40,7 @@ func (r *renderer) resultList() []string {
 	return lines
 }
 
-// resultLines formats value as one or more lines, with control characters escaped. block is true if the lines must go below the result's name.
+// resultLines formats value as one or more lines, with control characters escaped. If block is true, they go below the result's name, not beside it.
 func resultLines(value crds.ParamValue) (lines []string, block bool) {
 	oneLine := func(text string) string { return cmp.Or(terminal.Plain(text, ""), `""`) }
 	switch value.Type {

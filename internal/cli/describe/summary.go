@@ -80,7 +80,7 @@ type Task struct {
 	failedFirst  string // the value of crds.StatusFailedFirst
 	results      []crds.TaskRunResult
 	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
-	filesWarning string   // the value of crds.StatusWorkspaceWarning
+	filesWarning string   // how the workspace files may differ from those on a PVC; from crds.StatusWorkspaceWarning
 	debuggedPod  string   // the TaskRun's pod, set only while the TaskRun is running under millrace run --debug
 }
 
@@ -188,7 +188,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	return s
 }
 
-// filesWarnings returns the tasks' warnings that workspace files pulled from a registry may differ from what a PVC would hold.
+// filesWarnings collects the tasks' workspace warnings. Each says how files pulled from an OCI registry may differ from the same files on a PVC.
 // Several tasks can have the same warning, so each text is returned once, with the list of those tasks.
 func filesWarnings(root *Task) (warnings []string) {
 	var texts []string
