@@ -28,8 +28,8 @@ type Informer struct {
 	Handlers, LeaderHandlers []func(indexer.Change)
 	// Live selects objects that are in use and must stay uncompressed. Nil selects none.
 	Live func(*wire.Object) bool
-	// Optional means that readiness does not wait for this cache to sync. An installation then keeps
-	// working even if its older RBAC rules do not allow this informer's watch.
+	// Optional means that the readiness probe does not wait for this cache to sync. The controller then keeps
+	// working even if its RBAC rules come from an older release and do not allow this informer's watch.
 	Optional bool
 
 	leading        func(indexer.Change) bool
@@ -73,8 +73,8 @@ type InformerConfig struct {
 	scope       *Scope // nil for the manager's own informers, which outlive every scope
 }
 
-// InformerConfig returns the configuration of an informer that caches the scope's namespaces. name is
-// usually the resource. If the resource has a controller, call [Scope.ControllerHooks] first.
+// InformerConfig returns the configuration of an informer that caches the scope's namespaces. The argument name is usually
+// the resource, such as "pods". If a controller reconciles that resource, call [Scope.ControllerHooks] first.
 func (s *Scope) InformerConfig(name string, source reflector.Config) InformerConfig {
 	source.Namespace = s.Config.WatchNamespace
 	for _, c := range s.controllers {

@@ -31,7 +31,7 @@ type Wiring struct {
 
 	// Start builds the informers and controllers of a scope, and starts the informers. Without sharding, the manager calls Start once.
 	// With sharding, it calls Start whenever the replica's namespace range changes. The manager calls runWorkers
-	// when this replica becomes the leader, and cancels that call's context to drain the workers.
+	// when this replica becomes the leader. To drain the workers, it cancels the context that it passed to runWorkers.
 	Start func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
 }
 
@@ -43,7 +43,7 @@ type Scope struct {
 	Metrics     *metrics.Registry
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
-	// OthersSendCloudEvents reports whether another controller sends the runs' CloudEvents. [Wiring.Start] may set it.
+	// OthersSendCloudEvents reports whether Tekton's events controller sends the runs' CloudEvents instead of Millrace. [Wiring.Start] may set it.
 	OthersSendCloudEvents func() bool
 
 	process           *process
@@ -103,8 +103,8 @@ func (s *Scope) Pools() []*reconcile.Pool {
 	return append(all, s.otherPools...)
 }
 
-// AddPool registers a worker pool other than those of the run reconcilers. Like every pool, it cancels its reconciles if the Lease
-// is lost. takeOver fills the queue when this replica becomes the leader.
+// AddPool registers an extra worker pool, besides those for TaskRuns and PipelineRuns. Like every pool, it cancels its reconciles if the
+// leader Lease is lost. The function takeOver is called when this replica becomes the leader, and must fill the queue.
 func (s *Scope) AddPool(queue *Queue, fn reconcile.Func, cfg reconcile.PoolConfig, takeOver func()) {
 	s.otherPools = append(s.otherPools, reconcile.NewPool(queue.Name(), queue, s.cancelOnLeaseLoss(fn), cfg))
 	s.onTakeOver = append(s.onTakeOver, takeOver)
@@ -120,8 +120,8 @@ func (s *Scope) TakeOver() {
 	}
 }
 
-// lead calls TakeOver, and runs the workers until ctx is cancelled and they have drained. It
-// also runs the pruner, and sends CloudEvents until the last worker has stopped.
+// lead does the leader's work. It calls TakeOver, and then runs the workers until ctx is cancelled and they have drained.
+// Meanwhile it runs the pruner and the CloudEvents sender. The sender stops only after the last worker.
 func (s *Scope) lead(ctx context.Context, runWorkers func(context.Context) error) error {
 	s.TakeOver()
 	sending, stopSending := context.WithCancel(context.WithoutCancel(ctx))

@@ -16,7 +16,7 @@ import (
 	"millrace/indexer"
 )
 
-// descendantsUpToDate reports whether the pruner's last plan used the current version of every descendant of a PipelineRun.
+// descendantsUpToDate reports whether all descendants of a PipelineRun are unchanged since the pruner last chose the runs to delete.
 // This check is needed because a new annotation on a descendant can protect the PipelineRun from deletion.
 // The DELETE's preconditions would miss that annotation, because they cover only the PipelineRun itself.
 func (p *Pruner) descendantsUpToDate(ctx context.Context, run types.NamespacedName, uid types.UID) (bool, error) {
@@ -65,7 +65,8 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	return names
 }
 
-// readChildren lists the runs that are labelled with a PipelineRun's name. It also gets the runs in names, because they may have lost that label.
+// readChildren lists the runs that are labelled with a PipelineRun's name. A child may have lost that label, so it also
+// sends a GET for each of the given names that the list lacks.
 func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
 	read := func(request *rest.Request, kind string, into any) error {
 		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).

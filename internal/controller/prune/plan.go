@@ -64,7 +64,7 @@ type planner struct {
 	runsByHistoryKey          map[historyGroupKey][]*Deletion
 	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
 	children                  []childRun
-	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that another run still has to read
+	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that a rerun still has to read
 	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
 	problems, ignoredSettings []Problem
 }

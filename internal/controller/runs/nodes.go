@@ -17,7 +17,7 @@ import (
 // NodeFacets are the fields that [Nodes] reads.
 type NodeFacets struct{ NodeReady, PodNode, PodPhase wire.Facet }
 
-// NewNodeFacets returns the facets that the informers of Nodes and pods must extract.
+// NewNodeFacets returns the fields (facets) that the Node and pod informers must extract from each object.
 func NewNodeFacets() NodeFacets {
 	return NodeFacets{
 		NodeReady: wire.NewFacetOf[corev1.Node]("status.conditions[type=Ready].status"),
@@ -44,8 +44,8 @@ func NewNodes(nodes, pods *indexer.Indexer, f NodeFacets) Nodes {
 	})}
 }
 
-// State describes a node that is not ready, such as "is unreachable". It returns "" for a ready node,
-// and for every node until the cache has synced.
+// State returns a phrase for a node that is not ready, such as "is unreachable". It returns "" for a ready node.
+// Until the cache has synced, it always returns "".
 func (n Nodes) State(name string) string {
 	select {
 	case <-n.nodes.Synced():
@@ -66,7 +66,7 @@ func (n Nodes) State(name string) string {
 	}
 }
 
-// EnqueueTaskRuns returns a handler for Nodes. When a node appears, is deleted or changes its
+// EnqueueTaskRuns returns a handler for the Node informer. When a node appears, is deleted or changes its
 // readiness, the handler enqueues the TaskRuns that have an unfinished pod there.
 func (n Nodes) EnqueueTaskRuns(q handler.Queue) func(indexer.Change) {
 	return func(c indexer.Change) {

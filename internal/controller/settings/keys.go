@@ -193,8 +193,8 @@ func (v *Values) bindKeys() []Key {
 // less.
 const resultSizeLimit = 1572864
 
-// descriptionsOption binds the setting keep-status-spec-descriptions. A run's provenance records the setting only if it is
-// explicitly true, so that the default feature flags match Tekton's.
+// descriptionsOption returns the option for keep-status-spec-descriptions. A run's status.provenance lists this setting only if it is
+// explicitly set to true. With default settings, the feature flags in status.provenance then match Tekton's.
 func (v *Values) descriptionsOption() option.Value {
 	return option.Of(&v.KeepDescriptions, true, "boolean", func(text string) (bool, error) {
 		keep, err := strconv.ParseBool(text)

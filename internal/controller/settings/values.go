@@ -44,7 +44,7 @@ type Values struct {
 	ImmutableLabels    bool
 	ReserveLargestStep bool
 
-	recordKeepDescriptions bool // keep-status-spec-descriptions is explicitly true
+	recordKeepDescriptions bool // whether a run's status.provenance lists keep-status-spec-descriptions; see descriptionsOption
 
 	// Set by the config-defaults ConfigMap.
 	DefaultTimeout              time.Duration // negative disables the timeout

@@ -21,8 +21,8 @@ type pendingFile struct {
 	content []byte
 }
 
-// CompleteLater writes a small file's content, closes the file and sets its attributes, all in another goroutine. The caller must call
-// Wait before it adds the same name again, and before Finish.
+// CompleteLater writes a small file's content, closes the file and sets its attributes, all in another goroutine.
+// Call Wait before you add another entry with the same name, and before you call Finish.
 func (e *Extractor) CompleteLater(file *os.File, header *tar.Header, content []byte) error {
 	if e.background == nil {
 		dir, err := OpenDir(e.path) // the goroutine needs its own Dir

@@ -35,7 +35,7 @@ func OpenDir(path string) (*Dir, error) {
 	return &Dir{path: path, root: root, last: root, lastName: "."}, nil
 }
 
-// ErrOutside means that a name is absolute, contains "..", or is not in its shortest form.
+// ErrOutside means that a name is absolute, contains "..", or is not clean in the sense of path.Clean.
 var ErrOutside = errors.New("the name is not inside the directory")
 
 func checkName(name string) error {

@@ -97,7 +97,7 @@ func (e *Extractor) addSymlink(header *tar.Header) error {
 	})
 }
 
-// replace calls create, which must fail with fs.ErrExist if name exists. replace then deletes the existing entry and calls create again.
+// replace calls create, which must fail with fs.ErrExist if name exists. In that case, replace deletes the existing entry and calls create again.
 func (e *Extractor) replace(name string, create func(location) error) error {
 	at, err := e.locate(name)
 	if err != nil {
@@ -190,7 +190,7 @@ func (e *Extractor) removeAll(name string) error {
 // Finish gives the directories their attributes, children before their parents.
 func (e *Extractor) Finish() error {
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(e.dirs))) {
-		// Ignore EPERM for the top directory. In an emptyDir, it belongs to the root user and is already writable by everyone.
+		// Ignore EPERM for ".". If that is the root of an emptyDir volume, it belongs to user 0 and is already writable by everyone.
 		if err := e.policy.completeDir(e.Dir, e.dirs[name]); err != nil && (name != "." || !errors.Is(err, unix.EPERM)) {
 			return fmt.Errorf("%s: %w", name, err)
 		}

@@ -38,7 +38,7 @@ type Writer struct {
 	buffer []byte
 }
 
-// Write calls add to write the entries of a stream. It writes the end of the stream only if add succeeds, so that a reader
+// Write writes a stream to w. The callback add writes the entries. Write ends the stream only if add succeeds, so that a reader
 // cannot mistake a partial stream for a complete one.
 func Write(w io.Writer, o Options, add func(*Writer) error) error {
 	compressor, err := zstd.NewWriter(w,

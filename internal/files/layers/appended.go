@@ -6,12 +6,12 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// maxMarkedFiles limits how many files per layer get markUntruncated's mark for detecting appends, because each mark costs time
+// maxMarkedFiles limits how many files per layer are passed to markUntruncated, because each call costs time
 // and a disk block. Empty files are marked even beyond this limit.
 const maxMarkedFiles = 1000
 
-// wasAppendedTo reports whether a file has grown in place and still starts with the content that Pull wrote. Appends need detecting because
-// two parallel tasks that append the same lines must still conflict: on a shared volume, the file would hold both copies.
+// wasAppendedTo reports whether a file has grown in place and still starts with the content that Pull wrote. Two parallel tasks that
+// append the same lines leave identical files. They must conflict anyway, because on a shared volume the file would hold those lines twice.
 func wasAppendedTo(root *archive.Dir, name string, was, is stat, pulled checksum) bool {
 	if !was.isRegular() || !is.isRegular() || is.Inode != was.Inode || is.Size <= was.Size {
 		return false

@@ -30,7 +30,7 @@ const (
 	pingPath = "/v2/"
 )
 
-// A Connection holds the settings for reaching a registry, its token server and its object storage.
+// A Connection holds the settings for reaching a registry, the registry's token server, and the object storage that it redirects to.
 type Connection struct {
 	// Certificates holds the CAs, as PEM, that are trusted in addition to the system's.
 	Certificates string
@@ -64,7 +64,7 @@ func (c Connection) openThrough(next http.RoundTripper, repository name.Reposito
 	return NewRepository(repository, logf, append(opts, remote.WithTransport(g))...), nil
 }
 
-// A guard is an http.RoundTripper that blocks requests to forbidden hosts or schemes. It also checks token requests and redirects.
+// A guard is an http.RoundTripper that blocks requests to forbidden hosts or schemes, including requests for tokens and redirected requests.
 type guard struct {
 	next      http.RoundTripper
 	registry  name.Registry
@@ -73,8 +73,8 @@ type guard struct {
 	warned    sync.Map // the hosts that were reached over plain HTTP
 }
 
-// errOtherScheme fails a ping (GET /v2/) whose scheme is not served or not allowed. go-containerregistry pings over both
-// HTTPS and HTTP, so this error means that the other ping's error is the one to report.
+// errOtherScheme is the error for a ping (GET /v2/) over a scheme that the registry does not serve or the policy does not allow.
+// go-containerregistry pings over both HTTPS and HTTP. If both pings fail, this error is ignored and the other one is reported.
 var errOtherScheme = errors.New("not the registry's scheme")
 
 func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -135,7 +135,7 @@ func (g *guard) refuseHTTP(host string) error {
 
 func (g *guard) hostname() string { return (&url.URL{Host: g.registry.RegistryStr()}).Hostname() }
 
-// isRestricted reports whether hostname is an address that a registry must not send the client to, such as a cloud metadata address.
+// isRestricted reports whether hostname is an IP address that a registry may not redirect or refer to, such as a cloud metadata address.
 func (g *guard) isRestricted(hostname string) bool {
 	addr, err := netip.ParseAddr(hostname)
 	if err != nil || hostname == g.hostname() {

@@ -17,8 +17,8 @@ import (
 
 // This file reads and writes the content of regular files, and keeps their holes.
 
-// typeSparse is a custom tar type for sparse files, which archive/tar cannot write. For each extent, the entry holds the offset, length and data.
-// A final empty extent gives the file's size as its offset. A reader that does not know this type fails.
+// typeSparse is a custom tar entry type for sparse files, which archive/tar cannot write. For each extent, the entry holds the offset, length and data.
+// The last extent is empty, and its offset is the file's size. A reader that does not know this type fails.
 const typeSparse = 'H'
 
 // blockSize is the granularity, in bytes, at which holes in sparse files are detected and content is hashed.

@@ -72,7 +72,8 @@ func isRejection(status int) bool {
 		status == http.StatusInsufficientStorage
 }
 
-// isMissing reports whether err means that a manifest or blob does not exist. A 404 alone is not enough, because the server may not be a registry.
+// isMissing reports whether err means that a manifest or blob does not exist. A 404 for another URL, such as /v2/, does not
+// count: the server may not be a registry.
 func isMissing(err error) bool {
 	failure, ok := errors.AsType[*transport.Error](err)
 	return ok && failure.StatusCode == http.StatusNotFound && (failure.Request.Response != nil || isForContent(failure.Request))

@@ -45,7 +45,7 @@ func takeSnapshot(dir string, exclude Exclusion) (snapshot, error) {
 			err = unix.Lstat(file, &s)
 		}
 		switch kind := s.Mode & unix.S_IFMT; {
-		case errors.Is(err, fs.ErrNotExist) && file != dir: // a sidecar may still be running
+		case errors.Is(err, fs.ErrNotExist) && file != dir: // deleted during the walk, for example by a sidecar
 			return nil
 		case errors.Is(err, fs.ErrPermission):
 			return fmt.Errorf("%w; make the directory readable, or run all tasks as its owner", err)
@@ -66,7 +66,7 @@ func takeSnapshot(dir string, exclude Exclusion) (snapshot, error) {
 	})
 }
 
-// awaitNextTick waits until the kernel's file clock has passed every ctime in the snapshot, so that any later change gets a new ctime.
+// awaitNextTick waits until the kernel's clock for file timestamps has passed every ctime in the snapshot, so that any later change gets a new ctime.
 // That clock advances only every few milliseconds.
 func (s snapshot) awaitNextTick() {
 	var latest int64
@@ -78,7 +78,7 @@ func (s snapshot) awaitNextTick() {
 
 const tick = 11 * time.Millisecond
 
-// diff returns the entries of the layer that turns before into after. Deletions come first. In the rest, each directory
+// diff returns the tar entries for the changes between two snapshots. Deletions come first. Among the other entries, each directory
 // precedes its contents.
 func diff(before, after snapshot) (entries []*tar.Header) {
 	for _, name := range slices.Sorted(maps.Keys(before)) {
@@ -96,8 +96,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		}
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
-			// A new directory with mode 777 was probably created for a subPath or workingDir, so the task did not choose that mode.
-			// Mark it as touched, so that a parallel task that creates the same directory decides the mode.
+			// The record "touched" means that the task did not choose the mode and owner, so a parallel task may set them. It also
+			// applies to a new directory with mode 777, which was probably created for a subPath or workingDir.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}

@@ -27,11 +27,11 @@ const (
 	maxLayerBytes = 20 << 30 // before compression
 )
 
-// maxInputs limits how many input manifests a task passes on as its outputs when it changes no files. Above the limit, Push merges
-// the inputs into one manifest. Otherwise every task after a large matrix would store all the matrix's digests.
+// maxInputs limits how many manifests a task passes on. A task that changes no files passes on the manifests that it pulled. If there are
+// more than maxInputs, Push merges them into one. Otherwise every task after a large matrix would store one digest per matrix combination.
 const maxInputs = 8
 
-// changeRecord is the key of a PAX record in a tar header. It marks an entry as a deletion, an append or a touched directory.
+// changeRecord is the key of a PAX record (a custom field) in a tar header. The record says what kind of change the entry is.
 const changeRecord = "MILLRACE.change"
 
 // The values of changeRecord.

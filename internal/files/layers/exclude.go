@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// An Exclusion holds the patterns of the paths whose changes a task does not push. The syntax is that of .gitignore, without
+// An Exclusion is a list of path patterns. A task does not push its changes to matching paths. The syntax is that of .gitignore, without
 // negation, and with ** only at the start or end.
 type Exclusion []string
 
@@ -23,7 +23,7 @@ func ParseExclusion(text string) (e Exclusion) {
 	return e
 }
 
-// matches reports whether a pattern matches name. It does not check name's parent directories, because the caller skips their contents if they match.
+// matches reports whether a pattern matches name. It does not check name's parent directories, because the caller never enters a matching directory.
 func (e Exclusion) matches(name string, isDir bool) bool {
 	return name != "." && slices.ContainsFunc(e, func(pattern string) bool {
 		pattern, onlyDirs := strings.CutSuffix(pattern, "/")

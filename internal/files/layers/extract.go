@@ -35,8 +35,8 @@ func newExtractor(w Workspace) (*extractor, error) {
 	}, err
 }
 
-// ownerDenied decides whether a non-root user can continue after failing to set a file's owner. It returns nil if only the group
-// differs. It also returns nil for a directory that root owns, because the kubelet creates such directories for a subPath.
+// ownerDenied decides whether a non-root user can continue after a chown has failed. It returns nil if the file already has the right
+// user and only the group is wrong. It also returns nil for a directory that should belong to root, because the kubelet creates those for a subPath.
 func ownerDenied(header *tar.Header) error {
 	if header.Uid == os.Geteuid() || header.Uid == 0 && header.Typeflag == tar.TypeDir {
 		return nil
@@ -45,7 +45,7 @@ func ownerDenied(header *tar.Header) error {
 		"chown the files to user %d in the task that writes them, or give all tasks one runAsUser", header.Uid, os.Geteuid())
 }
 
-// apply extracts one layer, and passes each change to record. It adds annotationDiffID to the layer's annotations.
+// apply extracts one layer, and calls the function record for each change. If annotations lacks annotationDiffID, apply computes and adds it.
 func (e *extractor) apply(layer io.Reader, annotations map[string]string, record func(name string, c change) error) error {
 	options, hash := archive.Options{Parallel: true}, sha256.New()
 	lacksDiffID := annotations[annotationDiffID] == ""

@@ -6,8 +6,8 @@ import "archive/tar"
 // An emptyDir has no files at that time, so Pull sets the group on the files that it extracts.
 type FSGroup struct {
 	ID int
-	// OnRootMismatch is true if the pod's fsGroupChangePolicy is OnRootMismatch. The kubelet then skips a PVC that an earlier pod with the
-	// same group has used. To match that, Pull does not change files that already have the group.
+	// OnRootMismatch is true if the pod's fsGroupChangePolicy is OnRootMismatch. With that policy, the kubelet leaves a PVC unchanged if an
+	// earlier pod used it with the same fsGroup. To match that, Pull does not change files that already have the group.
 	OnRootMismatch bool
 }
 

@@ -14,11 +14,11 @@ import (
 const (
 	annotationID      = "dev.millrace.id" // a random ID, because two tasks can produce layers with the same digest
 	annotationTask    = "dev.millrace.task"
-	annotationParents = "dev.millrace.parents" // the IDs of the newest layers that the task saw, separated by commas
+	annotationParents = "dev.millrace.parents" // the comma-separated IDs of the newest layers that the task pulled; see heads
 	annotationDiffID  = "dev.millrace.diff-id" // the digest before compression; Pull computes it if it is missing
 )
 
-// sameParents is a prefix for the value of annotationParents. The value "=ID" means that this layer has the same parents as the layer ID.
+// sameParents is a prefix for the value of annotationParents. The value "=abc" means "the same parents as the layer whose ID is abc".
 const sameParents = "="
 
 // A history is the union of several manifests.
@@ -27,7 +27,7 @@ type history struct {
 	index     map[string]int  // by ID
 	ancestors []*big.Int      // for each layer, the set of its ancestors' indexes
 	created   time.Time       // of the newest manifest
-	earlier   map[string]bool // the manifests from annotationEarlier that are already added, by digest
+	earlier   map[string]bool // the digests listed in annotationEarlier whose manifests have been added
 }
 
 func newHistory() *history { return &history{index: map[string]int{}, earlier: map[string]bool{}} }
@@ -62,7 +62,7 @@ func (h *history) add(manifest []v1.Descriptor) error {
 	return nil
 }
 
-// heads returns the IDs of the newest layers, which have no descendants.
+// heads returns the IDs of the layers that have no descendants.
 func (h *history) heads() (ids []string) {
 	older := new(big.Int)
 	for _, ancestors := range h.ancestors {

@@ -18,18 +18,18 @@ import (
 
 const layerType = types.OCILayerZStd
 
-// maxManifestLayers keeps a manifest within GitLab's limit of 200 references. The image config takes one reference.
+// maxManifestLayers keeps a manifest within the GitLab registry's limit of 200 referenced blobs. One of those is the image config.
 const maxManifestLayers = 199
 
 // The annotations of a manifest.
 const (
 	annotationCreated = "org.opencontainers.image.created"
-	// annotationEarlier links the parts of a layer list that is split over several manifests. It holds the earlier parts' digests, separated by commas.
+	// annotationEarlier is set on the last manifest if a layer list is split over several. It holds the other manifests' digests, separated by commas.
 	annotationEarlier = "dev.millrace.earlier"
 )
 
-// upload stores the added layers, and then one or more manifests that together list all layers. It returns the digest of the
-// last manifest. All manifests get the same creation time, so that a retention rule keeps them equally long.
+// upload stores the new layers (added), and one or more manifests that together list every layer (all). It returns the digest of the
+// last manifest. All manifests get the same creation time, so that a registry's retention rule expires them together.
 func (r *Repository) upload(ctx context.Context, created time.Time, all []v1.Descriptor, added ...v1.Layer) (string, error) {
 	all, created = shareParents(all), created.UTC()
 	var earlier []string
@@ -43,8 +43,8 @@ func (r *Repository) upload(ctx context.Context, created time.Time, all []v1.Des
 	return r.putManifest(ctx, created, all, earlier, added)
 }
 
-// putManifest stores a manifest with a valid OCI image config, because registries validate the config, and use its creation
-// time for expiry.
+// putManifest stores a manifest and a valid OCI image config. Registries validate the config, and use the creation
+// time in it to expire the manifest.
 func (r *Repository) putManifest(ctx context.Context, created time.Time, layers []v1.Descriptor, earlier []string, added []v1.Layer) (string, error) {
 	diffIDs := make([]string, len(layers))
 	for i, layer := range layers {
@@ -109,7 +109,7 @@ func (r *Repository) addManifest(ctx context.Context, h *history, digest string)
 		return errors.New("the manifest " + digest + " refers to too many others")
 	}
 	for _, digest := range digests {
-		if h.earlier[digest] { // already added: the tasks of a matrix share their earlier manifests
+		if h.earlier[digest] { // already added: the manifests of a matrix's tasks refer to the same earlier parts
 			continue
 		}
 		h.earlier[digest] = true

@@ -42,14 +42,14 @@ type merge struct {
 	*history
 
 	changes map[string][]change
-	// joined is the index of the last layer that has no parallel layer. The task that wrote that layer has already warned about earlier merges.
+	// joined is the index of the last layer that is parallel to no other layer. When its task pulled the earlier layers, it already logged their warnings.
 	joined int
 }
 
 func newMerge(h *history) *merge { return &merge{history: h, changes: map[string][]change{}} }
 
-// recorder returns a function that records each change of a layer. If a change's parent directory was missing, the function returns that error.
-// The exception is a layer with a parallel layer, because the parallel task may have removed the directory.
+// recorder returns a function that records each change of a layer. That function fails for a change whose parent directory was missing.
+// It does not fail if another layer is parallel to this one, because the other layer may have removed the directory.
 func (m *merge) recorder(layer int) func(string, change) error {
 	alone := true
 	for other := range m.layers {
@@ -69,8 +69,8 @@ func (m *merge) recorder(layer int) func(string, change) error {
 	}
 }
 
-// check returns a ConflictError for the first path that cannot be merged. The warning names a path to which parallel tasks
-// wrote the same content. That content is kept once, which loses lines if both tasks meant to append to a new file.
+// check returns a ConflictError for the first path that cannot be merged. It also returns a warning if parallel tasks wrote the
+// same content to a path. Only one copy is kept, so lines are lost if both tasks meant to append to a new file.
 func (m *merge) check() (warning string, _ error) {
 	var conflicts, merged []ConflictError
 	var failed error
@@ -109,8 +109,8 @@ func (m *merge) check() (warning string, _ error) {
 	return warning, failed
 }
 
-// removalsOf returns a deletion for each layer that removed dir or a directory above it. Removing a directory also removes the files
-// that a parallel task created in it, although the removing layer does not list those files. known caches the results.
+// removalsOf returns a deletion for each layer that removed dir or a directory above it. Such a layer also deletes the files that a
+// parallel task created in dir, although it has no entries for them. The map known caches the results by directory.
 func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	removals, ok := known[dir]
 	if !ok {
@@ -125,8 +125,9 @@ func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	return removals
 }
 
-// lastChanges takes the changes to one path, and drops those that a descendant layer has superseded. If complete(c) is true, c supersedes
-// every change in its ancestor layers. Otherwise, if c is a directory, it supersedes only the ancestors' changes that are not directories.
+// lastChanges takes the changes to one path, and drops those that a later layer has superseded. The callback complete reports whether a change
+// supersedes all changes in its ancestor layers. If it returns false for a directory, that directory still supersedes
+// the files, symlinks and deletions in its ancestor layers.
 func (m *merge) lastChanges(changes []change, complete func(change) bool) (last []change) {
 	replaced, beforeDir := new(big.Int), new(big.Int)
 	for _, c := range slices.Backward(changes) {
@@ -143,7 +144,7 @@ func (m *merge) lastChanges(changes []change, complete func(change) bool) (last 
 	return last
 }
 
-// parallelAppends finds two appends to the same version of a file, unless a later task has rewritten the file.
+// parallelAppends finds two appends to the same version of a file. It ignores appends that a later task has overwritten.
 func (m *merge) parallelAppends(changes []change) (a, b change, found bool) {
 	if !slices.ContainsFunc(changes, func(c change) bool { return c.appended }) {
 		return a, b, false

@@ -19,7 +19,7 @@ type State struct {
 	Heads     []string
 	Files     snapshot
 	Checksums map[string]checksum
-	// Warning names a path to which parallel tasks wrote the same content. Conflict is the error that AllowConflicts suppressed.
+	// Warning names a path to which parallel tasks wrote the same content. Conflict is the error that Workspace.AllowConflicts suppressed.
 	Warning, Conflict string
 }
 
@@ -32,7 +32,7 @@ type Workspace struct {
 	Exclude Exclusion
 	// AllowConflicts makes Pull succeed when parallel tasks' changes to a path conflict. Pull then keeps one task's version.
 	AllowConflicts bool
-	// IgnoreOwners lets a user other than root pull the files of other users, and become their owner.
+	// IgnoreOwners lets a non-root user pull files that belong to other users. The pulled files then belong to the current user.
 	IgnoreOwners bool
 }
 

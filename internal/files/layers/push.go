@@ -19,8 +19,8 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. It returns ""
-// if nothing has changed and the task can pass on its input manifests as they are.
+// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. If nothing has changed, it
+// returns "", and the task passes on the manifests that it pulled. If there are more than maxInputs of those, Push merges them into one instead.
 func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
 	err := w.withTempFile(func(file *os.File) (err error) {
 		var descriptor v1.Descriptor

@@ -24,7 +24,7 @@ const attempts = 7
 // maxRetryAfter limits the delay that a server can request.
 const maxRetryAfter = 5 * time.Minute
 
-// A Repository holds the layers of workspaces.
+// A Repository is a client for the OCI repository that stores the layers of workspaces.
 type Repository struct {
 	name   name.Repository
 	puller *remote.Puller
@@ -111,7 +111,7 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 	})
 }
 
-// A permanentError is an error that another attempt would repeat.
+// A permanentError is an error that a retry would not fix.
 type permanentError struct{ error }
 
 func (e permanentError) Unwrap() error { return e.error }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// stallTimeout is how long a connection may transfer nothing before it fails. It is long, because a registry is silent while it stores a large layer.
+// stallTimeout is how long a connection may stall before it fails. It is long, because a registry sends nothing while it stores a large layer.
 const stallTimeout = 3 * time.Minute
 
 // newTransport returns a transport whose requests fail if they stall. Otherwise only the task's timeout would end them.

@@ -13,8 +13,8 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// restoreUnchanged finds files with a changed stat but unchanged content, such as after a new hard link or a chown to the same owner.
-// It restores their old stat in the snapshot after. Those files are then not uploaded and cannot conflict.
+// restoreUnchanged finds files whose stat has changed but whose content has not, as happens with a new hard link or a chown to the same owner.
+// It resets their entries in the map after to the old stat. Those files are then not uploaded and cannot conflict.
 func restoreUnchanged(root *archive.Dir, before *State, after snapshot) {
 	for name, is := range after {
 		was := before.Files[name]
@@ -34,8 +34,8 @@ func isGitIndex(name string) bool {
 	return path.Base(name) == "index" && strings.Contains("/"+name, "/.git/")
 }
 
-// readChecksum returns a file's checksum. For a Git index, it omits the cached inode numbers and times. Those differ in each
-// pod, so git status rewrites them. Since go build runs git status, any two parallel builds would otherwise conflict.
+// readChecksum returns a file's checksum. For a Git index, the checksum omits the inode numbers and times that Git caches there. They differ
+// in each pod, so "git status" rewrites the index. "go build" runs "git status", so any two parallel builds would otherwise conflict.
 func readChecksum(root *archive.Dir, name string, size int64) (checksum, error) {
 	file, err := root.Open(name)
 	if err != nil {

@@ -16,8 +16,8 @@ type Trust bool
 
 const (
 	Trusted Trust = true
-	// Untrusted omits symlinks that point outside the directory, keeps directories writable by their owner, and makes
-	// nothing writable by other users.
+	// Untrusted omits symlinks that point outside the directory. It also keeps directories writable by their owner, and
+	// removes write permission for group and others.
 	Untrusted Trust = false
 )
 
@@ -94,9 +94,9 @@ func restrictMode(header *tar.Header) {
 	}
 }
 
-// pointsInside reports whether a symlink's target is inside the directory. The target may have ".." only at its start, because
-// after another symlink, ".." could lead anywhere. A leading ".." is safe: the link's parents are real directories, because the
-// extractor creates nothing below a symlink.
+// pointsInside reports whether a symlink's target is inside the directory being extracted to. It rejects a target such as "a/../b", because
+// a may be a symlink, and "a/.." could then lead anywhere. A leading ".." can be checked: the extractor creates nothing below a symlink,
+// so the link's parents are real directories.
 func pointsInside(link *tar.Header) bool {
 	target := strings.TrimSuffix(strings.TrimPrefix(link.Linkname, "./"), "/")
 	return !path.IsAbs(link.Linkname) && path.Clean(target) == target && filepath.IsLocal(path.Join(path.Dir(link.Name), target))

@@ -10,14 +10,14 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// timestampResolution is longer than the resolution of file times on any common file system. That of FAT is two seconds.
+// timestampResolution is an upper bound on the granularity of file timestamps on common file systems. FAT, for example, rounds to two seconds.
 const timestampResolution = 3 * time.Second
 
 // WriteSnapshot streams the tree, and sets each file's Sum. After the last file it calls rescan, and returns a
 // *ChangedError if any file has changed since it was listed.
 //
 // If allowGrowth is true, an append to a file is not an error. The stream then holds the file up to its listed size, and
-// grown includes the file's path.
+// the result grown lists the file's path.
 func (t *Tree) WriteSnapshot(w io.Writer, rescan func() (*Tree, error), allowGrowth bool) (grown []string, err error) {
 	err = archive.Write(w, archive.Options{}, func(stream *archive.Writer) error {
 		if err := t.writeEntries(stream, func(e *Entry, file *os.File) error {
@@ -49,7 +49,7 @@ func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error
 		switch {
 		case now.Name != e.Name || now.Mode != e.Mode || now.Link != e.Link:
 			return nil, &ChangedError{t.file(now)}
-		case !e.Mode.IsRegular(): // ignore a directory's times, because skipped files change them too
+		case !e.Mode.IsRegular(): // ignore a directory's times: creating a file that Scan skips also changes them
 			continue
 		case now.inode != e.inode || !grew && (now.Size != e.Size || now.modified != e.modified || now.changed != e.changed):
 			return nil, &ChangedError{t.file(e)}
