@@ -51,7 +51,7 @@ func (o *runOptions) execute(ctx context.Context, c *cobra.Command, r *run.Run) 
 	if err := session.Start(ctx, r.Object); err != nil {
 		return plainError(err)
 	}
-	key.Name = r.Object.GetName() // Start may have replaced the run
+	key.Name = r.Object.GetName() // Start may have recreated the run under a new name
 
 	condition, err := o.follow(ctx, c, session, r, key)
 	if err != nil {
@@ -62,7 +62,7 @@ func (o *runOptions) execute(ctx context.Context, c *cobra.Command, r *run.Run) 
 		session.Release(ctx, r.Completed())
 	}
 	warnings, err := r.VerifyCompleted(c.Context(), session.API)
-	printWarnings(c, warnings) // again, because a long log hides the warnings printed before the run
+	printWarnings(c, warnings) // repeat the warnings, because a long log scrolls the first ones out of view
 	switch err = errors.Join(downloadErr, err); {
 	case err != nil:
 		return plainError(err)
@@ -99,8 +99,8 @@ func (o *runOptions) newSession(c *cobra.Command) (*local.Session, error) {
 	}), nil
 }
 
-// leave is called whenever the command stops following a run before it completes. It cancels the run if storage is missing or
-// --debug is set, because the run would otherwise wait until its timeout. Any other run keeps running.
+// leave is called when the command stops following an unfinished run. It cancels the run if a PVC or StorageClass is missing, or if
+// --debug is set. Such a run would otherwise wait until its timeout. Any other run keeps running.
 func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local.Session, r *run.Run, cause error) error {
 	key := types.NamespacedName{Namespace: r.Object.GetNamespace(), Name: r.Object.GetName()}
 	if apierrors.IsNotFound(cause) {

@@ -12,13 +12,13 @@ import (
 	"millrace/internal/cli/run"
 )
 
-// localHelp is the part of the help of millrace run that describes localFlags.
+// localHelp is the help text that "millrace run" shows about uploads and downloads.
 const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE] uploads a directory to a new PVC before the tasks start,\n" +
 	"without .git and the files that git ignores. The PVC follows the run's own volumeClaimTemplate, or\n" +
 	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
 	"A later upload deletes the PVC, unless the run is one of the two latest failures of its name."
 
-// localFlags holds the flags of millrace run that connect a run to the user's machine.
+// localFlags holds the "millrace run" flags that need the user's machine during the run: --out and --debug.
 type localFlags struct {
 	outputs []string
 	debug   bool
@@ -33,7 +33,7 @@ func (f *localFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.debug, "debug", false, "open a shell in each step that fails, and then ask whether to continue; Ctrl-C outside the shell cancels the run")
 }
 
-// newRun is run.New with the support for directories as workspaces, --out and --debug.
+// newRun calls run.New, and adds support for local directories as workspaces, for --out and for --debug.
 func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Arguments) (r *run.Run, err error) {
 	if f.plan, args.Workspaces, err = local.NewPlan(args.Workspaces, f.outputs, f.debug); err != nil {
 		return nil, err

@@ -64,8 +64,8 @@ type Config struct {
 	ExitStatus bool
 	// Progress receives the condition of a run that keeps Follow waiting. Optional.
 	Progress io.Writer
-	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled. A non-empty result is written to Progress
-	// instead of the run's condition. An error stops Print.
+	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
+	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
 	// Follow streams the logs until the run completes.
 	Follow bool
@@ -205,7 +205,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	var order printOrder
 	var err error
 	for {
-		// Under a parallelism limit, a child may have waited for a sibling that it does not depend on. Print completed siblings' logs first.
+		// A parallelism limit can make a child wait for a sibling that it does not depend on. So print the logs of completed siblings first.
 		hasCompleted := func(childRun) bool { return false }
 		if p.Follow && run.HasParallelismLimit() {
 			hasCompleted = p.completionCheck(ctx, key.Namespace)

@@ -18,8 +18,8 @@ type Section struct {
 	Paragraphs []string
 }
 
-// Page returns the manual page of root and its subcommands, followed by sections. envAnnotation is
-// the key of the flag annotation that names a flag's environment variable.
+// Page returns the manual page of the command root and its subcommands, with the given sections at the end. If a flag has an
+// annotation with the key envAnnotation, its value is the name of the flag's environment variable.
 func Page(root *cobra.Command, envAnnotation string, sections []Section) string {
 	p := &pageWriter{envAnnotation: envAnnotation}
 	summary := strings.TrimSuffix(strings.TrimPrefix(root.Short, root.Name()+" "), ".")
@@ -120,5 +120,5 @@ func hasSameFlag(parent *cobra.Command, f *pflag.Flag) bool {
 // escapeRoff escapes backslashes, hyphens and leading control characters for roff.
 func escapeRoff(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'").Replace("\n" + s)
-	return s[1:] // the added newline makes the first line match too
+	return s[1:] // drop the added newline, which let the "\n." and "\n'" patterns match on the first line
 }

@@ -18,7 +18,7 @@ import (
 const (
 	defaultNamespace = "tekton-pipelines"
 	// tektonController is the name of Tekton's controller workload, which Millrace watches in migration step 2. It is also the name
-	// of Tekton's ServiceAccount, which the overlays' admission policy matches.
+	// of Tekton's ServiceAccount. Millrace's admission policy uses that name to recognize Tekton's writes.
 	tektonController = "tekton-pipelines-controller"
 	workloadSelector = "app.kubernetes.io/name in (controller,events,webhook,millrace),app.kubernetes.io/component in (controller,events,webhook)"
 )
@@ -73,7 +73,7 @@ func (c *checker) findWorkloads(ctx context.Context, kind string, unreadable imp
 				c.report.addFinding(Warning, w.String(), "Millrace is also installed in the namespace "+c.millrace.Namespace,
 					"delete the Deployment millrace-controller that is not in Tekton's namespace, and apply the kustomization again")
 			}
-			if c.millrace == nil || w.mode() != config.ModeFull { // a cluster can have several single-namespace installations
+			if c.millrace == nil || w.mode() != config.ModeFull { // several full-mode installations can each watch one namespace; prefer one beside Tekton
 				c.millrace = w
 			}
 		case w.Labels["app.kubernetes.io/part-of"] != "tekton-pipelines":
@@ -97,7 +97,7 @@ func (c *checker) checkInstallation(ctx context.Context) {
 		c.report.current = stepOf(c.millrace.mode())
 	}
 	if c.report.current == controllerOnly && c.tekton.running() {
-		c.report.current = trial // in controller-only mode, Millrace handles all runs only while Tekton's controller is stopped
+		c.report.current = trial // migration step 2 is not complete until Tekton's controller is stopped
 	}
 	if c.sharesCluster() {
 		forEachObject(ctx, c, "/api/v1/namespaces", crds.LabelEngine+"="+crds.EngineMillrace, func(namespace *metav1.PartialObjectMetadata) {
@@ -124,8 +124,8 @@ func (c *checker) checkInstallation(ctx context.Context) {
 	c.Namespace = cmp.Or(c.Namespace, defaultNamespace)
 }
 
-// checkNamespaceLabels warns about namespaces with a misspelt crds.LabelEngine. It ignores list errors, because migration step
-// 3 must work without permission to list namespaces.
+// checkNamespaceLabels warns about namespaces that misspell the key or value of the label crds.LabelEngine. It ignores list errors,
+// because migration step 3 must work without permission to list namespaces.
 func (c *checker) checkNamespaceLabels(ctx context.Context) {
 	_ = listObjects(ctx, c, "/api/v1/namespaces", "", func(namespace *metav1.PartialObjectMetadata) {
 		for _, key := range slices.Sorted(maps.Keys(namespace.Labels)) {
@@ -147,8 +147,8 @@ func (c *checker) checkTekton(ctx context.Context) {
 	tekton, name := c.tekton, c.tekton.String()
 	c.report.Tekton = cmp.Or(tekton.Labels["app.kubernetes.io/version"], "unknown")
 
-	// Without --namespace, migration steps 1 and 2 assume that Millrace goes in Tekton's namespace, and their commands specify that namespace.
-	// In a non-default namespace, step 3 needs further changes to the overlays, so it is blocked until the user passes --namespace.
+	// Millrace must be in Tekton's namespace. Without --namespace, the commands printed for migration steps 1 and 2 install it there.
+	// Step 3 needs more changes to the overlays if that namespace is not the default. It is then blocked until the user passes --namespace.
 	planned, blocks := c.Namespace, allSteps
 	switch {
 	case planned != "":

@@ -24,8 +24,8 @@ import (
 type findingSubject struct {
 	name string
 	spec map[string]any
-	// failure is the impact of a problem that would fail a run. For a completed run it is a
-	// warning: such a problem matters only if the same spec is submitted again.
+	// failure is the impact to report for a problem that would fail a run. If the object is a completed run, the impact is
+	// only a warning, because the problem matters only if the same spec is submitted again.
 	failure impact
 }
 
@@ -73,7 +73,7 @@ func checkObjectsOfKind[T any](
 		}
 		setDefaults(typed)
 		options := c.admissionOptions
-		options.IgnoreInvalidAnnotations = validation.InFlight(object) // Tekton copies a PipelineRun's annotations to its children
+		options.IgnoreInvalidAnnotations = validation.InFlight(object) // skip a child run's annotations, which Tekton copies from its PipelineRun
 		errs, _ := validate(typed, options)                            // validation warnings are not reported: Tekton cannot run such input either
 		for _, err := range errs {
 			c.report.add(subject.failure, subject.name, err.Error(), "change the field as the message describes, or delete the object if it is unused")

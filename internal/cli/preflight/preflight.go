@@ -24,7 +24,7 @@ type Options struct {
 
 	RollbackTo string // one of RollbackReleases, to check a rollback instead of a migration
 
-	KubectlFlags string // the flags that select this cluster in the printed commands, quoted for a shell
+	KubectlFlags string // shell-quoted flags, such as --context, that make the printed commands use this cluster
 }
 
 type checker struct {
@@ -38,8 +38,8 @@ type checker struct {
 	credentialHelpers map[string]string // by registry
 
 	tekton, tektonEvents, tektonWebhook, millrace *workload // nil if not installed
-	withoutTektonConfig                           bool      // Tekton's operator has a TektonPipeline object but no TektonConfig
-	incomplete                                    bool      // something could not be read
+	withoutTektonConfig                           bool      // Tekton's operator is configured by a TektonPipeline object, not a TektonConfig
+	incomplete                                    bool      // a read from the API server failed
 }
 
 // Check inspects a cluster. It returns an error if the API server is unreachable.

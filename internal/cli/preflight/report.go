@@ -43,12 +43,12 @@ type Report struct {
 	Blockers   int            `json:"blockers"`
 	Findings   []*Finding     `json:"findings"` // sorted with blockers first
 
-	// A rollback check leaves these fields empty.
-	Mode            string   `json:"mode,omitempty"`    // the mode of the step whose blockers are counted in Blockers
-	Current         string   `json:"current,omitempty"` // the mode of the cluster's step, or "" without Millrace
+	// A rollback check leaves the fields below empty.
+	Mode            string   `json:"mode,omitempty"`    // Blockers is counted for the migration step that has this mode
+	Current         string   `json:"current,omitempty"` // the mode of the current migration step, or "" if Millrace is not installed
 	Steps           []Step   `json:"steps,omitempty"`
 	TrialNamespaces []string `json:"trialNamespaces,omitempty"` // the namespaces whose crds.LabelEngine selects Millrace
-	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's unfinished runs, in steps 1 and 2
+	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's unfinished runs; set only in migration steps 1 and 2
 
 	current, target step // Print shows the commands that take the cluster from the current step to the target step
 }
@@ -76,8 +76,8 @@ func (r *Report) add(in impact, object, problem, fix string) {
 	}
 }
 
-// judge sets each finding's severity: a finding that blocks the checked migration step is a blocker, and one that warns about a
-// step in shown is a warning. Other findings are removed.
+// judge sets each finding's severity. A finding is a blocker if it blocks the migration step being checked. Otherwise it is a
+// warning if it warns about any step in the set shown. All other findings are removed.
 func (r *Report) judge(checked step, shown stepSet) {
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return !f.impact.blocks.has(checked) && f.impact.warns&shown == 0 })
 	for _, f := range r.Findings {
@@ -163,7 +163,7 @@ func (r *Report) Print(out io.Writer) error {
 	return err
 }
 
-// printSteps writes the table of steps, and the commands that lead to the target step and back.
+// printSteps writes the table of migration steps, the commands that reach the target step, and the commands that undo steps.
 func (r *Report) printSteps(p *page) {
 	p.linef("STEP  MODE             MILLRACE RUNS                   STATUS")
 	for _, s := range r.Steps {

@@ -15,13 +15,13 @@ import (
 
 const (
 	firstRelease = "0.1.0"
-	// releaseWithoutControls is a release that treats a matrix as fully started once status.childReferences lists any of its children.
+	// releaseWithoutControls predates parallelism limits. It treats a matrix as fully started once status.childReferences lists any of its children.
 	releaseWithoutControls = "0.2.0"
 	// previousRelease can finish any run that the current release started, unless the run keeps its workspace files in a registry.
 	previousRelease = "0.4.0"
 )
 
-// RollbackReleases returns the values of Options.RollbackTo, oldest first.
+// RollbackReleases returns the releases that Options.RollbackTo accepts, oldest first.
 func RollbackReleases() []string {
 	return []string{firstRelease, releaseWithoutControls, "0.3.0", previousRelease}
 }
@@ -69,7 +69,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	}
 }
 
-// problemIn says what the release would do wrong with the run, or returns "".
+// problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
 	case r.Status.CompletionTime != nil, release == previousRelease && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
@@ -106,8 +106,8 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	})
 }
 
-// hasBindingDefaults reports whether an annotation key starts with crds.AnnotationBindingDefaults. A child run has exactly that
-// key, and its parent's status has keys with that prefix.
+// hasBindingDefaults reports whether the run records a Pipeline's param defaults for use in workspace bindings. A child run has the
+// annotation crds.AnnotationBindingDefaults. Its parent has status annotations whose keys start with that name.
 func (r *rollbackRun) hasBindingDefaults() bool {
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, crds.AnnotationBindingDefaults) })
 }
@@ -117,7 +117,7 @@ func (r *rollbackRun) annotationKeys() []string {
 }
 
 func (r *rollbackRun) reusesFailure() bool {
-	// Ignore the error: if the stored rerun plan is unreadable, every release fails the run, so a rollback changes nothing.
+	// The plan lists the child runs that a rerun reuses. Ignore the error: every release fails a run with an unreadable plan, so a rollback changes nothing.
 	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
 	for _, children := range plan.Reused {
 		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {

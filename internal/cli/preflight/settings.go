@@ -39,7 +39,7 @@ func (c *checker) checkSettings(ctx context.Context) {
 
 	prefix := "ConfigMap " + c.Namespace + "/"
 	if resolvers := planned.ResolversNamespace(); c.isAbsent(ctx, configMapPath(resolvers, resolverFlags)) &&
-		!c.isAbsent(ctx, configMapPath(c.Namespace, resolverFlags)) { // Tekton's operator puts everything in one namespace
+		!c.isAbsent(ctx, configMapPath(c.Namespace, resolverFlags)) { // Tekton's operator keeps the resolvers' ConfigMaps in Tekton's own namespace
 		c.report.addFinding(Warning, prefix+resolverFlags,
 			"in step 3, Millrace reads the resolvers' settings from "+resolvers+", so these would have no effect",
 			"before step 3, copy the resolvers' ConfigMaps to the namespace "+resolvers)

@@ -64,7 +64,7 @@ func (set stepSet) String() string {
 // An impact specifies the steps that a problem blocks, and those in which it deserves a warning.
 type impact struct {
 	blocks, warns  stepSet
-	trialNamespace string // the only namespace in which the problem blocks step 1
+	trialNamespace string // if set, the problem blocks migration step 1 in this namespace only
 }
 
 // blockerIn returns the impact of a problem that would fail runs in one namespace. The problem blocks migration steps 2 and 3.
@@ -82,7 +82,7 @@ type Step struct {
 	Mode              string   `json:"mode"`
 	Blockers          int      `json:"blockers"`
 	BlockedNamespaces []string `json:"blockedNamespaces,omitempty"` // set only for migration step 1
-	Forward           []string `json:"forward,omitempty"`           // empty if the step is blocked or complete
+	Forward           []string `json:"forward,omitempty"`           // empty if the step is blocked or already taken
 	Back              []string `json:"back"`
 
 	firstBlocker string

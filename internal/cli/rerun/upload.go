@@ -15,13 +15,13 @@ import (
 	"millrace/reconcile/call"
 )
 
-// uploadedWorkspaces returns the bindings that millrace run uploaded files to.
+// uploadedWorkspaces returns the bindings of the workspaces to which the command "millrace run" uploaded local files.
 func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
 	names := strings.Split(source.Annotations[crds.AnnotationLocalSource], ",")
 	return slices.DeleteFunc(slices.Clone(source.Spec.Workspaces), func(b crds.WorkspaceBinding) bool { return !slices.Contains(names, b.Name) })
 }
 
-// checkUpload returns an error if a copy of source would run without the uploaded files, or wait for a deleted PVC.
+// checkUpload returns an error if a rerun of the given run would lack the uploaded files, or would wait for a deleted PVC.
 func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
 	uploaded := uploadedWorkspaces(source)
 	if source.Labels[crds.LabelUploading] != "" || len(uploaded) > 0 && source.IsPending() {
@@ -40,7 +40,7 @@ func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineR
 	return nil
 }
 
-// uploadWarning returns a warning that a rerun uses the files uploaded for source, not the user's current files. It returns "" if source had no upload.
+// uploadWarning returns a warning that a rerun uses the original run's upload, not the user's current files. It returns "" if that run had no upload.
 func uploadWarning(source *crds.PipelineRun) string {
 	uploaded := uploadedWorkspaces(source)
 	if len(uploaded) == 0 {

@@ -58,7 +58,7 @@ func (d declarations) bindParams(params *crds.Params, assignments []string) erro
 	return nil
 }
 
-// checkRequired names each required param and workspace that a run lacks.
+// checkRequired returns an error that names each required param and workspace that a run lacks.
 func (d declarations) checkRequired(params crds.Params, bindings []crds.WorkspaceBinding) error {
 	var errs []error
 	values := variables.Values(d.params, params)

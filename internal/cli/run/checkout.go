@@ -58,8 +58,8 @@ func (c checkout) placeholders(ctx context.Context) map[string]string {
 // scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.
 var scpAddress = regexp.MustCompile(`^((?:[^/:@]+@)?[^/:@]{2,}):([^/:].*|/[^/].*)$`)
 
-// webURL returns the HTTP address of a remote, without its user, password, query and fragment. It
-// returns nil for a local path, and for an address in which a credential may be part of the path.
+// webURL converts a git remote's address to an HTTP(S) URL without user, password, query or fragment. It returns nil for a
+// local path. It also returns nil if an "@" follows the host, because the text before it may be a credential.
 func webURL(address string) *url.URL {
 	parsed, err := url.Parse(scpAddress.ReplaceAllString(address, "ssh://$1/$2"))
 	if err != nil || parsed.Host == "" || strings.Contains(parsed.Path+parsed.RawQuery+parsed.Fragment, "@") {

@@ -21,7 +21,7 @@ var (
 		`|^(git-)?(clone|checkout|fetch|get|pull)(-(from|the|app))?(-(git|sources?|src|repo|repository|code))+$|^(source|src|repo)-(clone|checkout)$`)
 	// credentialWorkspace matches the names of workspaces that hold credentials or configuration. A clone task does not clone into these.
 	credentialWorkspace = regexp.MustCompile(`auth|ssh|ssl|tls|cert|cred|secret|netrc|config`)
-	// dependencyDir matches the directories of a workspace into which builds clone other projects.
+	// dependencyDir matches the workspace directories, such as /vendor, where builds usually clone their dependencies.
 	dependencyDir = regexp.MustCompile(`^/(third[-_]?party|vendor|_?deps|external|tools|\.cache)(/|$)`)
 
 	cloneCommand = regexp.MustCompile(`\b((git|GIT\w*\}?"?)(\s+(-[cC]\s+\S+|--\S+))*\s+(clone|pull)` +
@@ -37,10 +37,10 @@ var (
 
 // A clone describes a task that checks out source code into a volume that holds the user's uploaded files.
 type clone struct {
-	dir     string // relative to the volume
-	inStep  bool   // the clone is one of several steps, and the task's other steps may test the source
+	dir     string // where the task clones to, relative to the volume's root
+	inStep  bool   // the task has other steps besides the clone, and they may test the source
 	deletes bool   // the task is known to empty dir first
-	isWipe  bool   // no clone was found, but the task deletes the files and may fetch others in another way
+	isWipe  bool   // no clone command was found, but the task deletes the uploaded files and may fetch other source
 }
 
 // cloneInto describes how t clones a repository into workspace. It returns nil if t does not appear to.
@@ -58,7 +58,7 @@ func (t *sourceTask) cloneInto(workspace string) *clone {
 		return nil
 	}
 	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
-	// The name alone does not prove that the task deletes files. If the Task's spec is only in the cluster, it is checked after the run completes.
+	// A name like git-clone does not prove that the task deletes files. If the Task is not local, VerifyCompleted checks its spec after the run.
 	if t.spec != nil {
 		_, always := t.wipes(workspace)
 		found.deletes = always || t.param("deleteExisting") == "true"
@@ -76,7 +76,7 @@ func (t *sourceTask) param(name string) string {
 	return ""
 }
 
-// A stepText holds a step's text, with params and the path of one workspace substituted.
+// A stepText holds a step's commands and working directory, after substituting params and the path of one workspace.
 type stepText struct {
 	commands, dir string
 	usesWorkspace bool
@@ -84,8 +84,8 @@ type stepText struct {
 	guarded       bool
 }
 
-// resolve returns the path that target names, after applying the cd commands that precede offset in s.commands.
-// It assumes that a cd to a shell variable enters the workspace, which is mounted at root.
+// resolve returns the path that target refers to at the given offset in s.commands, taking earlier cd commands into account.
+// It assumes that "cd $VAR" enters the workspace, which is mounted at root.
 func (s stepText) resolve(target string, offset int, root string) string {
 	dir := s.dir
 	for _, cd := range append(cdCommand.FindAllStringSubmatch(s.commands[:offset], -1), []string{"", target}) {
@@ -180,12 +180,12 @@ func (t *sourceTask) wipes(workspace string) (may, always bool) {
 	return may, always
 }
 
-// referenceNames returns the strings that may hold the name of a referenced definition: the resolver's param values, and name itself.
+// referenceNames returns the strings that may name what a taskRef or a step's ref points to: its resolver's param values, and its name field.
 func referenceNames(name string, remote crds.ResolverRef) []string {
 	return append(names(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
 }
 
-// contains reports whether the clean path inner is outer or inside it.
+// contains reports whether the path inner equals the path outer or is below it. Both paths must be clean.
 func contains(outer, inner string) bool {
 	return outer == "." || outer == inner || strings.HasPrefix(inner, strings.TrimSuffix(outer, "/")+"/")
 }

@@ -32,7 +32,7 @@ func (r *Run) Create(ctx context.Context, api rest.Interface) (types.NamespacedN
 	return key, nil
 }
 
-// maxOutage is how long Wait retries while the API server is unavailable. The command millrace logs has the same limit.
+// maxOutage is how long Wait retries while the API server is unavailable. The command "millrace logs" has the same limit.
 const maxOutage = 5 * time.Minute
 
 // Wait returns the condition of the created run once it has completed. It polls, because the run is

@@ -193,8 +193,8 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 	}
 }
 
-// rewritePodTemplate applies rename to the variables in t's pod template, in which $(params.NAME) refers to a param of the
-// Task. Other tasks share the run's template, so t gets its own copy in taskRunSpecs.
+// rewritePodTemplate applies the function rename to the variables in t's pod template. There, $(params.NAME) means a param of the
+// Task, not of the pipeline. All tasks share the run's pod template, so t gets its own copy in taskRunSpecs.
 func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, s scope, rename replacer) {
 	run, name := e.pipelineSettings, cmp.Or(s.topLevelTask, t.Name)
 	i := slices.IndexFunc(run.TaskRunSpecs, func(spec crds.PipelineTaskRunSpec) bool { return spec.PipelineTaskName == name })
@@ -222,8 +222,8 @@ func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, 
 	}
 }
 
-// isolateUndeclaredWorkspaces makes an embedded Task treat undeclared workspaces as a referenced Task would. Binding an
-// undeclared workspace is an error, and a $(workspaces...) variable for one is not expanded.
+// isolateUndeclaredWorkspaces makes an embedded Task behave like a referenced Task for workspaces that it does not declare.
+// Binding such a workspace is an error, and its $(workspaces...) variables stay plain text.
 func (e *embedder) isolateUndeclaredWorkspaces(local *lint.Object, t *crds.PipelineTask, s scope) error {
 	declared := names(t.TaskSpec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {

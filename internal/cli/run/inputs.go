@@ -28,17 +28,17 @@ var checkedByNew = regexp.MustCompile(`^spec\.(params|workspaces): .* requires t
 type Source struct {
 	Paths     []string // files and directories; "-" is Stdin
 	Stdin     io.Reader
-	Choice    string // NAME, KIND/NAME or empty
+	Choice    string // selects the object to run: NAME, KIND/NAME or empty
 	Namespace string // from -n, or empty
 	Disabled  map[lint.Rule]bool
 }
 
-// Loaded holds the objects of a Source. Its report has errors only for the objects and tasks that the run uses.
+// Loaded holds the objects read from a Source. Its lint report has errors only for the objects and tasks that the run uses.
 type Loaded struct {
 	*lint.Inputs
 
 	Target       *lint.Object
-	FromCheckout []string // the placeholders that git supplied, as NAME=VALUE
+	FromCheckout []string // the Pipelines-as-Code placeholders that were filled from the git checkout, as NAME=VALUE
 }
 
 // Load reads and lints the files, and selects the object to run. If the files could be read, it returns their lint report even
@@ -60,7 +60,8 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 		IsPlaceholder:     func(name string) bool { return isGiven(name) || isStandardPlaceholder(name) },
 		PlaceholderValues: maps.Clone(given),
 	}}
-	// The files may be read twice. Only the selected object shows whether {{ }} is a Pipelines-as-Code placeholder, and which git checkout has the values.
+	// The first read selects the object to run. That object determines whether {{ }} marks a Pipelines-as-Code placeholder, and which
+	// git checkout supplies the values. The files may then need a second read.
 	var fromGit map[string]string
 	switch err = r.read(); {
 	case err != nil:
@@ -138,8 +139,8 @@ func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
 	return false
 }
 
-// reportOn filters the lint report. For findings that isUsed rejects, errors become warnings and warnings are dropped. Findings
-// about portability to Tekton are always dropped.
+// reportOn filters the lint report. If isUsed returns false for a finding, an error becomes a warning and a warning is dropped.
+// Findings about portability to Tekton are always dropped.
 func (l *Loaded) reportOn(isUsed func(*lint.Object, lint.Finding) bool) {
 	used := map[lint.Finding]bool{}
 	for _, o := range l.Objects {
@@ -167,7 +168,7 @@ func (l *Loaded) reportOn(isUsed func(*lint.Object, lint.Finding) bool) {
 	}
 }
 
-// usedObjects returns target and the definitions that its remaining tasks refer to.
+// usedObjects returns target and the local definitions that it refers to, ignoring the tasks that --skip or --only leaves out.
 func usedObjects(in *lint.Inputs, target *lint.Object, args Arguments) map[*lint.Object]bool {
 	w := usageWalker{inputs: in, used: map[*lint.Object]bool{}}
 	w.object(target, args)
@@ -230,8 +231,8 @@ func (w usageWalker) task(o *lint.Object, ref *crds.TaskRef, spec *crds.TaskSpec
 	}
 }
 
-// follow visits the definition that ref names. If there is none, it marks likely typos as used: objects with a misspelt kind or
-// without a name. Their lint errors then stop the run, which would otherwise use the cluster's definition.
+// follow visits the local definition that ref names. If there is none, the user may have meant an object with a misspelt kind or no
+// name, so follow marks such objects as used. Their lint errors then stop the run, which would otherwise use the cluster's definition.
 func (w usageWalker) follow(referrer *lint.Object, ref nameRef, args Arguments) {
 	switch found, err := w.inputs.Resolve(referrer, ref.kind, ref.name); {
 	case err != nil: // New reports an ambiguous reference

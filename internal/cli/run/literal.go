@@ -38,7 +38,8 @@ func containsDollar(value crds.ParamValue) bool {
 	return strings.Contains(string(raw), "$")
 }
 
-// sealLiterals removes the markers that protect literal text in spec from variable expansion. If there were any, it records their positions in an annotation.
+// sealLiterals removes the markers that variables.LiteralValue put in spec to keep $(...) from being expanded. If there were any, it
+// records their positions in an annotation, so that the controller can restore them.
 func sealLiterals[T any](meta *metav1.ObjectMeta, spec *T) error {
 	var scratch metav1.ObjectMeta
 	sealed, err := variables.Seal(&scratch, *spec)

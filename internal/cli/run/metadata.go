@@ -19,8 +19,8 @@ func isExported(o metav1.Object) bool {
 	return o.GetUID() != "" || o.GetResourceVersion() != "" || o.GetGeneration() != 0 || !o.GetCreationTimestamp().Time.IsZero()
 }
 
-// newMetadata returns the metadata of a new run. It sets generateName, and copies the labels and annotations from written, the
-// metadata in the user's file. Keys that record an earlier run's state or parent are not copied.
+// newMetadata returns the metadata of a new run. The argument written is the metadata in the user's file. newMetadata sets
+// generateName and copies the labels and annotations, except those that record an earlier run's state or parent.
 func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectMeta {
 	const maxPrefix = content.LabelValueMaxLength - len("-xxxxx")
 	name, labels, annotations := nameOf(target), written.Labels, written.Annotations

@@ -22,8 +22,8 @@ func (a Arguments) omits(task string) bool {
 	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task)
 }
 
-// omitTasks removes the tasks that --skip or --only leaves out, and applies --result. owner is the local object that defines
-// the run's pipelineSpec. Call omitTasks before any definitions are embedded in that spec.
+// omitTasks removes the tasks that --skip or --only leaves out, and applies --result. The argument owner is the local Pipeline or
+// PipelineRun that the run's pipelineSpec came from. Call omitTasks before any definitions are embedded in that spec.
 func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
 	spec := run.Spec.PipelineSpec
 	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() {
@@ -86,7 +86,7 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 
 // keepOrder preserves the order of the remaining tasks: if C waited for A through an omitted task B, C now runs after A.
 func keepOrder(spec *crds.PipelineSpec, args Arguments) {
-	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has reported the faults
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has already reported any errors
 	inherited := make([][]string, len(g.Nodes))     // for each task, the kept tasks that it depends on through omitted tasks
 	for _, i := range g.Order {
 		t := &spec.Tasks[i]
@@ -175,8 +175,8 @@ func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 	}
 }
 
-// scan marks the pipeline params and workspaces that part refers to as used. If part is in the embedded spec of the task
-// embeddedIn, names that this task passes explicitly are not marked, because they shadow the pipeline's.
+// scan marks as used the pipeline params and workspaces that the argument part refers to. If part comes from a task's embedded spec,
+// embeddedIn is that task. Params and workspaces that the task passes explicitly are then not marked, because they shadow the pipeline's.
 func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	eachReference(part, func(name string) {
 		p, selector := referencedParam(u.specs, name)

@@ -22,7 +22,7 @@ var (
 	standardPlaceholder = regexp.MustCompile(`^(revision|repo_(url|owner|name)|source_(branch|url)|target_(branch|namespace)|git_(tag|auth_secret)` +
 		`|sender|event_type|trigger_comment|pull_request_(number|labels)|(body|headers|files)([.\[].*)?|cel:.*)$`)
 	wholePlaceholder = regexp.MustCompile(`^\{\{\s*([\w-]+)\s*\}\}$`)
-	// definitionAnnotation matches the annotations that list files, URLs or hub names to embed.
+	// definitionAnnotation matches the keys of the Pipelines-as-Code annotations that list Tasks or Pipelines to embed, by file, URL or hub name.
 	definitionAnnotation = regexp.MustCompile(`^pipelinesascode\.tekton\.dev/(pipeline|task(-\d+)?)$`)
 )
 
@@ -55,8 +55,8 @@ func placeholdersIn(objects []*lint.Object) (names []string) {
 	return slices.Compact(names)
 }
 
-// usesPipelinesAsCode reports whether target is a template of Pipelines-as-Code. In other files,
-// text such as {{ revision }} belongs to another tool.
+// usesPipelinesAsCode reports whether target is written for Pipelines-as-Code. If it is not,
+// text such as {{ revision }} is meant for another tool and is not filled from git.
 func usesPipelinesAsCode(target *lint.Object) bool {
 	if target.Typed != nil && isExported(target.Typed) {
 		return false
@@ -139,7 +139,7 @@ func annotatedDefinitions(objects ...*lint.Object) (found []annotatedDefinition)
 	return found
 }
 
-// localFile returns the definition's file in the repository at root, or "" if it has none.
+// localFile returns the path of d's file in the git repository at root, or "" if d does not name a file there.
 func (d annotatedDefinition) localFile(root string) string {
 	relative := filepath.FromSlash(strings.TrimPrefix(d.location, "/"))
 	if !strings.Contains(d.location, "/") || strings.Contains(d.location, "://") || !filepath.IsLocal(relative) {

@@ -29,16 +29,16 @@ type resultSupplier struct {
 
 // A wantedResult is a variable that the run needs from an omitted task, such as a result or the task's status.
 type wantedResult struct {
-	flag     string // its name in --result
+	flag     string // the NAME in --result NAME=VALUE
 	ref      reference.Task
 	uses     []reference.Variable // the selectors
 	required bool                 // false if only a pipeline result that is left out refers to it
 	value    *crds.ParamValue
-	param    string // the param that holds value, once it is added
+	param    string // the pipeline param that replaceWithParam adds to hold the value
 }
 
-// parse splits a reference to an omitted task into a variable and a selector. It returns an empty
-// variable for any other reference.
+// parse splits a reference to an omitted task into a variable and a selector, such as "tasks.a.results.b" and "[0]".
+// It returns an empty variable for any other reference.
 func (s *resultSupplier) parse(name string) (ref reference.Task, variable, selector string) {
 	if rest, ok := strings.CutPrefix(name, "finally."); ok {
 		name = "tasks." + rest
@@ -121,7 +121,7 @@ func (s *resultSupplier) record(required bool) replacer {
 }
 
 // canReport reports whether a pipeline result is still valid once its references to omitted tasks are replaced with values.
-// The API rejects a result without any reference, and a string result that starts with plain text.
+// Validation rejects a pipeline result that has no reference, or that is a string and starts with plain text.
 func (s *resultSupplier) canReport(value crds.ParamValue) (valid bool) {
 	remains := func(name string) bool {
 		_, variable, _ := s.parse(name)
@@ -163,8 +163,8 @@ func (s *resultSupplier) assign(byFlag map[string]*wantedResult, assignments []s
 	return nil
 }
 
-// declaration returns the type of a result. If the result's Task is not in the local files, the type is inferred from the references
-// to the result. For a [*] reference, the result is an object if text starts with "{", and otherwise an array.
+// declaration returns a ParamSpec with the type of w. If w's Task is not in the local files, the type is inferred from the references
+// to w. A [*] reference fits two types: w is an object if text, the --result value, starts with "{", and otherwise an array.
 func (s *resultSupplier) declaration(w *wantedResult, text string) crds.ParamSpec {
 	spec, t := crds.ParamSpec{Name: w.flag, Type: crds.ParamTypeString}, s.omitted[w.ref.Task]
 	switch {
@@ -201,7 +201,7 @@ func (s *resultSupplier) declaredResults(t crds.PipelineTask) []crds.TaskResult 
 		return t.TaskSpec.Results
 	}
 	if ref := t.TaskRef; ref != nil && ref.APIVersion == "" && ref.Resolver == "" {
-		// An omitted Task may be ambiguous or invalid.
+		// Ignore the error: the task is omitted, so its definition is allowed to be ambiguous or invalid.
 		if local, _ := s.inputs.Resolve(s.owner, crds.KindTask, ref.Name); local != nil && local.Typed != nil {
 			return definition[crds.Task](local).Spec.Results
 		}
@@ -279,7 +279,7 @@ func (s *resultSupplier) replaceWithParam(name string) (string, bool) {
 	return "$(params." + w.param + selector + ")", true
 }
 
-// fillPipelineResults writes the values into the pipeline's results, which cannot refer to params.
+// fillPipelineResults inlines the --result values in the pipeline's results. Unlike tasks, these cannot get the values through params.
 func (s *resultSupplier) fillPipelineResults() {
 	values := variables.New()
 	for variable, w := range s.wanted {

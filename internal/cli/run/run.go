@@ -54,7 +54,7 @@ type Run struct {
 
 	args           Arguments
 	doubts         []string             // warnings that the run may not use the definitions or files that the user intends
-	earlierUploads []string             // the workspaces that an exported run still binds to its earlier upload
+	earlierUploads []string             // for a run exported from a cluster, the workspaces that still hold the original run's upload
 	actions        map[actionKey]string // the inlined StepActions whose names suggest a git clone
 	uploads        map[string]string    // set by Verify
 	completed      storedRun            // set by Wait
@@ -139,7 +139,7 @@ func pipelineDeclarations(owner *lint.Object, spec *crds.PipelineSpec) declarati
 	return declarations{owner: describe(owner), params: spec.Params, workspaces: spec.Workspaces}
 }
 
-// embedInRun embeds the definitions that a run's pipelineSpec refers to. owner contains that spec.
+// embedInRun embeds the definitions that a run's pipelineSpec refers to. The argument owner is the local object that the spec came from.
 func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun, ownerIsPipeline bool) error {
 	if ownerIsPipeline {
 		eachReference(run.Spec.Params, func(name string) {

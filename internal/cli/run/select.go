@@ -12,7 +12,7 @@ import (
 )
 
 // selectTarget returns the object to run. It looks for a run first, then for a Pipeline that is not nested in another, and then
-// for a Task. Several candidates are an error. A choice of NAME or KIND/NAME narrows the search.
+// for a Task. Finding several candidates is an error. The argument choice, NAME or KIND/NAME, narrows the search.
 func selectTarget(in *lint.Inputs, choice string) (*lint.Object, error) {
 	var runnable []*lint.Object
 	for _, kinds := range [][]string{{crds.KindPipelineRun, crds.KindTaskRun}, {crds.KindPipeline}, {crds.KindTask}} {

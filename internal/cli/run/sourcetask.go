@@ -16,9 +16,9 @@ import (
 
 // A sourceTask describes a task that may run, and the uploaded workspaces that it mounts. Each task of a nested pipeline has its own sourceTask.
 type sourceTask struct {
-	path    []string        // the pipeline tasks that lead to it; empty for a TaskRun
-	names   []string        // its own name, and then those of its definition
-	spec    *crds.TaskSpec  // nil if the definition is in the cluster
+	path    []string        // the pipeline task names from the top-level pipeline down to this task; empty for a TaskRun
+	names   []string        // the pipeline task's name, then the possible names of its Task
+	spec    *crds.TaskSpec  // nil if the Task is not in the local files
 	needs   map[string]bool // the paths of the tasks and nested pipelines that complete before it starts
 	guarded bool            // a when expression may skip it
 	final   bool
@@ -26,14 +26,14 @@ type sourceTask struct {
 	params     map[string]crds.ParamValue // its own
 	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
 	workspaces []string                   // the names of all workspaces that the task binds
-	mounts     map[string]mount           // the workspaces that hold an upload
+	mounts     map[string]mount           // the task's workspaces that hold uploaded files, by name
 	actions    map[actionKey]string       // the inlined StepActions whose names suggest a git clone
 }
 
-// A mount is a directory of the volume of an uploaded workspace.
+// A mount is the part of an uploaded workspace that a task sees. The field upload is the workspace's name in the run.
 type mount struct{ upload, subPath string }
 
-// An actionKey identifies a step that was a reference to a local StepAction.
+// An actionKey identifies a step into which a local StepAction was inlined.
 type actionKey struct{ step, image string }
 
 func (t *sourceTask) uses(upload string) bool {
@@ -82,7 +82,7 @@ func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) 
 	maps.Copy(params, t.inherited)
 	maps.Copy(params, variables.Values(spec.Params, passed))
 	values := valuesOf(params)
-	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has reported the faults
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has already reported any errors
 	order, needs := slices.Clone(g.Order), make([]map[string]bool, len(g.Nodes))
 	for i := range spec.Finally {
 		order = append(order, len(spec.Tasks)+i)
@@ -138,7 +138,7 @@ func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, value
 	}
 }
 
-// valuesOf returns the variables of sets of params. A later set overrides an earlier one.
+// valuesOf merges maps of params into one set of variables. A later map overrides an earlier one.
 func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
 	values := variables.New()
 	for _, params := range sets {
@@ -147,8 +147,8 @@ func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
 	return values
 }
 
-// evaluate checks the when expressions of a task or step. runs is false if they are known to skip it. certain is false if the outcome
-// depends on CEL or on a variable that is not in values.
+// evaluate checks the when expressions of a task or step. The result runs is false if they are known to skip it. The result
+// certain is false if the outcome depends on CEL, or on a variable that is missing from the argument values.
 func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
 	certain = true
 	for _, w := range when {

@@ -33,11 +33,11 @@ func (r *Run) Verify(uploads map[string]string) (warnings []string, err error) {
 	return r.verify(r.Object)
 }
 
-// VerifyCompleted returns the warnings that still apply after Wait. It returns an error if the run succeeded without doing what
-// the user asked for, as when a clone replaced the upload.
+// VerifyCompleted checks the run again after Wait, and returns the warnings that still apply. It returns an error if the run succeeded
+// without doing what the user asked for, for example because a git clone replaced the uploaded files.
 func (r *Run) VerifyCompleted(ctx context.Context, api rest.Interface) (warnings []string, err error) {
 	if r.completed.Succeeded().Status != corev1.ConditionTrue {
-		warnings, _ = r.verify(r.Object) // the command fails anyway
+		warnings, _ = r.verify(r.Object) // ignore the error: the run failed, so the command fails anyway
 		return warnings, nil
 	}
 	executed := r.Object
@@ -105,7 +105,8 @@ func unusedUpload(upload string, tasks []*sourceTask) string {
 	return problem
 }
 
-// checkClone describes how task t may overwrite the uploaded workspace with a clone, or returns "". users lists all tasks that mount the workspace.
+// checkClone describes how task t may overwrite the uploaded workspace with a git clone, or returns "". The argument users lists
+// all tasks that mount the workspace.
 func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (problem string, certain bool) {
 	usedBefore := slices.ContainsFunc(users, t.follows)
 	usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
@@ -138,7 +139,7 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 	return "", false
 }
 
-// skipAdvice returns the words that name the cloning task t in a message, and advice on how to skip the clone.
+// skipAdvice returns two parts of a message about the cloning task t: how to refer to the task, and how to skip the clone.
 func (r *Run) skipAdvice(t *sourceTask, c *clone, usedAfter bool) (subject, advice string) {
 	if len(t.path) == 0 {
 		return "the task", "remove the step that clones, or move it to its own pipeline task and pass --skip TASK"
@@ -206,7 +207,8 @@ func (r *Run) asExecuted(ctx context.Context, api rest.Interface, completed stor
 	return &run
 }
 
-// resolvedTask returns a copy of written in which each StepAction reference is replaced by the resolved step. The step keeps its Ref field.
+// resolvedTask takes a Task spec as the user wrote it and as the cluster resolved it. It returns a copy of the first, in which each step
+// that refers to a StepAction is replaced by the resolved step. The step keeps its Ref field.
 func resolvedTask(written, resolved *crds.TaskSpec) *crds.TaskSpec {
 	if written == nil || resolved == nil || len(written.Steps) != len(resolved.Steps) {
 		return cmp.Or(written, resolved)
@@ -222,7 +224,7 @@ func resolvedTask(written, resolved *crds.TaskSpec) *crds.TaskSpec {
 	return &spec
 }
 
-// noteRivals records a warning if the local files contain other, different definitions with the same kind and name as used.
+// noteRivals records a warning if the run uses a definition that the local files also define differently, under the same kind and name.
 func (e *embedder) noteRivals(used *lint.Object) {
 	if e.rivalsNoted[used] {
 		return
@@ -235,7 +237,7 @@ func (e *embedder) noteRivals(used *lint.Object) {
 }
 
 // noteEmbeddedCopies records a warning if the run's file embeds a copy of a Pipeline or Task that the local files also define.
-// Labels in the run give the names of the embedded definitions.
+// An embedded spec has no name, so the name is taken from the label tekton.dev/pipeline or tekton.dev/task.
 func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	copies := map[nameRef]bool{}
 	switch run := target.Typed.(type) {
@@ -256,7 +258,8 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	}
 }
 
-// noteEarlierUpload handles a run that was exported from a cluster. It records the workspaces that are still bound as they were for that run's upload.
+// noteEarlierUpload records the workspaces that still hold the upload of an earlier run, which the user exported from a cluster.
+// The arguments are the workspace bindings in the user's file and in the new run.
 func (e *embedder) noteEarlierUpload(written, bound []crds.WorkspaceBinding) {
 	uploaded := strings.Split(e.run.Object.GetAnnotations()[crds.AnnotationLocalSource], ",")
 	for _, b := range bound {

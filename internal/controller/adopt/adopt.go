@@ -28,7 +28,7 @@ import (
 	"millrace/workqueue"
 )
 
-// Unlabelled selects the objects that belong to Tekton.
+// Unlabelled is the label selector for objects without crds.LabelEngine, which belong to Tekton.
 const Unlabelled = "!" + crds.LabelEngine
 
 // ManagedByFacet returns the facet (a field that the cache extracts) for spec.managedBy. The caches of unlabelled runs need it.
@@ -46,7 +46,7 @@ type Adopter struct {
 	ManagedBy     []string    // the values of spec.managedBy that Millrace reconciles
 	TektonStopped func() bool // reports whether Tekton's controller has stopped and Millrace should adopt its runs
 
-	DefaultRepository func() string // returns the setting default-workspace-repository; may be nil
+	DefaultRepository func() string // returns the setting default-workspace-repository, an OCI repository for workspace files; may be nil
 }
 
 // Handler returns the event handler for a cache of unlabelled runs.
@@ -125,7 +125,7 @@ func (a *Adopter) label(ctx context.Context, resource string, key types.Namespac
 }
 
 // dependentsOf returns the resources that a run can own, and the key of the label that holds the run's name on those objects.
-// A PipelineRun can own pods directly, because it owns the pods that it starts ahead of their TaskRuns.
+// A PipelineRun can own pods directly: these are prestarted pods, which are created before their TaskRuns.
 func dependentsOf(resource string) (ownerLabel string, dependents []string) {
 	switch resource {
 	case crds.ResourcePipelineRuns:

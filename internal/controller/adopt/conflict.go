@@ -12,15 +12,15 @@ import (
 	"millrace/wire"
 )
 
-// Conflicts warns when another controller writes to a run that --managed-by assigns to Millrace. Tekton does so unless an admission
-// policy stops it, because Tekton ignores spec.managedBy when a pod or child run triggers the reconcile.
+// Conflicts warns when another controller writes to a run that --managed-by assigns to Millrace. Tekton writes to such runs unless an
+// admission policy stops it, because it ignores spec.managedBy when a pod or child run triggers the reconcile.
 type Conflicts struct {
 	managers             []string
 	managedBy, ownedPart wire.Facet
 	recorder             call.Recorder
 }
 
-// NewConflicts returns nil if Millrace reconciles only the default spec.managedBy.
+// NewConflicts returns a Conflicts for the given values of --managed-by. It returns nil if the only value is the default, crds.ManagedBy.
 func NewConflicts(managedBy []string, recorder call.Recorder) *Conflicts {
 	managers := slices.DeleteFunc(slices.Clone(managedBy), func(name string) bool { return name == crds.ManagedBy })
 	if len(managers) == 0 {
@@ -29,7 +29,7 @@ func NewConflicts(managedBy []string, recorder call.Recorder) *Conflicts {
 	return &Conflicts{managers, ManagedByFacet(), wire.NewFacet("metadata.managedFields[].subresource"), recorder}
 }
 
-// Facets returns the facets that the caches of runs must extract. c may be nil.
+// Facets returns the fields that the TaskRun and PipelineRun caches must extract for c. The receiver may be nil.
 func (c *Conflicts) Facets() []wire.Facet {
 	if c == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// A newRun holds the fields of a TaskRun or PipelineRun that decide whether the run is annotated with the default workspace repository.
+// A newRun holds the fields of a TaskRun or PipelineRun that setDefaultRepository reads.
 type newRun struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -25,7 +25,8 @@ type newRun struct {
 	} `json:"status"`
 }
 
-// setDefaultRepository adds the default workspace repository to a run's annotations, unless the run has started. The webhook does this for new runs.
+// setDefaultRepository annotates a run with the default OCI repository for workspace files, unless the run has started.
+// The webhook does the same for new runs.
 func (a *Adopter) setDefaultRepository(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
 	if a.DefaultRepository == nil {
 		return nil

@@ -21,7 +21,7 @@ func ReplicaFacets() []wire.Facet {
 	return []wire.Facet{wire.NewFacet("spec.replicas"), wire.NewFacet("status.replicas")}
 }
 
-// Stopped reports whether a controller is scaled to zero or not installed. It is false until the caches have synced.
+// Stopped reports whether the named Deployment or StatefulSet is scaled to zero or does not exist. It is false until the caches have synced.
 func (w Workloads) Stopped(name string) bool {
 	for _, cache := range w.Caches {
 		select {

@@ -40,7 +40,7 @@ type Clients struct {
 	Tekton     rest.Interface // tekton.dev/v1
 	TektonBeta rest.Interface // tekton.dev/v1beta1, for StepActions and CustomRuns
 	Core       rest.Interface // core/v1, for reflectors
-	Apps       rest.Interface // apps/v1, for Tekton's workloads
+	Apps       rest.Interface // apps/v1, for Tekton's Deployments and StatefulSets
 	CoreV1     typedcorev1.CoreV1Interface
 
 	// Clients for webhook configurations and CRDs, which hold the webhook's caBundle.
@@ -64,7 +64,7 @@ type Clients struct {
 	EntrypointMode    taskrun.Mode
 	OpenShift         bool
 
-	RegistryCertificates string // the private registry CAs that are passed to task pods, as PEM
+	RegistryCertificates string // the CA certificates of private registries, as PEM; passed to task pods
 }
 
 // newClients builds the clients without sending a request.
@@ -74,7 +74,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	// Disable client-side rate limiting, which would queue a watch behind a burst of pod creations.
 	// The server has API Priority and Fairness, and each stage has its own backoff.
 	restConfig.QPS = -1
-	// Otherwise the API server would compress a streaming list and all later events of that watch, which costs CPU on both sides.
+	// With compression on, the API server would compress a watch's initial list and all its later events, which costs CPU on both sides.
 	restConfig.DisableCompression = true
 	pulse := &reflector.Pulse{}
 	restConfig.Wrap(withHeaderTimeout)
