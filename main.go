@@ -100,7 +100,7 @@ func newInformer(client rest.Interface, resource string, cfg manager.InformerCon
 }
 
 // startInformer starts an informer's goroutines. The reflector lists and watches, and fills the FIFO. The
-// indexer empties the FIFO into the cache, and calls the handlers. The packer compresses idle objects.
+// indexer empties the FIFO into the cache, and calls the handlers. The packer compresses idle objects in the cache.
 func startInformer(ctx context.Context, group *errgroup.Group, informer *manager.Informer) {
 	handlers := informer.AllHandlers()
 	group.Go(func() error { return informer.Reflector.Run(ctx) })
@@ -196,7 +196,7 @@ func newApp(scope *manager.Scope) *app {
 }
 
 // watch adds an informer for this replica's namespaces. The informer strips some fields before it caches an
-// object. Before you use another field of a cached object, check that transform.Default keeps that field.
+// object. Before you write code that reads a field of a cached object, check that transform.Default keeps that field.
 func (a *app) watch(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
 	return newInformer(client, resource, a.InformerConfig(resource, source))
 }

@@ -223,7 +223,7 @@ func TestWaitBlocksUntilEveryCacheReachesHighestWrittenResourceVersion(t *testin
 	})
 }
 
-// A second write is recorded while Wait is blocked on the first. The next Wait call must block until the cache has the second write.
+// While Gate.Wait waits for the cache to show one write, a second write is recorded. The next Wait must block until the cache shows that one too.
 func TestWriteMadeWhileWaitingForTheCacheIsStillTracked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()

@@ -26,7 +26,7 @@ import (
 type layerSpec struct {
 	name     string
 	files    fstest.MapFS
-	binaries map[string]string // Go packages to compile, by file name
+	binaries map[string]string // maps a binary's name in the image to the Go package to compile
 }
 
 // imageLayers returns the image's layers, least frequently changed first, so nodes can cache them.
@@ -162,7 +162,7 @@ func compile(ctx context.Context, c buildConfig, pkg string, p v1.Platform) ([]b
 
 // readCABundle reads the CA bundle, which the controller needs to look up image entrypoints.
 func readCABundle(bundle string) ([]byte, error) {
-	// The defaults are the paths on Debian and Alpine, on Fedora, on openSUSE, and on macOS.
+	// By default, try the paths of the system's CA bundle on Debian and Alpine, on Fedora, on openSUSE, and on macOS.
 	candidates := []string{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}
 	if bundle != "" {
 		candidates = []string{bundle}

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// After a NotFound response, reconciles skip the run for AbsentFor to let the delete event arrive. If it does not arrive,
+// After a NotFound response, the run is skipped for 10 seconds (AbsentFor), so that its delete event can arrive. If no event arrives,
 // each reconcile reads the run from the API server. A recreated run with the same name is not affected.
 func TestDeletedRunInStaleCacheIsSkippedForTenSecondsThenRechecked(t *testing.T) {
 	var a Absent

@@ -97,7 +97,7 @@ func equalFields(a, b reflect.Value) bool {
 func stringFieldsDiffer(a, b reflect.Value) bool {
 	for i := 0; a.Kind() == reflect.Struct && i < a.NumField(); i++ {
 		if f := a.Field(i); f.Kind() == reflect.String && f.String() != b.Field(i).String() {
-			return !equality.Semantic.Equalities[a.Type()].IsValid() // equal quantities can have different formats
+			return !equality.Semantic.Equalities[a.Type()].IsValid() // a type such as resource.Quantity can be equal although a string field differs
 		}
 	}
 	return false

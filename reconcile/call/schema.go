@@ -15,8 +15,8 @@ var addedByTektonsWebhook = regexp.MustCompile(`^(status\.(podName|source|refSou
 	`spec\.(taskRunSpecs\[\d+\]\.)?(step|sidecar)Specs\[\d+\]\.computeResources)$`)
 
 // asWebhookOutage turns a "required field" error into a retryable one (see WebhookAway) if Tekton's webhook should
-// have added the field. That webhook has no rules for some seconds after it is installed. It is also deleted before
-// Tekton's CRDs are replaced.
+// have added the field. The API server does not call that webhook in the first seconds after its installation, when its
+// configuration has no rules yet. The webhook is also missing when it has been deleted but Tekton's CRDs are not yet replaced.
 func asWebhookOutage(err error) error {
 	var status apierrors.APIStatus
 	if !apierrors.IsInvalid(err) || !errors.As(err, &status) || status.Status().Details == nil {

@@ -121,7 +121,7 @@ func (r *fixture) createIn(group, name string) {
 	r.store(run)
 }
 
-// task creates a child run of parent that has its own concurrency group.
+// task creates a child run of parent, and gives the child its own concurrency group.
 func (r *fixture) task(parent, name, group, policy string) {
 	r.child(parent, name)
 	run := r.runs[name]

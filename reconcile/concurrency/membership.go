@@ -84,8 +84,8 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	})
 	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
 	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
-	// Clear a status message that was copied from another run. This run has not joined its group yet and has no parent, so
-	// nothing can have cancelled it. The admission webhook normally removes such a message, but may have been unavailable.
+	// This annotation says why a run was cancelled. No parent or group can have cancelled this run yet, so the annotation was copied
+	// from another run. Clear it. The admission webhook normally does that, but may have been unavailable.
 	if runAnnotations[crds.AnnotationStatusMessage] != "" && !hasParent(run) {
 		annotations[crds.AnnotationStatusMessage] = ""
 	}

@@ -26,7 +26,7 @@ type member struct {
 	cancelled    bool
 	firstSeen    time.Time
 
-	cancelRejected time.Time // when a cancellation of this resourceVersion last failed
+	cancelRejected time.Time // when a request to cancel the run last failed at the run's current resourceVersion
 }
 
 func (m *member) holdsSlot() bool { return m.started || m.admitted }

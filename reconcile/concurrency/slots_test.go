@@ -177,7 +177,7 @@ func TestQueuedRunWaitsForADeletedRunsPodThatIsNotYetCached(t *testing.T) {
 	})
 }
 
-// The run that holds the slot is deleted before any other run joins the group. Its uncached pod must still block the next run.
+// The only run of a group with limit 1 is deleted while it is running. Its pod, which is not in the cache, must still block the next run.
 func TestPodOfADeletedRunBlocksTheNextRunEvenIfThePodIsNotCached(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)

@@ -45,7 +45,7 @@ func (p RetryPolicy) ListsEviction() bool {
 // Delay returns the wait before the given retry, counted from 1.
 func (p RetryPolicy) Delay(retry int) time.Duration {
 	if _, err := crds.ParseRetryOn(p.On); p.On != "" && err != nil {
-		return 0 // the backoff must not delay the error about a mistyped list
+		return 0 // the backoff must not delay the error about the invalid retry-on annotation
 	}
 	backoff, _ := crds.ParseRetryBackoff(p.Backoff)
 	return crds.RetryDelay(backoff, retry)

@@ -30,7 +30,7 @@ func schedulingAnnotations() []string {
 }
 
 // Freeze copies a starting run's fail-fast and parallelism annotations to status.annotations, which must not be nil.
-// Only the copies take effect, so later edits are ignored. A run that an older release started has no copies.
+// Only the copies take effect, so later edits are ignored. A run that started under an older Millrace release has no copies.
 func Freeze(run *crds.PipelineRun) {
 	for _, name := range schedulingAnnotations() {
 		if value, ok := run.Annotations[name]; ok {
@@ -51,8 +51,8 @@ func Of(run *crds.PipelineRun) (s Scheduling) {
 	return s
 }
 
-// Inherit removes the fail-fast and parallelism settings from annotations, which a child of the given kind copied
-// from run. If the child is a nested PipelineRun, it keeps run's fail-fast setting.
+// Inherit edits the annotations that a child run of the given kind has copied from its parent, run. It removes the fail-fast
+// and parallelism settings, except that a nested PipelineRun gets its parent's fail-fast setting.
 func Inherit(annotations map[string]string, kind string, run *crds.PipelineRun) {
 	for _, name := range schedulingAnnotations() {
 		delete(annotations, name)
@@ -75,8 +75,8 @@ func (s Scheduling) MatrixLimit(t *crds.PipelineTask) int {
 	return s.MatrixLimits.For(t.Name)
 }
 
-// FreeSlots returns how many more children t may start, and which limit is the stricter one.
-// inRun and inTask count the unfinished children of the whole run and of t.
+// FreeSlots returns how many more child runs t may start, and whether that number comes from t's matrix limit rather than MaxParallel.
+// The arguments inRun and inTask are the numbers of unfinished children in the whole PipelineRun and in t.
 func (s Scheduling) FreeSlots(t *crds.PipelineTask, inRun, inTask int) (free int, byMatrixLimit bool) {
 	free = math.MaxInt
 	if s.MaxParallel > 0 {

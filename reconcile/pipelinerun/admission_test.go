@@ -13,8 +13,8 @@ import (
 	"millrace/test/util/verdicts"
 )
 
-// This test runs the admission test cases through the planner. A run that admission rejects, or warns will fail,
-// must fail before it creates a child. Every other run must start.
+// This test runs the webhook's test cases through the planner. If the webhook rejects a run or warns that it will fail,
+// the planner must fail that run before it creates a child. Every other run must start.
 func TestReconcilerAndWebhookAgreeOnWhichPipelineRunsAreInvalid(t *testing.T) {
 	verdicts.Play(t, []string{"pipeline", "graph", "matrix", "when", "pipelinevariables", "pipelinerun"}, map[string]string{
 		"# It does not take one of both, as Tekton has it.":      "the planner supports it",

@@ -17,12 +17,12 @@ import (
 type cancellation struct {
 	planner.CancelChild
 
-	newVersion string // empty unless the child was patched
-	err        error  // a conflict if the child has changed, and nil if it was deleted or recreated
+	newVersion string // the child's resourceVersion after the patch; empty if it was not patched
+	err        error  // a Conflict if the child has changed; a deleted or recreated child is not an error
 	panicked   string // the value and stack of a panic in the client
 }
 
-// leadingCancels returns the cancellations at the start of actions.
+// leadingCancels returns the CancelChild actions that come before the first action of any other type.
 func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 	for _, action := range actions {
 		a, ok := action.(planner.CancelChild)
@@ -36,7 +36,7 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 
 // cancelChildren cancels children concurrently, and returns the first failure in plan order. After a failure it sends
 // no more requests, and waits for those in flight. If pastConflicts is true, it keeps sending after a Conflict error,
-// so that one changed child does not delay the other cancellations by a backoff.
+// so that the other cancellations do not have to wait for the next reconcile just because one child has changed.
 func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, pastConflicts bool,
 ) (failed planner.Action, err error) {
 	returned := make(chan *cancellation)
@@ -57,8 +57,8 @@ func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedNam
 	return r.recordCancels(key, cancels)
 }
 
-// recordCancels reports every successful cancellation to the read-your-writes gate, and returns the first failure. If
-// a request panicked, recordCancels panics again on the worker's goroutine, where the worker pool can recover.
+// recordCancels reports each successful cancellation to the Gate, which delays the next reconcile until the cache shows it. It returns the
+// first failure. If a request panicked, recordCancels panics again on the worker's goroutine, where the worker pool can recover.
 func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancellation) (failed planner.Action, err error) {
 	var panicked string
 	for _, c := range cancels {
@@ -70,7 +70,7 @@ func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancella
 		case c.err == nil:
 		case err == nil:
 			failed, err = c.CancelChild, c.err
-		case call.InDoubt(c.err): // the caller handles only the first error
+		case call.InDoubt(c.err): // the write may have succeeded, and the caller sees only the first error
 			r.parts.Gate.Doubt(key)
 		}
 	}
@@ -80,7 +80,7 @@ func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancella
 	return failed, err
 }
 
-// send makes the request, stores its outcome in c, and passes c to returned.
+// send makes the API request and stores its outcome in c. It then sends c on the channel, even after a panic.
 func (c *cancellation) send(ctx context.Context, client Client, child types.NamespacedName, returned chan<- *cancellation) {
 	defer func() {
 		if v := recover(); v != nil {

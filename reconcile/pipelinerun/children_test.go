@@ -146,7 +146,8 @@ func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	}
 }
 
-// The cache saves memory by sharing identical status fields between child runs. Timestamps differ per run, so those fields must include none.
+// The cache extracts a few status fields (facets) from each child run, and stores identical values only once. A timestamp among those
+// fields would prevent that, because it differs for each run.
 func TestCacheStoresIdenticalChildStatusFieldsOnce(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {

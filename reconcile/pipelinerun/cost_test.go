@@ -40,7 +40,7 @@ func TestThrottledMatrixNeedsOneCreateAndOneStatusPatchPerCombination(t *testing
 	if requests := len(h.Requests) - before; requests != 113 || decodes != 1 {
 		t.Errorf("got %d requests and %d decoded TaskRuns, want 113 (56 creates, 56 status writes and the final one) and 1", requests, decodes)
 	}
-	if appends < 52 { // childReferences is sent in full only when the slice is reallocated
+	if appends < 52 { // a status write sends the whole childReferences list only when the Go slice was reallocated
 		t.Errorf("%d of 56 status writes append to childReferences, want at least 52", appends)
 	}
 }

@@ -312,7 +312,7 @@ func (g *randomRun) stopping() bool {
 	})
 }
 
-// decide starts, skips or invalidates a pending task. It returns false if the task must keep waiting.
+// decide starts a pending task, skips it, or marks it "invalid" because a result that it needs is missing. It returns false if the task must wait.
 func (g *randomRun) decide(f *modelTask, stopping bool) bool {
 	skip := func(reason crds.SkippingReason) bool {
 		f.state, f.reason = "skipped", reason

@@ -1,5 +1,5 @@
-// Package logins selects the entries of Docker configs that apply to a repository. It has no Kubernetes dependency,
-// because a program in every task's pod uses it.
+// Package logins finds the credentials for an OCI repository in Docker config files. It has no Kubernetes dependency,
+// because the program entrypoint/transfer, which runs in task pods, imports it.
 package logins
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 )
 
-// For returns the matching logins. As in the kubelet, the most specific match comes first.
+// For returns the logins in configs that apply to repository. As in the kubelet, the most specific match comes first.
 func For(repository name.Repository, configs ...map[string]authn.AuthConfig) []authn.AuthConfig {
 	byLength := map[int][]authn.AuthConfig{}
 	for _, auths := range configs {

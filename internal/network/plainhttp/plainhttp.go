@@ -17,7 +17,7 @@ import (
 // Setting is the key in the ConfigMap config-defaults that holds a Policy.
 const Setting = "workspace-plain-http"
 
-// Auto is the text of the default Policy.
+// Auto is the default value of [Setting]. See [Policy] for the hosts that it allows.
 const Auto = "auto"
 
 const none = "none"
@@ -29,7 +29,7 @@ type Policy struct {
 	hosts      []string // HOST or HOST:PORT, in canonical form
 }
 
-// Parse accepts "none", or a list of hosts that may include "auto".
+// Parse parses a value of [Setting]. The value is "none", or a list in which each entry is a host or "auto".
 func Parse(text string) (Policy, error) {
 	entries := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 	p := Policy{onlyListed: !slices.Contains(entries, Auto)}
@@ -68,7 +68,7 @@ func canonical(host, port string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// IsAuto reports whether hosts that are not listed may use plain HTTP.
+// IsAuto reports whether the policy includes "auto", which allows plain HTTP to some hosts that are not listed (see [Policy]).
 func (p Policy) IsAuto() bool { return !p.onlyListed }
 
 // Lists reports whether the policy names a URL's host. An entry without a port matches every port.

@@ -53,8 +53,8 @@ func Status(err error) int {
 	return 0
 }
 
-// WithoutBody removes the response body from an error, unless the body is a registry's list of errors. A run can name any
-// server as a registry, and must not be able to read its responses.
+// WithoutBody removes the HTTP response body from an error, unless the body is a registry's list of errors. A run's author can name
+// any server as a registry, and must not be able to read that server's responses in an error message.
 func WithoutBody(err error) error {
 	if response, ok := errors.AsType[*transport.Error](err); ok && len(response.Errors) == 0 {
 		return &transport.Error{StatusCode: response.StatusCode, Request: response.Request}
@@ -75,7 +75,7 @@ func Image(descriptor *remote.Descriptor) (v1.Image, error) {
 	return index.Image(linux[max(indexOfArchitecture(linux, runtime.GOARCH), 0)].Digest)
 }
 
-// ImageFor returns the Linux image for an architecture, or nil if the manifest is not an index that has one.
+// ImageFor returns the Linux image for an architecture from an image index. It returns nil if descriptor is not an index, or has no such image.
 func ImageFor(descriptor *remote.Descriptor, architecture string) (image v1.Image, err error) {
 	if descriptor.MediaType.IsIndex() {
 		index, linux, err := linuxImages(descriptor)

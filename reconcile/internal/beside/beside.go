@@ -1,5 +1,5 @@
-// Package beside adapts a run to a cluster that Millrace shares with Tekton. There, Tekton's webhook admits every write
-// and Millrace's does not validate. Each function affects only a run that has crds.LabelEngine.
+// Package beside adapts a run to a cluster in which Tekton is also installed. There, every write must pass Tekton's webhook,
+// and Millrace's webhook does no validation. The package affects only runs that have the label crds.LabelEngine.
 package beside
 
 import (
@@ -37,8 +37,8 @@ func SigningAnnotations(run metav1.Object) map[string]string {
 	return nil
 }
 
-// RejectsStartTime reports whether Tekton's webhook would reject a status with a startTime. A run that fails while it is
-// pending must then complete without one.
+// RejectsStartTime reports whether Tekton's webhook would reject a startTime in the run's status, as it does for a pending run.
+// If such a run fails, it must complete without a startTime.
 func RejectsStartTime(run Run) bool { return isShared(run) && run.IsPending() && !run.HasStarted() }
 
 // WithContainerTimes returns status with each missing container time set to the Unix epoch. Otherwise Tekton's webhook would
@@ -74,8 +74,8 @@ func fillTimes(state *crds.ContainerState) {
 	}
 }
 
-// IsUnknownField reports whether Tekton's webhook rejected a write for a field that it does not know. The API server
-// prunes such a field before admission, except in status.retriesStatus.
+// IsUnknownField reports whether Tekton's webhook rejected a write because of a field that Tekton does not know. This can happen
+// only in status.retriesStatus. Elsewhere, the API server prunes unknown fields before it calls the webhook.
 func IsUnknownField(run metav1.Object, err error) bool {
 	return err != nil && isShared(run) && strings.Contains(err.Error(), "cannot decode incoming new object: json: unknown field")
 }

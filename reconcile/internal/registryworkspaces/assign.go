@@ -10,14 +10,14 @@ import (
 	"millrace/crds"
 )
 
-// Files describes the content of a run's registry workspaces at one point in its pipeline.
+// Files describes what a run's registry workspaces contain at one point in the pipeline, such as the start of a task.
 type Files struct {
 	Digests crds.WorkspaceDigests // nil if the run uses no registry
 	Lost    []crds.LostFiles      // the changes of earlier tasks that are missing from Digests
 }
 
 // Store decides which workspaces of a starting run pass through a registry, and writes that decision to the run's status.
-// A rerun that reuses tasks keeps the decision of its source run, because those tasks' files are already in that run's registry.
+// A rerun that reuses tasks of an earlier run keeps that run's decision, because the files of those tasks are already in that run's registry.
 func Store(run *crds.PipelineRun, isRerun bool) error {
 	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
 	if registry.Repository != "" && !isRerun {
@@ -26,8 +26,8 @@ func Store(run *crds.PipelineRun, isRerun bool) error {
 	return err
 }
 
-// Assign adds an annotation for a child run. It lists the child's bindings that use the registry, and the files that they start from.
-// The annotation is added even if that list is empty, so that the parent does not mistake the child's lack of outputs for lost files.
+// Assign adds crds.AnnotationWorkspaceInputs to a child run's annotations. It lists the child's registry workspaces and the digests to pull.
+// A child without such workspaces gets an empty list. The parent then knows that the child had nothing to push, and lost no files.
 func Assign(annotations map[string]string, parent crds.RegistryWorkspaces, files Files, bindings []crds.WorkspacePipelineTaskBinding, isFinally bool) {
 	if parent.Repository == "" {
 		return
@@ -52,7 +52,7 @@ func Assign(annotations map[string]string, parent crds.RegistryWorkspaces, files
 	annotations[crds.AnnotationWorkspaceInputs] = child.String()
 }
 
-// CheckCustomTask returns an error if a custom task binds a registry workspace, because it would get an empty directory.
+// CheckCustomTask returns an error if a custom task binds a registry workspace, because the task would get an empty directory.
 func CheckCustomTask(parent crds.RegistryWorkspaces, bindings []crds.WorkspacePipelineTaskBinding) error {
 	for _, binding := range bindings {
 		if name := pipelineWorkspace(binding); parent.Find(name) != nil {

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// Author returns the name of a TaskRun for messages. It starts with the pipeline task's name, if there is one.
+// Author returns how messages name a TaskRun: "PIPELINE-TASK (TASKRUN)", or only the TaskRun's name if it has no pipeline task.
 func Author(run *crds.TaskRun) string {
 	if task := run.Labels["tekton.dev/pipelineTask"]; task != "" {
 		return task + " (" + run.Name + ")"
@@ -20,7 +20,7 @@ func Author(run *crds.TaskRun) string {
 // maxCauseBytes limits the length of LostFiles.Cause, which is copied into an annotation of each later task that uses the workspace.
 const maxCauseBytes = 400
 
-// Lose returns a LostFiles entry for each workspace that a task could change but did not push. writable holds the paths that it could change.
+// Lose describes the files that are lost because a task did not push its changes. It returns one entry for each workspace with writable paths.
 func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) (lost []crds.LostFiles) {
 	if cause, _, _ = strings.Cut(cause, "\n"); len(cause) > maxCauseBytes {
 		cause = strings.ToValidUTF8(cause[:maxCauseBytes], "") + " (and more)"
@@ -60,7 +60,7 @@ func covers(outer, inner crds.LostFiles) bool {
 func contains(dir, name string) bool { return dir == "/" || strings.HasPrefix(name+"/", dir+"/") }
 
 // Missing returns an error message if a task's mounted paths overlap the lost changes of an earlier task, and
-// otherwise "". The message describes the first such entry of all, with its cause and remedy.
+// otherwise "". The message describes only the first such loss, with its cause and remedy.
 func Missing(all []crds.LostFiles, mounted Paths) string {
 	for _, lost := range all {
 		for _, name := range mounted[lost.Workspace] {

@@ -42,8 +42,8 @@ func RecordOf(run metav1.Object) (r Record, ok bool) {
 	return r, ok
 }
 
-// DescribeFailure returns the child run's workspace problem that must fail its pipeline, or "". interrupted is true
-// if the child was cancelled but its parent was not. An unfinished pull or push then does not count as a failure.
+// DescribeFailure returns a message if a child run has a workspace problem that must fail its PipelineRun, and otherwise "". The argument
+// interrupted means that the child was cancelled but its parent was not. An unfinished pull or push then does not count as a failure.
 func (r Record) DescribeFailure(task string, interrupted bool) string {
 	switch {
 	case r.Failure != "" && !interrupted:
@@ -55,8 +55,8 @@ func (r Record) DescribeFailure(task string, interrupted bool) string {
 	}
 }
 
-// inferProblems reconstructs the workspace problems of a failed TaskRun from its attempts. It is needed for runs of
-// an older release, which recorded only the outputs of a successful push.
+// inferProblems reconstructs the workspace problems of a failed TaskRun from its attempts. It is needed for runs that an older
+// Millrace release executed. That release recorded no problems, only the digests of a successful push.
 func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.WorkspaceProblems) {
 	final := run.Succeeded()
 	ignoredPull := final.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(final.Message, `workspace "`)
@@ -78,8 +78,8 @@ func inferProblems(run *crds.TaskRun, registry crds.RegistryWorkspaces) (p crds.
 	return p
 }
 
-// completedItsPush reports whether a failed attempt ran its push to the end. Comparing outputs is not enough, because an attempt
-// that changed no file has the same outputs as the previous attempt.
+// completedItsPush reports whether a failed attempt finished pushing its files. The digests in its status do not always show that,
+// because an attempt that changed no file has the same digests as the previous attempt.
 func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool {
 	stepFailed := condition.Reason == string(crds.TaskRunReasonStepFailed) ||
 		condition.Reason == string(crds.TaskRunReasonFailureIgnored) && strings.HasPrefix(condition.Message, `"step-`)
@@ -101,7 +101,7 @@ func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool 
 	}
 }
 
-// boundPaths returns the paths of a TaskRun's bindings that are not read-only.
+// boundPaths returns the subPaths that a TaskRun binds in registry workspaces. It omits workspaces that the Task declares read-only.
 func boundPaths(run *crds.TaskRun, registry crds.RegistryWorkspaces) Paths {
 	paths := Paths{}
 	for _, b := range run.Spec.Workspaces {

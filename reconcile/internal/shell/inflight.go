@@ -12,7 +12,7 @@ import (
 	"millrace/crds"
 )
 
-// AnyRun matches every run with a given name in [InFlight.Invalidate].
+// AnyRun is a wildcard UID for [InFlight.Invalidate]. It matches every run that has the given namespace and name.
 const AnyRun types.UID = ""
 
 // InFlight keeps a reconcile from repeating the work of a run that has just completed or been deleted. On those
@@ -23,7 +23,7 @@ const AnyRun types.UID = ""
 // The zero value is ready to use. InFlight is safe for concurrent use.
 type InFlight struct {
 	mu          sync.Mutex
-	invalidated map[types.NamespacedName][]types.UID // has a key for each reconcile in progress
+	invalidated map[types.NamespacedName][]types.UID // for each reconcile in progress, the UIDs passed to Invalidate since Begin
 }
 
 // Begin records the start of a reconcile. Call it before reading the run.

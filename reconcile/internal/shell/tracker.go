@@ -72,5 +72,5 @@ func (t *Tracker) WriteFailed(key types.NamespacedName, uid types.UID, verb stri
 	if apierrors.IsNotFound(err) {
 		t.markDeleted(key, uid)
 	}
-	return call.Stopped(t.Gate, new(call.Absent), key, uid, verb, err) // t.Store already records the deletion, so a throwaway Absent is enough
+	return call.Stopped(t.Gate, new(call.Absent), key, uid, verb, err) // Stopped notes deletions in a call.Absent, which is not needed here: t.Store has them
 }

@@ -135,13 +135,13 @@ func (k hostKeys) algorithms() (names []string) {
 	return slices.Compact(names)
 }
 
-// withoutAlgorithmsOf returns algorithms without those for key's type, so that the server must present another type of key.
+// withoutAlgorithmsOf returns a copy of the list without the algorithms for this type of key, so that the server must present another type.
 func withoutAlgorithmsOf(key ssh.PublicKey, algorithms []string) []string {
 	keyType := strings.NewReplacer(ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA)
 	return slices.DeleteFunc(slices.Clone(algorithms), func(name string) bool { return keyType.Replace(name) == key.Type() })
 }
 
-// check returns an error unless key is listed, or is a valid certificate of a listed authority.
+// check returns an error unless known_hosts lists key, or key is a valid certificate from a CA that known_hosts lists.
 func (k hostKeys) check(address string, key ssh.PublicKey) error {
 	trusted := k.lists(markerNone, key)
 	if certificate, ok := key.(*ssh.Certificate); ok {

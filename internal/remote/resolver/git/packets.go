@@ -21,7 +21,7 @@ const maxMessageBytes = 1024
 // delimiterPacket separates a command from its arguments in protocol version 2.
 const delimiterPacket = "0001"
 
-// requestV2 is the value of the Git-Protocol header, and of the GIT_PROTOCOL variable.
+// requestV2 asks the server for protocol version 2. It is sent in the HTTP header Git-Protocol or, over SSH, in the variable GIT_PROTOCOL.
 const requestV2 = "version=2"
 
 // A serverError is a message that the server sent for the user to read.

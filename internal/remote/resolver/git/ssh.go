@@ -68,7 +68,7 @@ func (s SSH) connect(ctx context.Context) (connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	var mismatch error // the first host key error, which names the server's preferred key
+	var mismatch error // the first host key error, which is about the key that the server presented first
 	for algorithms := keys.algorithms(); ; {
 		attempt, rejected := *config, make(chan ssh.PublicKey, 1)
 		attempt.HostKeyAlgorithms = algorithms

@@ -23,10 +23,10 @@ const (
 // Dir is the directory below which the pull and push containers mount their volumes.
 const Dir = "/tekton/transfer"
 
-// LockFlag makes a step's entrypoint hold a lock while it runs, so that the push container can detect that the step was killed.
+// LockFlag makes a step's entrypoint hold a lock until it exits. The push container uses the lock to detect a step that was killed.
 const LockFlag = "-lock"
 
-// A Pod describes a TaskRun's pod, which gets the pull and push containers.
+// A Pod holds what [Containers] needs to know about a TaskRun's pod.
 type Pod struct {
 	Run      *crds.TaskRun
 	Registry crds.RegistryWorkspaces
@@ -43,7 +43,7 @@ type Pod struct {
 
 // Access holds the settings for connecting to the registry.
 type Access struct {
-	Namespace string // replaces the variable in the repository's name
+	Namespace string // the value of $(context.namespace) in the name of the OCI repository
 	PlainHTTP string // which registries may be reached without TLS; see package plainhttp
 	// CACertificates holds private CAs, as PEM. The pod gets them as an argument, because it cannot mount a ConfigMap from the
 	// controller's namespace.

@@ -27,7 +27,7 @@ func parsePullReport(message string) (report pullReport) {
 	}
 	key, text, _ := strings.Cut(message, `":"`)
 	text += fmt.Sprintf(" (see the log of %q)", PullContainer)
-	if key == `{"warning` { // conflict is encoded first, so a message that starts with warning has none
+	if key == `{"warning` { // "conflict" would come before "warning" in the JSON, so this message has no conflict
 		report.Warning = text
 	} else {
 		report.Conflict = text
@@ -35,8 +35,8 @@ func parsePullReport(message string) (report pullReport) {
 	return report
 }
 
-// WithPullReport adds the pull container's warnings and merge conflicts to the status annotations. missing describes the changes of earlier
-// tasks that never reached the registry. A retry keeps the problems of the previous attempt, because it starts from that attempt's files.
+// WithPullReport adds the pull container's warnings and merge conflicts to the status annotations. The argument missing describes changes
+// that earlier tasks failed to push. A retry keeps the problems of the previous attempt, because it starts from that attempt's files.
 func WithPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) crds.TaskRunStatus {
 	terminated := PullStatus(pod).State.Terminated
 	if terminated == nil || terminated.ExitCode != 0 {
@@ -82,7 +82,7 @@ func WithPushReport(run *crds.TaskRun, status crds.TaskRunStatus, report PushRep
 	return status, nil
 }
 
-// LastRetryCause returns the cause in the last line "retrying in DELAY: CAUSE" of a container's log, or "".
+// LastRetryCause finds the last line of the form "retrying in DELAY: CAUSE" in a container's log. It returns CAUSE, or "" if there is no such line.
 func LastRetryCause(log []byte) (cause string) {
 	for line := range strings.Lines(string(log)) {
 		if rest, ok := strings.CutPrefix(line, "retrying in "); ok {

@@ -39,7 +39,8 @@ func PushStarted(pod *corev1.Pod) bool { return PushStatus(pod).State.Running !=
 // PushDone reports whether the push container has terminated, or the pod has no push container.
 func PushDone(pod *corev1.Pod) bool { return PushStatus(pod).State.Terminated != nil || !UsedBy(pod) }
 
-// SavesWhenStopped reports whether the push container waits for interrupted steps to exit. It does not in pods that an older release created.
+// SavesWhenStopped reports whether, if the pod is stopped, its push container waits for the steps to exit and then pushes their files.
+// It is false for pods that an older Millrace release created.
 func SavesWhenStopped(pod *corev1.Pod) bool {
 	if !UsedBy(pod) {
 		return false
@@ -78,7 +79,7 @@ func (u Unfinished) Retrying(cause string) (crds.TaskRunReason, string) {
 }
 
 // Interrupted returns the text to append to the message of an attempt that is cancelled or times out during the pull or push.
-// cause is the last error, or "".
+// The argument cause is the last error of the pull or push, or "".
 func (u Unfinished) Interrupted(cause string) string {
 	text := fmt.Sprintf("; %q had not moved the workspace files", u.Container)
 	if cause != "" {
@@ -87,9 +88,9 @@ func (u Unfinished) Interrupted(cause string) string {
 	return text + " yet; if it needs too long, check the registry or raise the timeout"
 }
 
-// Failed returns the reason and message for an attempt that ends with the condition c, after the pull or push failed or was
-// interrupted. It replaces c's reason with one that onError does not ignore. It keeps c's reason if the run cannot succeed anyway,
-// as after a cancellation, an eviction, or a failed step without onError.
+// Failed returns the reason and message for an attempt whose pull or push failed or was interrupted. The argument c is the attempt's
+// final condition. The reason becomes a pull or push failure, which `onError: continue` does not ignore. Failed keeps c's reason after
+// a cancellation or an eviction. For a push, it replaces the reason only after a timeout or an ignored failure.
 func (u Unfinished) Failed(c crds.Condition) (crds.TaskRunReason, string) {
 	reason := crds.TaskRunReason(c.Reason)
 	switch {

@@ -16,10 +16,10 @@ type Users struct {
 	Steps []*corev1.SecurityContext  // nil for a step that has none
 
 	ForbidRoot bool  // the cluster has turned on set-security-context
-	Fallback   int64 // the UID to use if the steps run as root but the pull and push containers may not
+	Fallback   int64 // the UID to use if the steps run as root, but root is forbidden for the pull and push containers
 }
 
-// SecurityContext sets the user and capabilities of the pull and push containers in context, and returns context. The
+// SecurityContext fills in the user and capabilities of the pull and push containers. It modifies and returns its argument. The
 // user is normally root, which can read and restore every user's files. If the pod or a step sets runAsNonRoot, the
 // namespace may forbid root, so the steps' user is chosen instead.
 func (u Users) SecurityContext(context *corev1.SecurityContext) *corev1.SecurityContext {
