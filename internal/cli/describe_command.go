@@ -47,7 +47,7 @@ func describeCommand(getenv func(string) string) *cobra.Command {
 				screen = func() (int, int) { return terminalSize(out) }
 			}
 			ctx := c.Context()
-			if screen != nil && !opts.JSON { // Watch must restore the terminal before the process exits
+			if screen != nil && !opts.JSON { // catch Ctrl-C, so that describe.Watch can restore the terminal before the process exits
 				var stop func()
 				ctx, stop = signalContext(ctx)
 				defer stop()

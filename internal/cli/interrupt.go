@@ -16,7 +16,7 @@ type interruptedError struct{ signal syscall.Signal }
 
 func (e interruptedError) Error() string { return "interrupted: " + e.signal.String() }
 
-// interruption returns the interruptedError that cancelled ctx, or else one for SIGINT. ctx must come from interruptContext.
+// interruption returns the interruptedError that cancelled ctx. If ctx was cancelled with another cause, it assumes that the signal was SIGINT.
 func interruption(ctx context.Context) error {
 	if cause, ok := errors.AsType[interruptedError](context.Cause(ctx)); ok {
 		return cause
@@ -33,8 +33,8 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
 		signal.Notify(hangups, syscall.SIGHUP)
 	}
-	// Subscribing to SIGPIPE makes a write to a closed pipe return an error instead of killing the process. The channel is never
-	// read, because a dropped network connection also raises SIGPIPE.
+	// Subscribing to SIGPIPE makes a write to a closed pipe return an error instead of killing the process. pipeWriter handles that error.
+	// The signal itself must not cancel the command, because a dropped network connection also raises it. So the channel is never read.
 	signal.Notify(pipes, syscall.SIGPIPE)
 	go func() {
 		select {

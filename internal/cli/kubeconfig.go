@@ -34,7 +34,7 @@ func flagValue(flags *pflag.FlagSet, name string) string {
 	return ""
 }
 
-// commandLine returns the flags that select the same cluster in a suggested command, quoted for a shell.
+// commandLine returns the --kubeconfig and --context flags, quoted for a shell. They are added to commands that the CLI suggests to the user.
 func (a clusterFlags) commandLine() string {
 	var words []string
 	if a.kubeconfig != "" {

@@ -13,7 +13,8 @@ import (
 
 // leaveOnSuspend handles Ctrl-Z by switching the terminal back to its main screen before suspending the process. Calling stop removes the handler.
 func (d *display) leaveOnSuspend() (stop func()) {
-	// Without a job-control shell, as under ssh -t, the kernel ignores Ctrl-Z and nothing would continue the process.
+	// Install no handler unless a shell with job control started the process. Without one, as under ssh -t, nothing would resume it.
+	// The kernel then ignores Ctrl-Z.
 	if session, err := unix.Getsid(0); err != nil || session == syscall.Getpgrp() {
 		return func() {}
 	}
@@ -22,8 +23,8 @@ func (d *display) leaveOnSuspend() (stop func()) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		for range suspended {
-			d.mu.Lock()            // SIGSTOP is asynchronous, so block draw until the process continues
-			_, _ = d.leaveLocked() // the next draw reports a broken terminal
+			d.mu.Lock()            // hold the lock until SIGCONT: SIGSTOP is asynchronous, so d.draw could run before the process stops
+			_, _ = d.leaveLocked() // if the terminal is broken, the next d.draw returns the error
 			signal.Notify(continued, syscall.SIGCONT)
 			if syscall.Kill(os.Getpid(), syscall.SIGSTOP) == nil {
 				<-continued

@@ -20,8 +20,8 @@ import (
 type document struct {
 	file          *file
 	text          []byte
-	lineOffset    int               // the number of lines before text in the file
-	placeholders  map[string]string // maps each token in text to the name of the {{ NAME }} placeholder that the token replaced
+	lineOffset    int               // the number of lines that precede this document in the file
+	placeholders  map[string]string // maps a token to NAME; maskPlaceholders replaces each {{ NAME }} in the document with such a token
 	problems      []problem
 	problemCounts map[Severity]int
 }
@@ -128,7 +128,8 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 	}
 }
 
-// paramValuePath matches param values and defaults, where a number or boolean is converted to a string. In other string fields, that type is an error.
+// paramValuePath matches the field paths of param values and defaults. There, an unquoted number or boolean is converted to a string.
+// In other string fields, it is an error.
 var paramValuePath = regexp.MustCompile(`^spec\.(.*\.)?params\[\d+\]\.(default|value)\b`)
 
 func (d *document) reportParseError(err error, cfg Config) {

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/base/yamlread"
 )
 
-// maxInvalidLines is the most lines per document that are reported as invalid UTF-8. Saving the file as UTF-8 fixes all lines at once.
+// maxInvalidLines limits how many lines with invalid UTF-8 are reported per document. A few are enough, because one fix corrects them all.
 const maxInvalidLines = 10
 
 // replaceInvalidBytes replaces the bytes that are not UTF-8 with U+FFFD, so that the rest of the

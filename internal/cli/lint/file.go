@@ -27,7 +27,7 @@ const (
 type file struct {
 	name         string
 	namedByUser  bool     // named by the user, not found in a directory
-	directories  []string // the elements of the directory's absolute path
+	directories  []string // the absolute path of the file's directory, split into its elements
 	overrideRank int      // the file's position in Config.Overrides, from 1; 0 for other files
 	disabled     map[Rule]bool
 	documents    []*document // only those that have objects
@@ -75,7 +75,7 @@ func walkManifests(root string, found func(name string)) error {
 	const separator = string(filepath.Separator)
 	visited, realRoot := map[string]bool{}, realPath(root)
 	for pending := []string{root}; len(pending) > 0; pending = pending[1:] {
-		// The trailing separator makes WalkDir follow a link.
+		// The trailing separator makes WalkDir enter pending[0] even if it is a symlink.
 		err := filepath.WalkDir(pending[0]+separator, func(name string, entry fs.DirEntry, err error) error {
 			switch {
 			case err != nil && pending[0] != root:

@@ -13,7 +13,7 @@ type objectIndex struct {
 	byPlace map[placeKey][]*Object
 	matches map[placeKey]match // results of find, by the referrer's place
 
-	overrides map[nameKey]*Object // the definitions in Config.Overrides
+	overrides map[nameKey]*Object // the definitions from the files that Config.Overrides lists
 }
 
 type nameKey struct{ kind, name string }

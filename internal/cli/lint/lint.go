@@ -69,8 +69,8 @@ func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) 
 	}
 }
 
-// Rivals returns the definitions that conflict with o: they have the same kind and name but different content, and may be in
-// the same namespace. It returns nil if the rule ambiguous-definition is disabled.
+// Rivals returns the definitions that conflict with o: those with the same kind and name but different content. Two definitions that name
+// different namespaces do not conflict. Rivals returns nil if the lint rule "ambiguous-definition" is disabled.
 func (in *Inputs) Rivals(o *Object) []*Object {
 	if o.document.file.disabled[ruleAmbiguousDefinition] {
 		return nil

@@ -34,7 +34,8 @@ func (d *document) maskPlaceholders(isPlaceholder func(name string) bool) {
 	})
 }
 
-// fillPlaceholders replaces each placeholder token in the strings and map keys of tree with its entry in values. Tokens without an entry remain.
+// fillPlaceholders replaces the token that stands for {{ NAME }} with values[NAME], in the strings and map keys of tree. If NAME has no value,
+// the token stays.
 func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 	if len(d.placeholders) == 0 {
 		return tree
@@ -67,8 +68,8 @@ func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 // Placeholders returns the names of the placeholders in the object's document, in no fixed order.
 func (o *Object) Placeholders() []string { return slices.Collect(maps.Values(o.document.placeholders)) }
 
-// Unmask turns the placeholder tokens that remain in text back into {{ NAME }}. These are the placeholders that had no value.
-// missing lists their names, sorted.
+// Unmask restores the {{ NAME }} placeholders that had no value. Load left a token in place of each one, and Unmask replaces those tokens in
+// text. It also returns the names of these placeholders, sorted.
 func (in *Inputs) Unmask(text string) (restored string, missing []string) {
 	restored = tokenPattern.ReplaceAllStringFunc(text, func(token string) string {
 		for _, o := range in.Objects {

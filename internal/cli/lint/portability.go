@@ -101,8 +101,8 @@ func (c portabilityChecker) checkOutputConfig(config *crds.StepOutputConfig, at 
 	}
 }
 
-// checkDefaults warns about param defaults in a Task that Tekton would not expand. Tekton expands a default only if it is a
-// string and refers to a single other param. Tekton then substitutes that other param's default.
+// checkDefaults warns if a Task's param default contains $(params.NAME) and Tekton would not expand it. Tekton expands only a string default
+// that refers to exactly one other param, and only if that param has a default too.
 func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path) {
 	required := map[string]bool{}
 	for _, spec := range specs {
@@ -224,8 +224,8 @@ func countDistinct(names []string) int {
 	return len(namesOf(names, func(name string) string { return name }))
 }
 
-// checkResolver checks a reference to an object of the given kind against the defaults in Tekton's
-// resolver ConfigMaps: default-kind is task, and default-namespace is empty.
+// checkResolver warns if a resolver reference would fail with Tekton's default resolver settings, in which default-kind is "task" and
+// default-namespace is empty. The argument kind is the kind of object that ref must resolve to.
 func (c portabilityChecker) checkResolver(ref crds.ResolverRef, kind string, at *field.Path) {
 	if !slices.Contains([]string{crds.ResolverCluster, "bundles", "hub"}, ref.Resolver) {
 		return

@@ -62,7 +62,7 @@ func sourceKind(from *corev1.EnvVarSource) string {
 	}
 }
 
-// checkSharedStepResults warns if two task results have the same value, because Tekton drops the earlier result.
+// checkSharedStepResults warns if two Task results have the same value field, such as $(steps.a.results.b). Tekton drops the earlier result.
 func (c portabilityChecker) checkSharedStepResults(results []crds.TaskResult, at *field.Path) {
 	later := map[string]string{}
 	for i, result := range slices.Backward(results) {
@@ -100,7 +100,7 @@ func (c portabilityChecker) checkPipelineResults(spec *crds.PipelineSpec, at *fi
 	}
 }
 
-// knownTask returns the spec of a pipeline task, or nil if the inputs do not have it.
+// knownTask returns the TaskSpec that pipeline task t embeds or refers to, or nil if the linted files do not define it.
 func (c portabilityChecker) knownTask(t *crds.PipelineTask) *crds.TaskSpec {
 	if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
 		return &t.TaskSpec.TaskSpec
@@ -155,8 +155,8 @@ func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds
 	}
 }
 
-// checkBindingDefaults warns if a run's workspace binding refers to a param whose only value, for some task, is the Pipeline's
-// default. Tekton does not use that default in a binding.
+// checkBindingDefaults warns if a run's workspace binding contains $(params.NAME) and relies on the Pipeline's default for NAME, which Tekton does
+// not use in a binding. There is no warning if the run passes NAME, or if each task that binds the workspace gets NAME or has its own default.
 func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
 	for i, binding := range run.Workspaces {
 		raw, err := json.Marshal(binding)

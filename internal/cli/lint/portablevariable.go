@@ -18,7 +18,8 @@ var (
 	statusVariable = regexp.MustCompile(`^tasks\.(status|[^.]+\.(status|reason))$`)
 	resultElement  = regexp.MustCompile(`^tasks\.[^.]+\.results\.[^.]+\[\d+\]$`)
 
-	// taskField splits a field path into three groups: the enclosing specs, a section of a task such as "steps", and the field within that section.
+	// taskField splits the path of a field in a task into three groups. For spec.tasks.taskSpec.steps.env.value, they are ".tasks.taskSpec",
+	// "steps" and "env.value".
 	taskField = regexp.MustCompile(`^spec((?:\.(?:pipelineSpec|tasks|finally|taskSpec))*)\.(steps|stepTemplate|sidecars|volumes)\.(.+)$`)
 
 	// pipelineTaskValue matches the fields in which Tekton rejects any $(name) with an unknown prefix.
@@ -36,7 +37,7 @@ var (
 			`|projected\.sources\.((configMap|secret)\.name|serviceAccountToken\.audience)|csi\.(nodePublishSecretRef\.name|volumeAttributes\..*))$`)
 )
 
-// checkPortableVariables warns about the first variable in a string that only Millrace expands.
+// checkPortableVariables warns if text contains a variable that Millrace expands in this field but Tekton does not. It reports only the first one.
 func (o *Object) checkPortableVariables(text string, at *field.Path) {
 	if !strings.Contains(text, "$(") {
 		return
@@ -66,7 +67,7 @@ func unknownPrefixIn(text string) string {
 	return ""
 }
 
-// A variablePlace describes one YAML field: it specifies which kinds of variables Tekton does not expand there.
+// A variablePlace records which kinds of variables Tekton leaves unexpanded in one YAML field.
 type variablePlace struct{ noVariables, noContext, noTaskStatus, noResultIndex, noArtifacts bool }
 
 func newVariablePlace(kind, path string) variablePlace {
@@ -94,7 +95,7 @@ func newVariablePlace(kind, path string) variablePlace {
 	}
 }
 
-// portableForm returns what to write instead of a variable, or "" if Tekton expands it here.
+// portableForm returns advice on how to avoid the variable $(name), or "" if Tekton expands that variable in this field.
 func (p variablePlace) portableForm(name string) string {
 	switch {
 	case p.noVariables && tektonVariable.MatchString(name):

@@ -14,8 +14,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// backupName is a subdirectory of the download destination. It holds the file versions that a download would otherwise destroy.
-// Its .gitignore ignores everything, and uploads and lint skip it by name.
+// backupName names the backup directory, which a download creates in its destination. It holds the file versions that the download would
+// otherwise destroy. Git skips it because it has its own .gitignore. Uploads and millrace lint skip it by name.
 const backupName = ".millrace-backup"
 
 const incomingPrefix = "incoming-"
@@ -25,7 +25,7 @@ type backup struct {
 	dir      string
 	incoming string   // the staging directory for downloaded files, on the same file system as the destination
 	kept     string   // the directory that the keep method moves files to; created on first use
-	lock     *os.File // the destination directory; a shared lock on it stops other downloads from deleting incoming
+	lock     *os.File // the destination directory, opened for flock; a shared lock stops other downloads from deleting b.incoming
 }
 
 func openBackup(root string) (*backup, error) {
@@ -66,7 +66,7 @@ func (b *backup) create() (err error) {
 	return err
 }
 
-// keep moves file to kind/name under b.kept. That directory belongs to this download alone, and only the user can read it.
+// keep moves file to b.kept/KIND/NAME, where KIND is "replaced" or "downloaded". Each download has its own b.kept, which only the user can read.
 func (b *backup) keep(file, kind, name string) (kept string, err error) {
 	if b.kept == "" {
 		if b.kept, err = os.MkdirTemp(b.dir, time.Now().Format("20060102-150405-")); err != nil {
@@ -80,11 +80,11 @@ func (b *backup) keep(file, kind, name string) (kept string, err error) {
 	return kept, move(file, kept, os.Rename)
 }
 
-// close removes this download's incoming directory. If no other download is running, it also removes the incoming directories
-// that killed downloads left behind, and then the backup directory if no files are kept there.
+// close removes this download's staging directory. If no other download is running, it also removes any staging directories left by killed
+// processes, and then removes .millrace-backup if it holds no backups.
 func (b *backup) close() {
 	defer b.lock.Close()
-	_ = os.RemoveAll(b.incoming) // the next download tries again
+	_ = os.RemoveAll(b.incoming) // if this fails, a later download removes the directory
 	if errors.Is(syscall.Flock(int(b.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
 		return
 	}
@@ -100,7 +100,7 @@ func (b *backup) close() {
 	}
 }
 
-// move moves a file with rename. If from and to are on different mounts, it first copies the file next to the target, and then renames the copy.
+// move moves a file by calling the given rename function. Across mounts, it first copies the file next to the target, and then renames the copy.
 func move(from, to string, rename func(from, to string) error) error {
 	if err := rename(from, to); !errors.Is(err, syscall.EXDEV) {
 		return err

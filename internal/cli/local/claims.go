@@ -21,8 +21,8 @@ import (
 	"millrace/reconcile/call"
 )
 
-// This file creates and deletes the PVCs of a session. A PVC outlives its run for a rerun, until a later upload deletes it.
-// Deleting is optional: a user without the permissions keeps the PVCs until their runs are deleted.
+// This file creates and deletes the PVCs of a session. A PVC is kept after its run completes, so that a rerun can use it. A later upload deletes it.
+// Deletion is best effort: if the user lacks the RBAC permissions, each PVC stays until its run is deleted.
 
 const (
 	resourceClaims = "persistentvolumeclaims"
@@ -31,7 +31,7 @@ const (
 	awaitingDownload = "awaiting-download"
 	released         = "released"
 
-	// keptFailures is how many failed runs per generateName keep their uploaded PVCs, so that millrace rerun --failed can use them.
+	// keptFailures is how many failed runs with the same generateName keep the PVCs that hold their uploads, for use by "millrace rerun --failed".
 	keptFailures = 2
 )
 
@@ -48,8 +48,8 @@ func (s *Session) claimLabels(run metav1.Object, workspace string, template *cor
 	}
 }
 
-// bindClaims binds each uploaded or downloaded workspace to a named PVC in place of its volumeClaimTemplate. createClaims creates the PVCs
-// later. Workspaces stored in a registry are left unchanged. So are those of a rerun, which continues with the files of the original run.
+// bindClaims replaces the volumeClaimTemplate of each uploaded or downloaded workspace with the name of a PVC, which createClaims creates later.
+// It skips workspaces that are stored in an OCI registry. It does nothing for a rerun, which continues with the files of the original run.
 func (s *Session) bindClaims(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) error {
 	var operations []patchOperation
 	bindings := bindingsOf(run)
@@ -135,7 +135,7 @@ func (s *Session) quotaAdvice(ctx context.Context, run metav1.Object) string {
 func (s *Session) Release(ctx context.Context, run metav1.Object) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // the annotation may come from a Pipeline in the cluster
+	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // read it again here: the run may inherit it from its Pipeline
 	for _, claim := range s.plan.claims {
 		if state := claim.Labels[crds.LabelTemporary]; state == awaitingDownload || cleanup && state == "" {
 			_ = s.patchClaim(ctx, claim.Name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelTemporary, released))
@@ -146,7 +146,7 @@ func (s *Session) Release(ctx context.Context, run metav1.Object) {
 	}
 }
 
-// A claimUser holds the fields of a run that decide whether it needs its PVCs.
+// A claimUser is a TaskRun or PipelineRun, reduced to the fields that show whether it still needs a PVC.
 type claimUser struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -191,8 +191,8 @@ func (s *Session) deleteExpiredClaims(ctx context.Context, owner types.UID) (del
 	return deleted
 }
 
-// expiredClaims returns the PVCs that may be deleted because every run that uses them has completed. The most recent failed
-// runs of each generateName keep their PVCs.
+// expiredClaims returns the PVCs that may be deleted because every run that uses them has completed. Among runs with the same generateName,
+// the most recent failed ones keep their PVCs (see keptFailures).
 func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, now time.Time) (expired []*metav1.PartialObjectMetadata) {
 	slices.SortStableFunc(claims, func(a, b *metav1.PartialObjectMetadata) int {
 		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)

@@ -32,7 +32,7 @@ type container struct {
 	taskRun   string // the name of the helper TaskRun, if the container belongs to one
 }
 
-// execFunc runs the program entrypoint/local in a container.
+// An execFunc runs the helper program in a container, like kubectl exec. The program's source is in entrypoint/local.
 type execFunc func(ctx context.Context, c container, streams remotecommand.StreamOptions, args ...string) error
 
 // execOverNetwork connects as kubectl does: with a WebSocket, or with SPDY if the server or a proxy rejects that.
@@ -61,7 +61,7 @@ func (s *Session) execOverNetwork(ctx context.Context, c container, streams remo
 	return executor.StreamWithContext(ctx, streams)
 }
 
-// call runs a command without a terminal. If the command fails and has written to stderr, the error holds that text.
+// call runs the helper program with args in container c, without a terminal. If the program fails, the error holds its stderr text, if any.
 func (s *Session) call(ctx context.Context, c container, stdin io.Reader, stdout io.Writer, args ...string) error {
 	stderr := &limitedBuffer{}
 	err := s.exec(ctx, c, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: stderr}, args...)
@@ -76,7 +76,7 @@ type podError string
 
 func (e podError) Error() string { return string(e) }
 
-// deniedInPod reports whether the helper's user could not access a file.
+// deniedInPod reports whether err is a "permission denied" error from a command that ran in a pod.
 func deniedInPod(err error) bool {
 	failure, ok := errors.AsType[podError](err)
 	return ok && strings.Contains(string(failure), "permission denied")
@@ -88,7 +88,7 @@ func (s *Session) checkPermission(ctx context.Context) error {
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: s.Namespace, Verb: "create", Resource: "pods", Subresource: "exec"},
 	}}
 	answer, err := create(ctx, s.API.Post().AbsPath("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"), &review, "SelfSubjectAccessReview")
-	if err == nil && !answer.Status.Allowed { // ignore a failed review: the exec request will report a missing permission later
+	if err == nil && !answer.Status.Allowed { // if the review request itself failed, go on: exec reports a missing permission later
 		return fmt.Errorf("-w ./DIR, --out and --debug need the permission to create pods/exec in namespace %s; ask your administrator for it", s.Namespace)
 	}
 	return nil

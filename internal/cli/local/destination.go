@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// destination returns the --out directory dir as an absolute path without symlinks. It fails if dir is inside a git or backup directory.
+// destination returns the --out directory dir as an absolute path without symlinks. It fails if dir is inside a git directory or .millrace-backup.
 func destination(dir string) (string, error) {
 	root, err := resolve(dir)
 	if err != nil {
@@ -26,7 +26,7 @@ func destination(dir string) (string, error) {
 	return root, nil
 }
 
-// resolve returns an absolute path without symlinks. Its last elements need not exist.
+// resolve returns name as an absolute path without symlinks. Unlike filepath.EvalSymlinks, it accepts a path that does not exist yet.
 func resolve(name string) (string, error) {
 	if !filepath.IsAbs(name) {
 		workingDir, err := os.Getwd()
@@ -47,7 +47,7 @@ func resolve(name string) (string, error) {
 	return resolved, nil
 }
 
-// ancestors yields an absolute path, and then each of its parents.
+// ancestors yields dir, which must be absolute, and then each of its parents.
 func ancestors(dir string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for yield(dir) && dir != filepath.Dir(dir) {
@@ -74,7 +74,7 @@ func reserved(name string) bool {
 	return false
 }
 
-// gitDirs holds the paths of git directories that are not named .git. A work tree's .git can be a symlink or a file that points to one.
+// gitDirs holds the paths of git directories that are not named .git. Git allows this: .git can be a symlink, or a file that holds the real path.
 type gitDirs []string
 
 func gitDirsAround(dir string) (dirs gitDirs) {

@@ -15,8 +15,8 @@ import (
 // This file handles a cluster that Millrace shares with Tekton. There, only a run with crds.LabelEngine is Millrace's, and
 // Tekton's webhook admits it.
 
-// awaitEngine returns an error unless the run's controller supports -w ./DIR, --out and --debug. If Millrace's webhook admitted
-// the run, it does. Otherwise awaitEngine waits for the label crds.LabelEngine, which Millrace adds before it writes any status.
+// awaitEngine checks that the run's controller is a Millrace that supports -w ./DIR, --out and --debug. That is certain if Millrace's webhook
+// admitted the run. Otherwise awaitEngine waits for the label crds.LabelEngine, which Millrace adds before it writes any status.
 func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	if run.GetLabels()[crds.LabelEngine] != "" || s.admittedByMillrace(ctx, run) {
 		return nil
@@ -26,7 +26,7 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 		switch {
 		case state.Labels[crds.LabelEngine] != "":
 			run.SetLabels(state.Labels)
-			run.SetAnnotations(state.Annotations) // these now include the cluster's default workspace repository
+			run.SetAnnotations(state.Annotations) // these now include the cluster's default OCI repository for workspace files
 			return true, nil
 		case len(state.Status.Conditions) == 0 && time.Since(start) < firstStatusTimeout:
 			return false, nil
@@ -37,8 +37,8 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	})
 }
 
-// admittedByMillrace reports whether Millrace's webhook admitted run. It checks that the annotation crds.AnnotationChainsSigned survived admission, because
-// the webhooks of Tekton and of older Millrace releases remove it. If run was submitted without the annotation, a dry-run TaskRun is checked instead.
+// admittedByMillrace reports whether Millrace's webhook admitted run. The test is whether the run still has crds.AnnotationChainsSigned, which the
+// webhooks of Tekton and of older Millrace releases remove. If run was submitted without that annotation, a dry-run TaskRun is tested instead.
 func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) bool {
 	if len(s.plan.sources) > 0 || s.plan.debug {
 		return run.GetAnnotations()[crds.AnnotationChainsSigned] != ""
@@ -81,7 +81,7 @@ func metadataOfCopy(run metav1.Object) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: run.GetNamespace(), GenerateName: run.GetGenerateName(), Labels: run.GetLabels(), Annotations: run.GetAnnotations()}
 }
 
-// createInPlace creates replacement, and overwrites run with the result.
+// createInPlace creates the object replacement in the cluster, and overwrites *run with the API server's response.
 func createInPlace[T any, R interface {
 	*T
 	metav1.Object

@@ -21,15 +21,15 @@ const (
 	helperTimeout = pure.TransferTimeout
 )
 
-// An identity holds the settings that determine a step's user and node, and whether its pod is admitted.
+// An identity holds the settings that the helper TaskRun copies from a step. They decide the pod's Unix user, its node, and whether admission accepts it.
 type identity struct {
 	Step           crds.Step
 	PodTemplate    *crds.PodTemplate
 	ServiceAccount string
 }
 
-// newHelper returns a TaskRun that mounts a run's workspaces. It copies its image, security context and pod settings from a
-// step that uses workspaces[0]. That is the first such step, or the last one if last is true.
+// newHelper returns a helper TaskRun, which mounts the given workspaces of run. Its image, security context and pod settings come from the first
+// step that uses workspaces[0]. If the argument last is true, they come from the last such step.
 func newHelper(run metav1.Object, workspaces []string, last bool) *crds.TaskRun {
 	candidates := identities(run, workspaces[0])
 	if last {
@@ -58,7 +58,7 @@ func newHelper(run metav1.Object, workspaces []string, last bool) *crds.TaskRun 
 	return helper
 }
 
-// asRoot returns a copy of a helper that runs as root, which admission may reject.
+// asRoot returns a copy of helper, changed to run as root. Admission may reject its pod.
 func asRoot(helper *crds.TaskRun) *crds.TaskRun {
 	root, spec := *helper, *helper.Spec.TaskSpec
 	root.Spec.TaskSpec, spec.Steps = &spec, slices.Clone(spec.Steps)
@@ -66,7 +66,7 @@ func asRoot(helper *crds.TaskRun) *crds.TaskRun {
 	return &root
 }
 
-// ownedBy returns an owner reference to run. Controller is not set, so that the owned object is not mistaken for a child of the run.
+// ownedBy returns an owner reference to run. Its Controller field is unset, so that the owned object is not mistaken for a child of the run.
 func ownedBy(run metav1.Object) []metav1.OwnerReference {
 	return []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: kindOf(run), Name: run.GetName(), UID: run.GetUID()}}
 }
@@ -78,8 +78,8 @@ func kindOf(run metav1.Object) string {
 	return crds.KindPipelineRun
 }
 
-// identities returns the identity (image, user and pod settings) of each embedded step that may use workspace. It skips steps
-// whose image is not yet known. The last element is always the fallback identity.
+// identities returns the identity of each step that is embedded in run and may use workspace. It skips steps whose image is not yet known.
+// The last element is always the default identity from the function fallback.
 func identities(run metav1.Object, workspace string) []identity {
 	switch run := run.(type) {
 	case *crds.TaskRun:
@@ -133,7 +133,7 @@ func stepIdentities(pod identity, spec *crds.TaskSpec, params crds.Params) (all 
 	for _, step := range spec.Steps {
 		pod.Step = crds.Step{Image: template.Image, ImagePullPolicy: template.ImagePullPolicy}
 		pod.Step.SecurityContext, pod.Step.ComputeResources = template.SecurityContext.DeepCopy(), *template.ComputeResources.DeepCopy()
-		// Decoding merges the step's fields over the template's.
+		// Merge the step's fields over the stepTemplate's, by encoding them as JSON and decoding them into pod.Step.
 		own, _ := json.Marshal(crds.Step{ //nolint:errchkjson // the value was decoded from JSON
 			Image: step.Image, ImagePullPolicy: step.ImagePullPolicy, SecurityContext: step.SecurityContext, ComputeResources: step.ComputeResources,
 		})
@@ -163,7 +163,7 @@ func substitute[T any](value T, params map[string]crds.ParamValue) T {
 	return replaced
 }
 
-// fallback returns the helper's identity for use when the local files define no suitable step. It meets the restricted Pod Security Standard.
+// fallback returns the identity that the helper TaskRun uses if the run embeds no suitable step. It meets the "restricted" Pod Security Standard.
 func fallback(pod identity) identity {
 	user := cmp.Or(cmp.Or(pod.PodTemplate, &crds.PodTemplate{}).SecurityContext, &corev1.PodSecurityContext{}).RunAsUser
 	pod.Step = crds.Step{Image: crds.ImageEntrypoint, SecurityContext: &corev1.SecurityContext{

@@ -12,9 +12,9 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// scan lists the files in dir to upload. It skips .git, .millrace-backup and the files that git ignores. It runs git to find
-// those, because only git applies all of its rules: parent directories' .gitignore files, global excludes, and the exception
-// for tracked files. The warnings name ignore rules that do not apply although the user may expect them to.
+// scan lists the files in dir to upload. It skips .git, .millrace-backup and the files that git ignores. It runs git to find the ignored files,
+// because only git applies all the rules: parent directories' .gitignore files, global excludes, and the exception for tracked files.
+// scan returns a warning if a .gitignore or other ignore rule from outside dir has no effect, because the user may be relying on it.
 func scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := resolve(dir)
 	if err != nil {
@@ -64,8 +64,8 @@ func scanWithoutGit(dir, root string, missing error) (*uploads.Tree, error) {
 	})
 }
 
-// outerGitignore returns a .gitignore above root that belongs to the same project, or "". The project starts at the nearest
-// .git, or else at the working directory.
+// outerGitignore returns the nearest .gitignore in a parent directory of root, or "". It searches up to the nearest directory that has a .git.
+// If there is no such directory, it searches up to the working directory.
 func outerGitignore(root string) (found string) {
 	workingDir, _ := resolve(".")
 	inProject := ""
@@ -82,7 +82,7 @@ func outerGitignore(root string) (found string) {
 	return inProject
 }
 
-// A filter decides about each file of one walk.
+// A filter decides which files to skip during one walk of the uploaded directory.
 type filter struct {
 	root    string
 	scopes  []scope  // the git work trees that contain the current file, outermost first
@@ -93,7 +93,7 @@ type scope struct {
 	*workTree
 
 	prefix string // the work tree's path relative to the uploaded directory, with a trailing slash
-	sealed bool   // the enclosing work tree does not look inside this one
+	sealed bool   // git treats this directory as a separate repository, so the enclosing work tree's rules do not apply in it
 }
 
 func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {

@@ -48,7 +48,7 @@ type keyReader struct {
 
 func (r keyReader) Read(p []byte) (int, error) {
 	select {
-	case <-r.done: // check done first: if both channels are ready, the select below could still consume a key
+	case <-r.done: // check r.done first: if both channels are ready, the select below could still consume a key
 		return 0, io.EOF
 	default:
 	}

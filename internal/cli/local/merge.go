@@ -38,8 +38,8 @@ type history struct {
 	start      time.Time
 	uploaded   map[string]*uploads.Entry
 	downloaded map[string]*uploads.Entry // files written for an earlier --out flag; they do not count as the user's edits
-	// moved holds the hashes of the files that were moved to the backup. A move changes the ctime of the file's other hard links,
-	// which must not count as an edit.
+	// moved holds the hashes of the files that this command moved to the backup directory. Moving a file changes the ctime of its other hard
+	// links, and the method edited must not mistake that for an edit by the user.
 	moved map[[sha256.Size]byte]bool
 }
 
@@ -57,7 +57,7 @@ func (p *Plan) newHistory() *history {
 	return h
 }
 
-// edited reports whether the user changed a file during the command. local is nil if the file does not exist.
+// edited reports whether the user changed file while the CLI was running. The argument local is the file's current state, or nil if it does not exist.
 func (h *history) edited(file string, local *uploads.Entry) bool {
 	if known := h.downloaded[file]; known != nil {
 		return !sameContent(known, local)
@@ -72,7 +72,7 @@ type merge struct {
 	*history
 
 	dir, root string   // the destination: dir as the user typed it, and root as an absolute path without symlinks
-	created   []string // the destination and its parents, if they did not exist
+	created   []string // the directories that newMerge had to create: the destination and any missing parents
 	backup    *backup
 	gitDirs   gitDirs
 	buffer    []byte
@@ -81,7 +81,7 @@ type merge struct {
 }
 
 func newMerge(dir string, h *history) (*merge, error) {
-	root, err := destination(dir) // a symlink may have changed since the flag was parsed
+	root, err := destination(dir) // check dir again: a symlink may have changed since the --out flag was parsed
 	if err != nil {
 		return nil, err
 	}
@@ -100,12 +100,12 @@ func newMerge(dir string, h *history) (*merge, error) {
 func (m *merge) close() {
 	m.backup.close()
 	for _, dir := range m.created {
-		_ = syscall.Rmdir(dir) // fails if the directory is in use
+		_ = syscall.Rmdir(dir) // fails harmlessly if the directory is not empty
 	}
 }
 
-// skip reports whether to leave an entry out of the download. It skips reserved names such as .git. It also skips a symlink
-// that is unchanged since the upload, whose target may be anywhere.
+// skip reports whether to leave an entry out of the download. It skips reserved names such as .git. It also skips a symlink that is
+// unchanged since the upload: the user's own link may point outside the directory, and should not cause a warning.
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {
@@ -123,7 +123,8 @@ func (m *merge) apply(ctx context.Context) error {
 	return m.mergeDir(ctx, ".", false)
 }
 
-// mergeDir merges the downloaded contents of dir into the destination. blocked is true if a local file is in the way of dir or of one of its parents.
+// mergeDir merges the downloaded contents of dir into the destination. The argument blocked is true if dir or one of its parents cannot be
+// created locally, for example because the user has saved a file under that name.
 func (m *merge) mergeDir(ctx context.Context, dir string, blocked bool) error {
 	entries, err := os.ReadDir(filepath.Join(m.backup.incoming, dir))
 	if err != nil {
@@ -198,7 +199,7 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 	switch same := sameContent(local, remote); {
 	case same && (edited || local.Mode == remote.Mode):
 		return nil
-	case same: // a chmod would also change the file's other hard links
+	case same: // only the mode differs; replace the file, because a chmod would also change its other hard links
 		err = move(received, file, os.Rename)
 	case edited || local != nil && !replaceable(file, local):
 		if _, err = m.backup.keep(received, "downloaded", name); err == nil {
@@ -274,8 +275,8 @@ func sameContent(a, b *uploads.Entry) bool {
 		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
 }
 
-// mergeMode returns the local file mode with the permission changes that the run's steps made. It never adds read or write
-// permission, because a volume with an fsGroup adds those to every file.
+// mergeMode applies the run's permission changes to the local file's mode. The arguments are the file as uploaded (base), as it is now (local) and
+// as downloaded (remote). mergeMode never adds read or write permission, because a volume with an fsGroup adds those to every file.
 func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 	if local == nil || !local.Mode.IsRegular() || !remote.Mode.IsRegular() {
 		return remote.Mode
@@ -285,7 +286,7 @@ func mergeMode(base, local, remote *uploads.Entry) fs.FileMode {
 		before = base.Mode
 	}
 	removed := before & 0o755 &^ remote.Mode
-	removed |= removed & 0o044 >> 1 // downloaded modes never have group or other write bits, so remove each write bit with its read bit
+	removed |= removed & 0o044 >> 1 // a download never has group or other write bits, so clear those if the matching read bit was cleared
 	kept := local.Mode &^ removed
 	return kept | remote.Mode&^before&(kept&0o444>>2)
 }

@@ -3,17 +3,17 @@
 //	create the run, pending ─▶ choose PVCs or a registry ─▶ upload ─▶ start the run ─▶ (shells) ─▶ download
 //
 // Files pass through a helper TaskRun, whose one step mounts the PVCs and waits. The step has the image and the
-// security context of a step that uses the workspace, so it has the same user and passes the same admission. The
-// command line executes the program entrypoint/local in it, with the user's own permissions.
+// security context of a step that uses the workspace, so it runs as the same Unix user and passes the same admission checks.
+// The CLI runs the helper program (entrypoint/local) in that step through pods/exec, with the user's RBAC permissions.
 //
 // Guarantees:
 //
-//  1. The run owns every PVC and helper from its creation.
+//  1. Every PVC and helper TaskRun is created with the run as its owner.
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
 //  4. An upload is the tree as it was at one moment (snapshot.go), without the ignored files (ignore.go).
-//  5. A download writes only inside its directory, and destroys nothing that exists only there (merge.go).
-//  6. Files go to a registry only if the run would use that repository without the command (registry.go).
+//  5. A download writes only inside its directory, and never destroys the only copy of a file (merge.go).
+//  6. Files go to an OCI repository only if the run would store its workspaces there anyway (registry.go).
 package local
 
 import (
@@ -53,7 +53,7 @@ type source struct {
 	workspace, dir, into, size string
 
 	root     string        // dir as an absolute path without symlinks
-	tree     *uploads.Tree // the files when the plan was created
+	tree     *uploads.Tree // the files that dir held when the Plan was created
 	warnings []string
 	sent     *uploads.Tree // the files that were uploaded, with their hashes
 }
@@ -98,7 +98,7 @@ func NewPlan(workspaces, outputs []string, debug bool) (*Plan, []string, error) 
 
 func newSource(workspace, value string) (source, error) {
 	s := source{workspace: workspace, dir: value, into: "."}
-	// A directory's name may contain a comma, so options are removed from the end only until the rest is a path that exists.
+	// A directory's name may contain a comma. So strip one ",option" at a time from the end, and stop as soon as the remaining path exists.
 	for _, err := os.Stat(s.dir); err != nil; _, err = os.Stat(s.dir) {
 		comma := strings.LastIndex(s.dir, ",")
 		if comma < 0 {
@@ -147,8 +147,8 @@ func parseOutput(text string) (output, error) {
 	return o, err
 }
 
-// Apply adds the plan's annotations to run, and checks that the workspace bindings allow the uploads and downloads. written is
-// the object as it appears in the user's files.
+// Apply adds the annotations for uploads and --debug to run, and checks that its workspace bindings allow the uploads and downloads.
+// The argument written is the original object from the user's YAML file.
 func (p *Plan) Apply(run, written metav1.Object) error {
 	annotations := map[string]string{}
 	maps.Copy(annotations, run.GetAnnotations())
@@ -168,7 +168,7 @@ func (p *Plan) Apply(run, written metav1.Object) error {
 		if b == nil {
 			return fmt.Errorf("-w %s: no task that runs uses this workspace; remove the flag", s.workspace)
 		}
-		// The user's own template may name a storage class or a size that the tasks need.
+		// Prefer the volumeClaimTemplate from the user's YAML: it may name a storage class or a size that the tasks need.
 		if own := binding(written, s.workspace); own != nil && own.VolumeClaimTemplate != nil {
 			template := own.VolumeClaimTemplate.DeepCopy()
 			if s.size != "" {
@@ -216,7 +216,7 @@ func (p *Plan) transfers(workspace string) bool {
 	return slices.Contains(p.uploaded(), workspace) || slices.Contains(p.downloaded(), workspace)
 }
 
-// isRerun reports whether run reuses tasks of an earlier run. It is false for a copy of a rerun, which only inherited crds.AnnotationRerunOf.
+// isRerun reports whether run reuses tasks of an earlier run. A run that was copied from a rerun has crds.AnnotationRerunOf too, but does not count.
 func isRerun(run metav1.Object) bool {
 	pipelineRun, ok := run.(*crds.PipelineRun)
 	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)

@@ -15,11 +15,12 @@ import (
 	"millrace/reconcile/call"
 )
 
-// This file handles the workspaces that pass through a registry. Their helper is like any other task of the run: its pod
-// gets the files before its step, and pushes the changes afterwards.
+// This file handles workspaces whose files are stored in an OCI registry instead of a PVC. The helper TaskRun treats them as any task does:
+// its pod pulls the files before the step starts, and pushes the changes afterwards.
 
-// keepsInputs reports whether run is a child run, exported from a cluster, whose registry workspaces are still bound as its
-// parent bound them. Such a run starts from the same files as the original child, as it would with a PVC.
+// keepsInputs reports whether run should keep crds.AnnotationWorkspaceInputs, which names the files to pull from the registry. That is so for
+// a child run that was exported from a cluster, if its registry workspaces still have the emptyDir bindings that its parent set. The new run
+// then starts with the same files as the original, as it would with a PVC.
 func keepsInputs(run metav1.Object) bool {
 	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), nil)
 	return err == nil && len(registry.Workspaces) > 0 &&
@@ -50,11 +51,11 @@ type runState struct {
 	} `json:"status"`
 }
 
-// firstStatusTimeout is how long the controller has to write any status. A run with spec.managedBy may never get one.
+// firstStatusTimeout is how long the CLI waits for a run's first status. A run with spec.managedBy may never get a status.
 const firstStatusTimeout = 30 * time.Second
 
-// registryOf returns the workspaces whose files will pass through a registry. run must already be created, so that admission has added the
-// cluster's default repository. If run may inherit a repository from its Pipeline or Task, registryOf waits for the controller to report it.
+// registryOf returns the workspaces whose files will be stored in an OCI registry. Call it after creating run, because admission adds the cluster's
+// default OCI repository. If run may inherit a repository from its Pipeline or Task, registryOf waits until the run's status reports it.
 func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	if !crds.AwaitsRepository(run, nil) {
 		return crds.RegistryWorkspacesOf(run.GetAnnotations(), bindingsOf(run))
@@ -76,7 +77,7 @@ func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.Regis
 		case !hasStatus && time.Since(start) < firstStatusTimeout:
 			return false, nil
 		}
-		// An older controller leaves the run pending and never reports a repository. Fall back to a PVC, which every definition allows.
+		// An older controller leaves the run pending and never reports a repository. Fall back to a PVC, which works with every Pipeline and Task.
 		inherited = crds.NoWorkspaceRepository
 		s.printf("millrace: warning: the controller did not report the definition's %s, so the files use a PVC; "+
 			"upgrade the controller, or set that annotation on the run\n", crds.AnnotationWorkspaceRepository)
@@ -88,7 +89,7 @@ func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.Regis
 	return crds.RegistryWorkspacesOf(labels.Merge(labels.Set{crds.AnnotationWorkspaceRepository: inherited}, run.GetAnnotations()), bindingsOf(run))
 }
 
-// useRegistry configures the helper TaskRun to use the registry for the workspaces that registry lists. It reports whether the helper has any.
+// useRegistry makes the helper TaskRun pull and push each of its workspaces that is listed in the argument registry. It reports whether there were any.
 func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	assigned := registry
 	assigned.Workspaces = nil
@@ -104,7 +105,7 @@ func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	return len(assigned.Workspaces) > 0
 }
 
-// push stops the helper TaskRun's step, and waits while its pod pushes the uploaded files. It returns registry, updated with the pushed files.
+// push stops the helper TaskRun's step, and waits while its pod pushes the uploaded files. It returns registry with the digests of that push added.
 func (s *Session) push(ctx context.Context, c container, registry crds.RegistryWorkspaces) (crds.RegistryWorkspaces, error) {
 	// Ignore the error: "stop" makes the container exit, which can break the exec call itself.
 	_ = s.call(ctx, c, nil, nil, "stop")
@@ -128,8 +129,8 @@ func (s *Session) push(ctx context.Context, c container, registry crds.RegistryW
 	return registry, err
 }
 
-// finalFiles returns the registry workspaces of a completed run, set up so that a helper pulls the files that the run pushed
-// last. It allows incomplete files, because users often need the files of a failed run.
+// finalFiles returns the settings with which a helper TaskRun pulls the final files of a completed run from the registry. They let the pull
+// succeed even if some files are lost or in conflict, because users often need the files of a failed run.
 func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	templates := slices.DeleteFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate == nil })
 	if len(templates) == 0 {
@@ -139,7 +140,7 @@ func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.Regis
 	if err != nil {
 		return crds.RegistryWorkspaces{}, err
 	}
-	// A PipelineRun's status overrides its annotations here, because a rerun takes its choice of registry from the original run.
+	// Let status.annotations override metadata.annotations, because a rerun takes its registry settings from the original run.
 	registry, err := crds.RegistryWorkspacesOf(labels.Merge(completed.Annotations, completed.Status.Annotations), bindingsOf(run))
 	if err != nil {
 		return registry, err

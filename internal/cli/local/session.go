@@ -21,12 +21,12 @@ type Config struct {
 	REST      *rest.Config
 	API       rest.Interface // a client for the core API group
 	Namespace string
-	// KubectlFlags select the cluster in the commands that the session suggests.
+	// KubectlFlags holds the --kubeconfig and --context flags to add to the kubectl commands that are suggested to the user.
 	KubectlFlags string
 
-	Stdin          *os.File // a terminal, if the plan opens shells
+	Stdin          *os.File // must be a terminal if --debug is set
 	Stdout, Stderr io.Writer
-	ProgressBar    bool // Stderr is a terminal
+	ProgressBar    bool // whether to draw a progress bar, which requires Stderr to be a terminal
 }
 
 // A Session carries out a Plan.
@@ -53,7 +53,7 @@ func (s *Session) printf(format string, args ...any) {
 	_, _ = io.WriteString(s.Stderr, terminal.Plain(fmt.Sprintf(format, args...), "\n")) // there is nowhere else to report the error
 }
 
-// scopeFlags returns the flags of a suggested kubectl command.
+// scopeFlags returns the flags that select the namespace and cluster, for a kubectl command that is suggested to the user.
 func (s *Session) scopeFlags() string {
 	return strings.TrimSpace("-n " + s.Namespace + " " + s.KubectlFlags)
 }

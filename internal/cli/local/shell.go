@@ -26,7 +26,7 @@ import (
 
 const pauseMessage = logs.PauseMessage
 
-// WatchLogs returns a source of logs that opens a shell in each step that pauses.
+// WatchLogs wraps cluster so that a debug shell opens whenever a step's log shows that the step has paused. Without --debug, it returns cluster.
 func (s *Session) WatchLogs(cluster logs.Cluster) logs.Cluster {
 	if !s.plan.debug {
 		return cluster
@@ -34,7 +34,7 @@ func (s *Session) WatchLogs(cluster logs.Cluster) logs.Cluster {
 	return pauseWatcher{cluster, s}
 }
 
-// Share returns a writer that waits while a shell is open, so that other tasks' logs do not disturb it.
+// Share wraps w so that writes block while a debug shell is open. This keeps other tasks' logs from appearing in the shell.
 func (s *Session) Share(w io.Writer) io.Writer { return sharedWriter{w, &s.screen} }
 
 type sharedWriter struct {
@@ -67,7 +67,7 @@ type pauseReader struct {
 	io.ReadCloser
 
 	onPause func()
-	tail    []byte // unmatched log text that may be the start of pauseMessage, or the unfinished line that contains it
+	tail    []byte // the end of the log so far, kept because the line with pauseMessage may span several Reads
 	paused  bool
 }
 
@@ -114,8 +114,8 @@ func (s *Session) debug(ctx context.Context, c container) {
 	}
 }
 
-// callIfPaused runs command in the container of a paused step, and reports whether the step was paused. An exited container counts as not paused.
-// The container can exit during the command, and the pod's status shows that only later, so a failed command is retried for up to 15 seconds.
+// callIfPaused runs a helper subcommand ("paused", "continue" or "fail") in container c, and reports whether the step was paused. An exited container
+// counts as not paused. A failed call is retried for up to 15 seconds, because the container may have exited before the pod's status shows it.
 func (s *Session) callIfPaused(ctx context.Context, c container, command string) (paused bool, err error) {
 	_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, 15*time.Second, true, func(context.Context) (bool, error) {
 		err = s.call(ctx, c, nil, nil, command)
@@ -127,7 +127,7 @@ func (s *Session) callIfPaused(ctx context.Context, c container, command string)
 	return paused, err
 }
 
-// notPaused matches the errors of entrypoint/local, the kubelet and the API server for a step that has resumed or ended.
+// notPaused matches the errors that mean a step has resumed or ended. They come from the helper program, the kubelet and the API server.
 var notPaused = regexp.MustCompile(`not paused|container not found|in a completed pod`)
 
 func (s *Session) hasEnded(ctx context.Context, c container) bool {

@@ -17,8 +17,8 @@ const (
 	// firstPause and doubles, which adds up to about three seconds.
 	snapshotAttempts = 7
 	firstPause       = 50 * time.Millisecond
-	// strictAttempts is the number of initial attempts that fail if a file grows, because the file may be half saved. Later
-	// attempts assume that the file is a log, and accept it.
+	// strictAttempts is how many attempts treat a growing file as an error, because an editor may still be saving it. Later attempts
+	// assume that the file is a log, and accept it.
 	strictAttempts = 4
 )
 
@@ -28,8 +28,8 @@ type snapshot struct {
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the other fields may be used
 
-	// spool holds the compressed stream. It has no name, so it disappears with the process. If it is nil, there was no room
-	// for it, and send reads the directory itself.
+	// spool is a temporary file that holds the compressed snapshot. It is already unlinked, so it disappears when the process exits. It is
+	// nil if the file could not be written. The method send then reads straight from the directory.
 	spool *os.File
 	tree  *uploads.Tree
 	grown []string
@@ -115,7 +115,7 @@ func (s *snapshot) closeSpool() {
 	}
 }
 
-// newSpool returns a file without a name, or nil.
+// newSpool creates a temporary file and unlinks it. It returns nil if the file cannot be created.
 func newSpool() *os.File {
 	file, err := os.CreateTemp(cacheDir(), "millrace-upload")
 	if err != nil {
@@ -125,7 +125,7 @@ func newSpool() *os.File {
 	return file
 }
 
-// cacheDir prefers the user's cache to the temporary directory, which is often in memory.
+// cacheDir returns Millrace's directory in the user's cache directory. os.TempDir is only the fallback, because it is often in memory.
 func cacheDir() string {
 	dir, err := os.UserCacheDir()
 	if dir = filepath.Join(dir, "millrace"); err != nil || os.MkdirAll(dir, 0o700) != nil {

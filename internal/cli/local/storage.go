@@ -31,7 +31,7 @@ type StorageError string
 
 func (e StorageError) Error() string { return string(e) }
 
-// ExplainWaits returns a function for logs.Config.Explain. The function describes the storage problem that keeps a pod of run pending.
+// ExplainWaits returns a function for logs.Config.Explain. The function describes the storage problem that keeps one of the run's pods pending.
 func (s *Session) ExplainWaits(run metav1.Object) func(context.Context, *crds.TaskRun, time.Duration) (string, error) {
 	return func(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
 		text, err := s.explainStorage(ctx, task, waited)
@@ -42,7 +42,7 @@ func (s *Session) ExplainWaits(run metav1.Object) func(context.Context, *crds.Ta
 	}
 }
 
-// allTasksLackStorage reports whether each unfinished child of a PipelineRun is known to wait for missing storage.
+// allTasksLackStorage reports whether every unfinished child of a PipelineRun is waiting for a missing PVC or StorageClass. If unsure, it returns false.
 func (s *Session) allTasksLackStorage(ctx context.Context, run metav1.Object) bool {
 	pipeline, err := call.Get[crds.PipelineRun](ctx, s.runRequest(s.API.Get(), crds.KindPipelineRun).Name(run.GetName()), crds.KindPipelineRun)
 	if err != nil {
@@ -55,7 +55,8 @@ func (s *Session) allTasksLackStorage(ctx context.Context, run metav1.Object) bo
 	})
 }
 
-// explainStorage returns what is wrong with the PVCs of a TaskRun's pod, or "". The error is a StorageError.
+// explainStorage returns what is wrong with the PVCs of a TaskRun's pod, or "". It also returns a StorageError if a PVC or StorageClass is
+// still missing after storagePatience.
 func (s *Session) explainStorage(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
 	if waited < storageSettles || task.Succeeded().Reason != string(crds.TaskRunReasonPending) {
 		return "", nil
@@ -87,7 +88,7 @@ func (s *Session) claimsOf(ctx context.Context, task *crds.TaskRun) (names []str
 	return names
 }
 
-// explainClaim returns why a PVC has no volume, and whether the cause is certainly a missing object.
+// explainClaim returns why a PVC has no volume. The result missing is true only if it is certain that the PVC or its StorageClass does not exist.
 func (s *Session) explainClaim(ctx context.Context, name string, waited time.Duration) (text string, missing bool) {
 	claim, err := get[corev1.PersistentVolumeClaim](ctx, s, resourceClaims, name)
 	switch {

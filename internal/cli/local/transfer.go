@@ -19,8 +19,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// uploadAll uploads every local directory to its workspace. If only root can write to a new volume, a helper TaskRun that runs as root first makes the volume
-// world-writable, like an emptyDir. If the workspaces pass through a registry, uploadAll returns the value to set for the run's crds.AnnotationWorkspaceInputs.
+// uploadAll uploads every local directory to its workspace. If only root can write to a new volume, it first runs a helper TaskRun as root, which
+// makes the volume world-writable like an emptyDir. If the files go to an OCI registry, it returns the run's new crds.AnnotationWorkspaceInputs value.
 func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) (inputs string, err error) {
 	if len(s.plan.sources) == 0 {
 		return "", nil
@@ -32,7 +32,7 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 		defer snapshots[i].close()
 	}
 	upload := func(c container) error {
-		// Print nothing until all snapshots are done: the command's output may be redirected to a file in a directory that is being read.
+		// Print nothing until all snapshots are done. The CLI's output may be redirected to a file in an uploaded directory, which printing would change.
 		for _, snapshot := range snapshots {
 			<-snapshot.done
 		}
@@ -92,14 +92,14 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 	if readErr := <-written; readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
 		return readErr
 	}
-	// A dropped connection can look like a successful command.
+	// After a dropped connection, exec can still report success. So also check the number of files that the pod printed.
 	if err == nil && confirmed.String() != strconv.Itoa(snapshot.tree.Files) {
 		return errors.New("the connection closed before the pod confirmed the files")
 	}
 	return err
 }
 
-// Download copies the files that the --out flags name from a completed run. If one download fails, the others still run.
+// Download copies files from a completed run's workspaces to the user's machine, once per --out flag. If one download fails, the others still run.
 func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 	if len(s.plan.outputs) == 0 {
 		return nil
@@ -138,7 +138,7 @@ func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 	return errors.Join(append(errs, err)...)
 }
 
-// download receives a whole output into a staging directory, and only then changes the user's files.
+// download copies all the files of one --out flag into a staging directory, and only then changes the user's files.
 func (s *Session) download(ctx context.Context, c container, o output, history *history) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -184,7 +184,7 @@ func (s *Session) receive(ctx context.Context, c container, o output, m *merge) 
 	return extracted, cmp.Or(err, <-sent)
 }
 
-// withoutLog silences client-go, which logs each stream that breaks. The caller finds and reports an incomplete stream itself.
+// withoutLog returns a context in which client-go logs nothing. Otherwise it would log each broken exec stream, which the caller already reports.
 func withoutLog(ctx context.Context) context.Context { return klog.NewContext(ctx, klog.Logger{}) }
 
 // A limitedBuffer keeps only the first bytes of a command's output. It is safe for concurrent use, because a cancelled exec call may still write to it.

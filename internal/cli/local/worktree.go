@@ -17,8 +17,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A workTree lists a directory's files, except those that git ignores. Asking git for the ignored files instead would risk uploading
-// some of them: Git before 2.32 omits ignored files inside untracked directories, and Git on macOS converts names to Unicode NFC.
+// A workTree lists the files in a directory that git does not ignore. The opposite approach, skipping the files that git lists as ignored, could upload
+// ignored files: Git before 2.32 does not list those inside untracked directories, and Git on macOS converts names to Unicode NFC.
 type workTree struct {
 	dir string
 	// standalone means that dir is in no repository, or is itself ignored. Only the .gitignore files inside it then apply.
@@ -26,11 +26,11 @@ type workTree struct {
 	// unignored is set if git ignores dir itself. It lists the files that git would include if dir were not ignored.
 	unignored *workTree
 
-	// The keys of these maps are names that have been normalized with fold.
-	files        map[string][]string // git's spellings
+	// The keys of these maps are paths, normalized by the function fold.
+	files        map[string][]string // the paths exactly as git listed them; several can have the same key
 	parents      map[string]bool     // the directories that hold listed files
 	repositories map[string]bool     // submodules and nested repositories, whose files are not listed
-	ignoredDirs  map[string]bool     // consulted only for directories without files; filled on first use
+	ignoredDirs  map[string]bool     // the directories that git ignores; needed only for those without files, so filled on first use
 }
 
 func listWorkTree(dir string) (*workTree, error) {
@@ -42,7 +42,7 @@ func listWorkTree(dir string) (*workTree, error) {
 	if prefix, inside := strings.CutPrefix(out, "true\n"); inside {
 		prefix = strings.TrimSuffix(prefix, "\n")
 		ignored := false
-		if prefix != "" { // skip this check at the repository's root, which a rule such as * would also match
+		if prefix != "" { // never treat the repository's root as ignored, although a rule such as * matches it
 			if ignored, err = w.ignores("."); err != nil {
 				return nil, err
 			}
@@ -61,7 +61,8 @@ func listWorkTree(dir string) (*workTree, error) {
 	return w, w.list()
 }
 
-// unignore returns git flags that override any rule that ignores the directory prefix or its parents.
+// unignore returns flags that make git ls-files treat a directory and its parents as not ignored. The argument prefix is the directory's
+// path within the repository.
 func unignore(prefix string) (flags []string) {
 	special := regexp.MustCompile(`[\\*?[ ]`)
 	for dir := path.Clean(prefix); dir != "."; dir = path.Dir(dir) {
@@ -137,7 +138,8 @@ func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 	case spellings == nil && entry.Type()&^fs.ModeSymlink == 0:
 		return false, nil
 	}
-	// Git's file list cannot decide for a special file such as a socket, or for a name that matches a listed one only after fold. Ask git directly.
+	// The list from git ls-files has no answer for a special file such as a socket, or for a name that differs from a listed one only in case or
+	// Unicode form. Run git check-ignore for those.
 	ignored, err := w.ignores(name)
 	return !ignored, err
 }
@@ -196,7 +198,7 @@ func (w *workTree) git(args ...string) (string, error) {
 
 func git(dir string, args ...string) (string, error) {
 	cmd := exec.CommandContext(context.Background(), "git", args...)
-	// A git hook sets these variables for its own repository, and an editor may set those for pathspecs.
+	// Remove inherited variables that would change git's answers. Git sets GIT_DIR and the like when it runs a hook. An editor may set GIT_*_PATHSPECS.
 	cmd.Dir, cmd.Env = dir, append(slices.DeleteFunc(os.Environ(), func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")
 		return slices.Contains([]string{"GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}, name) || strings.HasSuffix(name, "_PATHSPECS")

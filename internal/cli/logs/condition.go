@@ -57,7 +57,7 @@ func (p *logPrinter) reportWait(kind string, key types.NamespacedName, text stri
 	fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, text), "")) //nolint:errcheck // best effort
 }
 
-// A schedulingWait reports why a pod has no node. The API server returns an empty log for such a pod, not an error.
+// A schedulingWait tells the user why a pod is not scheduled yet. A log request does not reveal this: it returns an empty log, not an error.
 type schedulingWait struct {
 	since    time.Time
 	reported string
