@@ -18,7 +18,8 @@ import (
 	"millrace/workqueue"
 )
 
-// ownSelector returns a label selector that also requires Millrace's engine label, if Tekton runs in the same cluster. Otherwise it returns selector unchanged.
+// ownSelector adds crds.LabelEngine to a label selector, so that it skips Tekton's objects. In config.ModeFull, where Millrace
+// handles all runs, it returns selector unchanged.
 func (a *app) ownSelector(selector string) string {
 	switch {
 	case a.Config.Mode == config.ModeFull:
@@ -30,8 +31,8 @@ func (a *app) ownSelector(selector string) string {
 	}
 }
 
-// addAdoptionWorkers sets up the controller that takes over runs from Tekton, if Tekton runs in the same cluster.
-// That controller's informers cache little more than the names of Tekton's runs, Deployments and StatefulSets.
+// addAdoptionWorkers sets up the controller that takes over runs from Tekton. It does nothing in config.ModeFull.
+// That controller watches Tekton's runs, Deployments and StatefulSets, but caches little more than their names.
 func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	if a.Config.Mode == config.ModeFull {
 		return
@@ -74,7 +75,7 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	a.OthersSendCloudEvents = func() bool { return !tekton.Stopped("tekton-events-controller") }
 }
 
-// watchFacets adds an informer for Tekton's objects. It caches only their metadata and the fields that source.Facets selects.
+// watchFacets adds an informer for Tekton's objects. It caches only their metadata and their facets, which are the fields that source.Facets selects.
 func (a *app) watchFacets(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
 	cfg := a.InformerConfig("tekton/"+resource, source)
 	cfg.Reflector.Namespace, cfg.Reflector.Format = source.Namespace, wire.JSON

@@ -28,7 +28,7 @@ func events(id string, target float64, spec server.Spec) experiment {
 	}
 }
 
-// measureWatch syncs an informer, then returns the CPU time that it takes to process the server's watch events.
+// measureWatch starts an informer and waits for it to sync. It returns the CPU time that the informer then spends on the server's watch events.
 func measureWatch(ctx context.Context, who side, s *server.Server) (time.Duration, error) {
 	c, err := who.synced(ctx, s)
 	if err != nil {

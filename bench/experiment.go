@@ -25,7 +25,7 @@ type metric struct {
 	peerOf string
 }
 
-// noTarget marks a metric whose ratio of Millrace to client-go is reported, but not checked against a limit.
+// noTarget, as a metric's target, means that the metric is only reported. The ratio of Millrace's result to client-go's has no limit.
 const noTarget = 0
 
 // An experiment measures one or more metrics for both Millrace and client-go.
@@ -51,7 +51,7 @@ func (b *bench) close() {
 }
 
 // run measures Millrace and client-go, or only Millrace if client-go lacks the measured feature.
-// If profiles names a directory, it writes a CPU profile of each side's first round there.
+// If the argument profiles is not empty, run writes a CPU profile of each implementation's first round to that directory.
 func (e experiment) run(ctx context.Context, rounds int, profiles string) (benchmark.Results, error) {
 	b, err := e.prepare(ctx)
 	if err != nil {

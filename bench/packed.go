@@ -49,7 +49,8 @@ func packing(resource server.Resource, f wire.Format, row string) experiment {
 	}
 }
 
-// packed returns the heap bytes per compressed object. It first stores and deletes the training objects to build the dictionary.
+// packed returns the heap bytes that the cache uses per compressed object. Before it measures, it adds and deletes a separate
+// set of training objects, from which the cache builds its compression dictionary.
 func packed(ctx context.Context, resource server.Resource, f wire.Format, training, measured *objects.Maker) (perObject float64, err error) {
 	samples, err := server.Spec{Resource: resource, Objects: 2000}.Scanned(f, training)
 	if err != nil {

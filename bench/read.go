@@ -33,7 +33,7 @@ func readingTaskRuns() experiment {
 	})
 }
 
-// listingTaskRuns measures a list of 1,000 cached TaskRuns.
+// listingTaskRuns measures the CPU time needed to list 1,000 TaskRuns from the cache.
 func listingTaskRuns() experiment {
 	const id, cached, lists = "list-taskruns", 1000, 5
 	return onTaskRuns(id, []metric{{id: id, unit: "ms", noisy: true}}, cached, func(c controller, _ []types.NamespacedName) ([]float64, error) {
@@ -48,7 +48,7 @@ func listingTaskRuns() experiment {
 	})
 }
 
-// onTaskRuns returns an experiment whose rounds each call measure with a new cache of n completed TaskRuns.
+// onTaskRuns returns an experiment that, in each round, fills a new cache with n completed TaskRuns and then calls measure.
 func onTaskRuns(name string, metrics []metric, n int, measure func(controller, []types.NamespacedName) ([]float64, error)) experiment {
 	spec := server.Spec{Resource: server.TaskRuns, Formats: []wire.Format{wire.JSON}, Objects: n, Seed: 6}
 	return experiment{name: name, metrics: metrics, prepare: func(ctx context.Context) (*bench, error) {

@@ -26,7 +26,8 @@ type replay struct {
 	// sampleEvery is the sampling interval: the worker saves one in every sampleEvery objects that it reads from the cache.
 	// After the measurement, the saved objects are compared with those that the server sent.
 	sampleEvery int
-	// tolerance is the fraction by which the number of cache reads may differ from the expected number. Reads go missing when the queue merges events.
+	// tolerance is the fraction by which the number of cache reads may differ from the expected number. There are fewer reads when the
+	// workqueue merges several events into one reconcile.
 	tolerance float64
 }
 
@@ -115,7 +116,7 @@ type worker struct {
 	controller controller
 	traffic    *traffic
 
-	unread  map[string]bool // the last resourceVersion of each object, until the worker has read that version
+	unread  map[string]bool // the objects' final resourceVersions that the worker has not read yet
 	done    chan struct{}   // closed when unread is empty
 	reads   int             // reads that found an object
 	samples []metav1.Object

@@ -22,7 +22,7 @@ const (
 	them side = "peer"
 )
 
-// informer is the common interface of Millrace's informer pipeline and client-go's informer.
+// informer is the interface that the Millrace and client-go informers both implement.
 type informer interface {
 	// Synced waits until the keys of the initial list are enqueued.
 	Synced(ctx context.Context) error

@@ -61,7 +61,7 @@ func syncAndRelist(ctx context.Context, who side, s *server.Server) ([]float64, 
 	}, nil
 }
 
-// relist expires the watch and waits until the informer has listed again and processed one further event.
+// relist makes the server end the watch with 410 Gone. It waits until the informer has listed again and processed one further event.
 func relist(ctx context.Context, c informer, s *server.Server) (peak, calls int64, err error) {
 	before, err := s.Count(ctx)
 	if err != nil {

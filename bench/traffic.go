@@ -23,16 +23,17 @@ import (
 // It stores hashes instead of objects, because extra live objects would affect the measured GC cost.
 type traffic struct {
 	podOf   map[types.NamespacedName]types.NamespacedName
-	digests map[string][sha256.Size]byte // the hash of each watched object after the informer's transform, by resourceVersion
-	latest  map[runObject]string         // the resourceVersion of each watched object
-	reads   int                          // the number of successful reads if each event gets its own reconcile
+	digests map[string][sha256.Size]byte // by resourceVersion: the hash of the object as the informer should cache it
+	latest  map[runObject]string         // the newest resourceVersion of each watched object
+	reads   int                          // how many cache reads find an object, assuming one reconcile per event
 
 	unwatchedTimes []time.Duration
 	unwatchedKeys  []types.NamespacedName
 }
 
-// tick is the resolution of the timer that enqueues runs in place of an unwatched resource's events. Waking the process for each such event would add a cost
-// that belongs to that resource's own benchmark. One run's events are more than a tick apart, so rounding does not merge them.
+// tick is the resolution of a timer. A replay that watches only TaskRuns or only pods uses that timer to enqueue runs in place of the other
+// resource's events. Rounding to a tick saves wake-ups, whose CPU time would count against the watched resource.
+// One run's events are more than a tick apart, so rounding does not merge them.
 const tick = 25 * time.Millisecond
 
 // A runObject identifies a TaskRun or its pod.

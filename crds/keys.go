@@ -10,7 +10,7 @@ package crds
 // KeyPrefix starts the keys of Millrace's labels and annotations.
 const KeyPrefix = "millrace.dev/"
 
-// Users write these annotations on a run or its definition, to put the run into a concurrency group. Read by concurrency.
+// Users write these annotations on a run or its definition, to put the run into a concurrency group. Package concurrency reads them.
 const (
 	AnnotationConcurrencyPrefix = "millrace.dev/concurrency" // starts the three keys below
 
@@ -122,24 +122,30 @@ const (
 
 // These keys pass a workspace's files through a registry. Packages pipelinerun and taskrun and "millrace run" write and read them.
 const (
-	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces. A PipelineRun that starts also stores them under this key in its status.
+	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces as JSON. When a PipelineRun starts, the controller also saves them under
+	// this key in status.annotations.
 	AnnotationWorkspaceInputs = "millrace.dev/workspace-inputs"
-	// AnnotationDefaultRepository is the cluster's default when a run was created. It has its own key, so that an
-	// AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task overrides it.
+	// AnnotationDefaultRepository holds the setting default-workspace-repository as it was when the run was created. It is a separate key so
+	// that an AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task can override it.
 	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
-	StatusWorkspaceOutputs      = "millrace.dev/workspace-outputs"  // the WorkspaceDigests after a run or its last failed attempt
-	StatusWorkspaceSeconds      = "millrace.dev/workspace-seconds"  // the time that a TaskRun's last pod spent on transfers; read by describe
-	StatusWorkspaceWarning      = "millrace.dev/workspace-warning"  // how the files that a TaskRun got may differ from a PVC's; read by describe and run
-	StatusWorkspaceProblems     = "millrace.dev/workspace-problems" // a run's WorkspaceProblems; also read by rerun
-	StatusWorkspaceSaving       = "millrace.dev/workspace-saving"   // the outcome of a stopped attempt while its pod pushes its files, as JSON
-	// StatusDefinitionRepository is the AnnotationWorkspaceRepository that a pending run would inherit, or "". See AwaitsRepository.
+	// StatusWorkspaceOutputs holds the WorkspaceDigests of the files that a run left. Until a retry ends, they are those of the last failed attempt.
+	StatusWorkspaceOutputs = "millrace.dev/workspace-outputs"
+	// StatusWorkspaceSeconds is how long a TaskRun's last pod took to pull and push files. "millrace describe" reads it.
+	StatusWorkspaceSeconds = "millrace.dev/workspace-seconds"
+	// StatusWorkspaceWarning warns that the files that a TaskRun pulled may differ from what a PVC would hold. The commands describe and run read it.
+	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
+	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerun also reads it.
+	StatusWorkspaceProblems = "millrace.dev/workspace-problems"
+	// StatusWorkspaceSaving holds the outcome of a failed attempt, as JSON, while the attempt's stopped pod is still pushing its files.
+	StatusWorkspaceSaving = "millrace.dev/workspace-saving"
+	// StatusDefinitionRepository is the AnnotationWorkspaceRepository of a pending run's Task or Pipeline, or "". See AwaitsRepository.
 	StatusDefinitionRepository = "millrace.dev/definition-repository"
 )
 
 // The "millrace run" command writes these annotations on a run, and its children inherit them. See PreventSigning.
 const (
 	AnnotationLocalSource = "millrace.dev/local-source"    // the workspaces that hold uploaded files, separated by commas
-	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by taskrun
+	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by package taskrun
 )
 
 // Users write this label on a namespace. The webhook and package adopt write it on Millrace's runs, whose children and pods inherit it.
@@ -157,32 +163,42 @@ const (
 
 // The "millrace run" command writes these labels.
 const (
-	LabelUploading = "millrace.dev/uploading" // on a pending run until its files have arrived; such a run never starts
-	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later upload may delete
+	LabelUploading = "millrace.dev/uploading" // on a pending run until its local files are uploaded; the run cannot start while it has this label
+	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later "millrace run" may delete
 )
 
 // Package concurrency writes and reads these keys on runs.
 const (
-	LabelQueue             = "millrace.dev/queue"         // a hash of the name of the run's concurrency group
-	LabelSlot              = "slot.millrace.dev/"         // a prefix for the group's hash; the value is the UID of the run in that group
-	AnnotationQueueTicket  = "millrace.dev/queue-ticket"  // the run's group and its place in the queue, as JSON
-	AnnotationParentQueues = "millrace.dev/parent-queues" // the group hashes of a child run's ancestors
+	// LabelQueue holds a hash of the name of the run's concurrency group.
+	LabelQueue = "millrace.dev/queue"
+	// LabelSlot is followed by a group's hash to form a label key. The value is the UID of the run that joined the group. Child runs inherit the label.
+	LabelSlot = "slot.millrace.dev/"
+	// AnnotationQueueTicket holds the run's concurrency group and its place in that group's queue, as JSON.
+	AnnotationQueueTicket = "millrace.dev/queue-ticket"
+	// AnnotationParentQueues, on a child run, holds the hashes of the concurrency groups that its ancestor runs are in.
+	AnnotationParentQueues = "millrace.dev/parent-queues"
 )
 
 // Package pipelinerun writes these keys on a child run, and the child's reconciler reads them.
 const (
-	LabelCoschedule           = "millrace.dev/coschedule"       // the group of pods that must share a node; also read by coschedule and prestart
-	AnnotationLiterals        = "millrace.dev/literals"         // which text in the spec came from results, and must not be expanded
-	AnnotationBindingDefaults = "millrace.dev/binding-defaults" // the enclosing Pipelines' defaults for references in workspace bindings, as JSON
-	AnnotationPipelineClaims  = "millrace.dev/pipeline-claims"  // the child's PVCs that its pipeline created, separated by commas
-	AnnotationLegacyParams    = "millrace.dev/legacy-params"    // set on a nested run whose parent was started by 0.1.0
+	// LabelCoschedule names a group of pods that must share a node. Packages coschedule and prestart also read it.
+	LabelCoschedule = "millrace.dev/coschedule"
+	// AnnotationLiterals records which text in the spec came from task results. Variables in that text must not be expanded.
+	AnnotationLiterals = "millrace.dev/literals"
+	// AnnotationBindingDefaults holds param defaults of the enclosing Pipelines, as JSON. They apply to $(params.NAME) in the child's workspace bindings.
+	AnnotationBindingDefaults = "millrace.dev/binding-defaults"
+	// AnnotationPipelineClaims lists the child's PVCs that a parent PipelineRun created from a volumeClaimTemplate, separated by commas.
+	AnnotationPipelineClaims = "millrace.dev/pipeline-claims"
+	// AnnotationLegacyParams is set on a nested PipelineRun whose parent was started by Millrace 0.1.0. The run gets its params as in that release.
+	AnnotationLegacyParams = "millrace.dev/legacy-params"
 )
 
 // These annotations are on runs.
 const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
-	// AnnotationReuseRequest is RUN/SOURCE, so that a copy of a rerun under another name reuses no tasks. Written by pipelinerun, and read by rerun.
+	// AnnotationReuseRequest is RERUN/SOURCE: the names of a rerun and of the run whose tasks it reuses. A copy of the rerun has another
+	// name, so the copy reuses no tasks. Package pipelinerun writes it, and package rerun reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"
 	// AnnotationSeveralPVCs is neither written nor read, but runs that an older release created may have it.
 	AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
@@ -190,33 +206,44 @@ const (
 
 // The controller writes these keys in status.annotations.
 const (
-	StatusArrival         = "millrace.dev/arrival"          // the run's place in its queue while it waits for a resolver; written and read by concurrency
-	StatusDefaultTimeout  = "millrace.dev/default-timeout"  // the default timeout when the run started; written and read by frozen
-	StatusWorkspaceClaims = "millrace.dev/workspace-claims" // set once an attempt may have written to its PVCs; written and read by taskrun
-	StatusFailedAttempt   = "millrace.dev/failed-attempt"   // the condition of an attempt whose retry waits, as JSON; written and read by retrywait
+	// StatusArrival saves a run's place in its concurrency queue while the run waits for a resolver. Package concurrency writes and reads it.
+	StatusArrival = "millrace.dev/arrival"
+	// StatusDefaultTimeout is the cluster's default timeout at the time that the run started. Package frozen writes and reads it.
+	StatusDefaultTimeout = "millrace.dev/default-timeout"
+	// StatusWorkspaceClaims is set once a TaskRun's pod may have written to the run's PVCs. Package taskrun writes and reads it.
+	StatusWorkspaceClaims = "millrace.dev/workspace-claims"
+	// StatusFailedAttempt holds a failed attempt's condition, as JSON, while the TaskRun waits to retry. Package retrywait writes and reads it.
+	StatusFailedAttempt = "millrace.dev/failed-attempt"
 )
 
 // Package pipelinerun writes and reads these status annotations. A key that ends with a dot is completed by a task's or workspace's name.
 const (
-	StatusSubstituted     = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
-	StatusAssistants      = "millrace.dev/affinity-assistants" // StatefulSet names, separated by commas
-	StatusFailedFirst     = "millrace.dev/failed-first"        // the task that made the run fail fast
-	StatusClaimOf         = "millrace.dev/pvc."                // per workspace: the PVC's name, if Tekton or another run created the PVC
-	StatusCombinations    = "millrace.dev/combinations."       // per task: the size of a limited or partly created matrix; also read by rerun
-	StatusRejected        = "millrace.dev/rejected."           // per task: why the task's child runs cannot be created
-	StatusMistyped        = "millrace.dev/mistyped."           // per task: a result whose type does not match the task's param
-	StatusBindingParams   = "millrace.dev/binding-params."     // per task: the variables in workspace bindings that the task's params replace
-	StatusBindingDefaults = "millrace.dev/binding-defaults."   // per task: the variables in workspace bindings that may name its params
+	StatusSubstituted = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
+	StatusAssistants  = "millrace.dev/affinity-assistants" // StatefulSet names, separated by commas
+	StatusFailedFirst = "millrace.dev/failed-first"        // the task whose failure triggered AnnotationFailFast
+	StatusClaimOf     = "millrace.dev/pvc."                // per workspace: the PVC's name, if Tekton or another run created the PVC
+	// StatusCombinations, per task, is the number of matrix combinations. It is set for a matrix that has a parallelism limit, or that
+	// has only some of its child runs. Package rerun also reads it.
+	StatusCombinations = "millrace.dev/combinations."
+	// StatusRejected, per task, says why the task's child runs cannot be created.
+	StatusRejected = "millrace.dev/rejected."
+	// StatusMistyped, per task, is the error message for a param that is given a result of the wrong type.
+	StatusMistyped = "millrace.dev/mistyped."
+	// StatusBindingParams, per task, lists the $(params.NAME) references in workspace bindings that the child run substitutes from its own params.
+	StatusBindingParams = "millrace.dev/binding-params."
+	// StatusBindingDefaults is like StatusBindingParams, for a task whose params are not known yet, such as a nested Pipeline. The child
+	// run gets the Pipeline's default for each listed reference, in case it has no such param.
+	StatusBindingDefaults = "millrace.dev/binding-defaults."
 )
 
 // Packages rerun and pipelinerun write and read these status annotations.
 const (
-	StatusOrigin          = "millrace.dev/origin"            // NAME/UID of the first run in a series of reruns; also read by prune
-	StatusReused          = "millrace.dev/reused"            // the reused children, as JSON
+	StatusOrigin          = "millrace.dev/origin"            // NAME/UID of the first run in a series of reruns; also read by package prune
+	StatusReused          = "millrace.dev/reused"            // the child runs that the rerun reuses, as JSON
 	StatusRepeated        = "millrace.dev/repeated"          // the tasks that run again although they succeeded, as JSON
-	StatusSourcePipeline  = "millrace.dev/source-pipeline"   // the source run's pipeline, as JSON; removed when the rerun starts
-	StatusSourceHadChains = "millrace.dev/source-had-chains" // set if Tekton Chains watched the source run
-	StatusWithheld        = "millrace.dev/withheld-results"  // the artifact results that Tekton Chains must not sign; only users read it
+	StatusSourcePipeline  = "millrace.dev/source-pipeline"   // the pipeline of the run being rerun, as JSON; removed when the rerun starts
+	StatusSourceHadChains = "millrace.dev/source-had-chains" // set if Tekton Chains watched the run being rerun
+	StatusWithheld        = "millrace.dev/withheld-results"  // artifact results moved out of status.results so that Tekton Chains cannot sign them
 )
 
 // Package taskrun writes and reads these keys on pods.
@@ -224,12 +251,13 @@ const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
-	// AnnotationNoSidecars is "true" on a pod that was created with AnnotationReady, because it has no sidecar. It is
-	// "false" if admission injected one, so the pod was created again without it. Also read by PolicySidecars.
+	// AnnotationNoSidecars is "true" on a pod that has no sidecar, and so has AnnotationReady from its creation. If a webhook injects a
+	// sidecar, PolicySidecars rejects that pod. The controller then creates it with the value "false" and without AnnotationReady.
 	AnnotationNoSidecars = "millrace.dev/no-sidecars"
 )
 
-// AnnotationCAPublishedAt records when every caBundle first contained all CAs of the webhook's Secret. Written and read by webhook/certificate.
+// AnnotationCAPublishedAt, on the webhook's Secret, records since when every caBundle has contained all of the Secret's CAs.
+// Package webhook/certificate writes and reads it.
 const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 
 // AppliesToNestedRuns reports whether a user's annotation on a PipelineRun also takes effect in its

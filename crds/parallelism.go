@@ -104,7 +104,7 @@ func DropMatrixLimits(annotations map[string]string, isGone func(task string) bo
 	}
 }
 
-// HasParallelismLimit reports whether the run started with a limit for all its tasks or for a matrix.
+// HasParallelismLimit reports whether the run had AnnotationMaxParallel or AnnotationMatrixMaxParallel when it started.
 func (pr *PipelineRun) HasParallelismLimit() bool {
 	return pr.Status.Annotations[AnnotationMaxParallel] != "" || pr.Status.Annotations[AnnotationMatrixMaxParallel] != ""
 }

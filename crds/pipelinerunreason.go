@@ -54,7 +54,7 @@ const (
 	PipelineRunReasonCELEvaluationFailed            PipelineRunReason = "CELEvaluationFailed"
 	PipelineRunReasonResourceVerificationFailed     PipelineRunReason = "ResourceVerificationFailed"
 	PipelineRunReasonCouldntCreateWorkspacePVC      PipelineRunReason = "CouldntCreateWorkspacePVC"
-	// PipelineRunReasonWorkspaceFailed means that a task of a nested run could not move its files, or ran on incomplete ones.
+	// PipelineRunReasonWorkspaceFailed means that a task of a nested run could not pull or push its workspace files, or ran with incomplete files.
 	PipelineRunReasonWorkspaceFailed PipelineRunReason = "WorkspaceFailed"
 )
 

@@ -17,9 +17,10 @@ const NoWorkspaceRepository = "none"
 type RegistryWorkspaces struct {
 	Repository string              `json:"repository"`
 	Workspaces []RegistryWorkspace `json:"workspaces,omitempty"`
-	// AllowIncomplete lets the run's steps start even if files from earlier tasks conflict or are lost. Finally tasks and CLI downloads set it.
+	// AllowIncomplete lets the run's steps start even if files from earlier tasks conflict or are lost. It is set for finally tasks,
+	// and when "millrace run" downloads a workspace.
 	AllowIncomplete bool `json:"allowIncomplete,omitempty"`
-	// IgnoreOwners lets a non-root pod pull files that belong to other users, and become their owner. CLI downloads set it.
+	// IgnoreOwners lets a non-root pod pull files that belong to other users, and become their owner. It is set when "millrace run" downloads a workspace.
 	IgnoreOwners bool `json:"ignoreOwners,omitempty"`
 	// Lost lists the changes that earlier tasks did not push, and that are therefore missing from this run's workspaces.
 	Lost []LostFiles `json:"lost,omitempty"`
@@ -29,7 +30,7 @@ type RegistryWorkspaces struct {
 type LostFiles struct {
 	// Workspace is the Name of a RegistryWorkspace.
 	Workspace string `json:"workspace"`
-	// Paths holds the directories that the task could change. They start with a slash, which is the volume's root.
+	// Paths holds the directories that the task may have changed. Each starts with a slash, which stands for the volume's root.
 	Paths []string `json:"paths"`
 	Task  string   `json:"task"`
 	Cause string   `json:"cause"`
@@ -74,8 +75,9 @@ type RegistryWorkspace struct {
 // the value of StatusWorkspaceOutputs.
 type WorkspaceDigests map[string][]string
 
-// RegistryWorkspacesOf returns the workspaces that a run stores in a registry. A child run gets the list from its parent. Otherwise the
-// list holds the run's volumeClaimTemplates, provided that the run has a repository. r.Repository is empty if the run uses no registry.
+// RegistryWorkspacesOf returns the workspaces that a run stores in an OCI registry. A child run gets them from its parent, in AnnotationWorkspaceInputs.
+// For any other run that names an OCI repository, they are the bindings with a volumeClaimTemplate that would start empty.
+// r.Repository is empty if the run uses no registry.
 func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBinding) (r RegistryWorkspaces, err error) {
 	if text, ok := annotations[AnnotationWorkspaceInputs]; ok {
 		if err := json.Unmarshal([]byte(text), &r); err != nil || r.Repository == "" {
@@ -121,8 +123,8 @@ func (r RegistryWorkspaces) Find(binding string) *RegistryWorkspace {
 	return nil
 }
 
-// WithOutputs returns a copy of r that is updated from a run's status annotations. Each workspace's Inputs become the digests
-// that the run output, if there are any. The changes that the run lost are appended to Lost.
+// WithOutputs returns a copy of r that describes the workspaces after a run, given that run's status annotations. The digests in
+// StatusWorkspaceOutputs replace each workspace's Inputs. The changes that the run did not push are appended to Lost.
 func (r RegistryWorkspaces) WithOutputs(statusAnnotations map[string]string) RegistryWorkspaces {
 	problems, _ := WorkspaceProblemsOf(statusAnnotations)
 	r.Lost = slices.Concat(r.Lost, problems.Lost)

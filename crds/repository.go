@@ -2,10 +2,10 @@ package crds
 
 import "strings"
 
-// RepositoryNamespaceVariable stands for the run's namespace in the name of a workspace repository.
+// RepositoryNamespaceVariable stands for the run's namespace in the name of the OCI repository that stores workspace files.
 const RepositoryNamespaceVariable = "$(context.namespace)"
 
-// ExpandRepository returns the workspace repository of a run in the given namespace.
+// ExpandRepository replaces RepositoryNamespaceVariable with namespace in the name of an OCI repository.
 func ExpandRepository(repository, namespace string) string {
 	return strings.ReplaceAll(repository, RepositoryNamespaceVariable, namespace)
 }

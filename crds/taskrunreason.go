@@ -65,7 +65,7 @@ const (
 	// TaskRunReasonFailureIgnored means that the run failed but its pipeline continues.
 	TaskRunReasonFailureIgnored            TaskRunReason = "FailureIgnored"
 	TaskRunReasonCouldntCreateWorkspacePVC TaskRunReason = "CouldntCreateWorkspacePVC"
-	// TaskRunReasonWorkspacePullFailed means that no step ran, because the ancestors' files conflict, are lost or cannot be read from the registry.
+	// TaskRunReasonWorkspacePullFailed means that no step ran, because the files of earlier tasks conflict, are lost or cannot be read from the registry.
 	TaskRunReasonWorkspacePullFailed TaskRunReason = "WorkspacePullFailed"
 	// TaskRunReasonWorkspacePushFailed means that the steps succeeded, but their files did not reach the registry.
 	TaskRunReasonWorkspacePushFailed TaskRunReason = "WorkspacePushFailed"

@@ -23,10 +23,10 @@ type Write struct {
 	second  int64  // the newest timestamp in the object, in Unix time
 }
 
-// Lifecycle returns the writes to the run and its pod in their recorded order. The caller must not modify the result.
+// Lifecycle returns the updates of the run and of its pod, in the order in which they were recorded. The caller must not modify the result.
 //
-// The recording has no arrival times, so a write is dated by the newest timestamp in the object, including its managedFields.
-// Timestamps are whole seconds, and the writes of one second are spread evenly across it.
+// The recorded watch events have no arrival times, so each Write takes its time from the object's newest timestamp, including those in managedFields.
+// Timestamps are whole seconds, so Writes with the same timestamp are spread evenly across that second.
 func (r Run) Lifecycle() []Write { return r.shape.lifecycle() }
 
 func (s *shape) writes() (writes []Write) {

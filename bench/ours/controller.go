@@ -23,7 +23,7 @@ type Controller struct {
 // NewController returns a Controller that watches nothing yet.
 func NewController() *Controller { return &Controller{queue: newQueue()} }
 
-// Watch starts an informer pipeline for the server's resource and waits until it has synced.
+// Watch starts an informer for the server's resource and waits until it has synced.
 func (c *Controller) Watch(ctx context.Context, s *server.Server) error {
 	chain, err := start(ctx, s.URL, s.Resource, c.queue)
 	if err != nil {
@@ -61,7 +61,7 @@ func (c *Controller) Pod(key types.NamespacedName) (*corev1.Pod, bool, error) {
 // TaskRuns reads all cached TaskRuns.
 func (c *Controller) TaskRuns() ([]crds.TaskRun, error) { return c.runs.List("") }
 
-// Stop stops the informer pipelines.
+// Stop stops the informers.
 func (c *Controller) Stop() {
 	for _, chain := range c.chains {
 		_ = chain.Stop() // ignore the error: a failed informer has already made the benchmark time out

@@ -59,7 +59,7 @@ func newQueue() *workqueue.Queue[types.NamespacedName] {
 	return workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Namespace: namespaceOf})
 }
 
-// start starts an informer pipeline without a worker.
+// start starts an informer that adds keys to queue. Unlike Start, it starts no worker to take them out.
 func start(ctx context.Context, url string, r server.Resource, queue *workqueue.Queue[types.NamespacedName]) (*Chain, error) {
 	client, err := Client(url, r)
 	if err != nil {

@@ -57,7 +57,7 @@ func newQueue() keyQueue {
 	return workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[types.NamespacedName]())
 }
 
-// start starts an informer without a worker.
+// start starts an informer that adds keys to queue. Unlike Start, it starts no worker to take them out.
 func start(ctx context.Context, url string, r server.Resource, queue keyQueue) (*Chain, error) {
 	informer, err := newInformer(url, r)
 	if err != nil {

@@ -195,7 +195,7 @@ func (h *handler) list(w http.ResponseWriter, f wire.Format, responses *encoded,
 	_, _ = w.Write(h.spec.Resource.page(f, h.spec.Listed(), next, shown))
 }
 
-// watch sends the initial objects, then the update events once Server.Begin is called. It returns on Server.Expire or on disconnect.
+// watch sends the initial objects, and sends the update events once Server.Begin is called. It returns when Server.Expire is called or the client disconnects.
 func (h *handler) watch(w http.ResponseWriter, r *http.Request, responses *encoded, initial [][]byte) {
 	h.mu.Lock()
 	begun, expired := h.begun, h.expired

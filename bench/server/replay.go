@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-// A Replay configures a stream of watch events that replays the recorded lifecycles of many concurrent TaskRuns and their pods in real time.
+// A Replay configures a stream of watch events for many concurrent TaskRuns and their pods. Each run repeats a recorded run at its original speed.
 type Replay struct {
 	Runs int `json:"runs"`
 	// Window is the replay's duration. Each run starts at a random time, early enough to complete. Runs longer than Window are left out.

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// specEnv is the environment variable that passes the Spec to the child process.
+// specEnv is the environment variable that passes the Spec to the server, which runs in a child process.
 const specEnv = "MILLRACE_BENCH_SERVER"
 
 // Main runs the server and exits if Start launched this process. Call it first in main or TestMain.

@@ -28,8 +28,8 @@ type Spec struct {
 	Events int `json:"events"`
 	// Replay, if set instead of Events, makes Server.Begin send the watch events of new runs, from creation to completion.
 	Replay Replay `json:"replay"`
-	// Least and Most, if set, are the minimum and maximum JSON size in bytes of the completed runs to serve.
-	// With these limits, the server also serves the runs reserved for compression training, and the minimum applies to watch events too.
+	// Least and Most, if set, limit the server to runs whose JSON has between Least and Most bytes once they complete. Watch events also
+	// skip the versions of a run that are smaller than Least. The runs then come from both objects.Measured and objects.Dictionary.
 	Least int `json:"least"`
 	Most  int `json:"most"`
 	// Plain selects HTTP/1.1 without TLS. The default is HTTP/2 over TLS, with a self-signed certificate.

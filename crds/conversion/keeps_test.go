@@ -2,7 +2,7 @@ package conversion
 
 import "testing"
 
-// The function Keeps must recognize every annotation that conversion writes. Otherwise, child objects would inherit the unrecognized annotation.
+// Keeps() must return true for every annotation that conversion writes. Otherwise, child objects would inherit that annotation.
 func TestEveryConversionAnnotationIsRecognized(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {

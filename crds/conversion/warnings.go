@@ -73,7 +73,8 @@ func Removed(raw []byte) field.ErrorList {
 	return errs
 }
 
-// losesTimeout reports whether conversion changed any of the original values in spec.timeouts. c is the round-trip diff of that field.
+// losesTimeout reports whether conversion changed a value that the user wrote in spec.timeouts. The argument c holds that field
+// before and after a round trip through v1.
 func losesTimeout(c fieldDiff) bool {
 	for name, value := range c.Original {
 		written, err := time.ParseDuration(fmt.Sprint(value))

@@ -49,7 +49,7 @@ type Report struct {
 	Warnings []string
 	// Nonportable lists the fields that Millrace accepts but Tekton rejects or drops. Each entry has the form "FIELD: TEXT".
 	Nonportable []string
-	// Malformed lists invalid durations and quantities, and unquoted strings. Schema validation
+	// Malformed lists invalid durations and quantities, and numbers or booleans in string fields. Schema validation
 	// also rejects these, but with unclear messages.
 	Malformed field.ErrorList
 	// Mistyped and Missing list wrong types and missing required fields. The API server reports

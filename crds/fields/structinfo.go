@@ -50,7 +50,7 @@ type jsonField struct {
 	goType          reflect.Type
 	unknownPolicy   unknownFieldPolicy
 	required        bool
-	portableForm    string // set if Tekton's v1beta1 lacks this field: a message that tells the user what to write instead
+	portableForm    string // if Tekton's v1beta1 lacks this field, a message that tells the user what to write instead; otherwise ""
 	isTaskResources bool   // true for the "resources" field (PipelineResources) of a v1beta1 pipeline task
 }
 

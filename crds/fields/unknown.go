@@ -33,7 +33,7 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 	c.Unknown[path] = true
 	advice, harmful := c.suggestFix(name, members[name], t)
 	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
-	// The schema of a step's or sidecar's workspace entry has always allowed any field, even under strict validation.
+	// In the workspaces list of a step or sidecar, the CRD schema has always allowed unknown fields, even under strict validation.
 	isWorkspaceUsage := t.Name() == workspaceUsageType
 	switch {
 	case c.Existing[path]:

@@ -38,7 +38,7 @@ func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 	textWalker{onText: found, embeddedFilter: "$("}.visitTask(t, fldPath)
 }
 
-// TextsWithTaskReferences is like Texts, but may skip strings that do not refer to a task.
+// TextsWithTaskReferences is like [Texts], but may skip strings that do not contain "$(tasks.".
 func TextsWithTaskReferences(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 	textWalker{onText: found, embeddedFilter: "$(tasks."}.visitTask(t, fldPath)
 }

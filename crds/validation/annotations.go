@@ -52,8 +52,8 @@ type runWithCondition interface {
 	HasStarted() bool
 }
 
-// InFlight reports whether a run is a child of a PipelineRun, has started, or has waited to start.
-// An invalid annotation must not fail such a run. An older release may have admitted the run or its parent
+// InFlight reports whether a run has started, is a child of a PipelineRun, or is already queued, pending or waiting for a resolver.
+// An invalid annotation must not fail such a run, because an older release may have admitted the run or its parent
 // without validating that annotation.
 func InFlight(object metav1.Object) bool {
 	if parent := metav1.GetControllerOfNoCopy(object); parent != nil && parent.Kind == crds.KindPipelineRun {

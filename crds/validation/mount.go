@@ -79,7 +79,7 @@ func isReservedPath(mountPath string, hasScript bool) bool {
 		slices.ContainsFunc(reserved, func(dir string) bool { return cleaned == dir || strings.HasPrefix(cleaned, dir+"/") })
 }
 
-// stepStatePattern matches the paths that hold the state of one step.
+// stepStatePattern matches the directories that hold one step's state, such as /tekton/run/0 and /tekton/steps/NAME, and the paths in them.
 var stepStatePattern = regexp.MustCompile(`^` + crds.PathRun + `/\d+(/|$)|^` + crds.PathSteps + `/`)
 
 func (r *validationReport) validateVolumes(volumes []corev1.Volume, fldPath *field.Path) {

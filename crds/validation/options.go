@@ -16,8 +16,7 @@ type Options struct {
 	ParamEnum bool
 	// CEL allows CEL in when expressions (enable-cel-in-whenexpression).
 	CEL bool
-	// ImmutableLabels rejects changes to the labels that place a run in a pipeline
-	// (enable-immutable-labels).
+	// ImmutableLabels rejects changes to the labels that say which pipeline a run belongs to (enable-immutable-labels).
 	ImmutableLabels bool
 	// MaxMatrix is default-max-matrix-combinations-count. Zero means 256.
 	MaxMatrix int
@@ -28,14 +27,14 @@ type Options struct {
 	Resolver func(name string) bool
 	// CheckResolver, if set, returns an error for a disabled resolver. The error becomes a warning.
 	CheckResolver func(name string) error
-	// RepositoryWarning is an optional check of a new object's workspace repository. It returns a warning for the user, or "".
+	// RepositoryWarning, if set, checks the OCI repository that stores a new object's workspace files. It returns a warning for the user, or "".
 	RepositoryWarning func(repository string) string
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
 	// IgnoreInvalidAnnotations accepts invalid values of Millrace's annotations; see [InFlight].
 	IgnoreInvalidAnnotations bool
-	// Remote is set for a definition that came from a resolver. It accepts three things that admission rejects but that work at run time:
-	// an object param without properties, a dotted param name without brackets, and a literal volume name in a StepAction.
+	// Remote is set for a Task, Pipeline or StepAction that came from a resolver. Validation then accepts three things that admission rejects but that
+	// work at run time: an object param without properties, a dotted param name without brackets, and a literal volume name in a StepAction.
 	Remote bool
 	// Supplied holds "params.NAME" and "workspaces.NAME" for each param and workspace that is passed to a remote Task or Pipeline.
 	// The remote definition may use these without declaring them.

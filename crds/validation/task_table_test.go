@@ -112,7 +112,7 @@ func parse(t *testing.T, text string, into any) {
 	}
 }
 
-// validator returns a function that validates a YAML object and checks that defaulting does not change the result.
+// validator returns a function that validates a YAML object. That function also checks that defaulting does not change the validation result.
 func validator[T any](validate func(*T, Options) (field.ErrorList, []string),
 	fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
 	return func(t *testing.T, text string) (field.ErrorList, []string) {

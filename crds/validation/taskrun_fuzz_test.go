@@ -113,8 +113,8 @@ func seed(f *testing.F, file string) {
 	}
 }
 
-// validateAndDefault checks that validation has bounded time and output, and that defaulting is idempotent and keeps the
-// object valid. It returns the defaulted object, or false if raw does not decode.
+// validateAndDefault checks that validation neither takes too long nor reports too much. It also checks that defaulting is idempotent
+// and keeps the object valid. It returns the defaulted object, or false if raw does not decode.
 func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (object T, ok bool) {
 	t.Helper()
 	if json.Unmarshal(raw, &object) != nil {

@@ -56,7 +56,7 @@ func generate() ([]byte, error) {
 	return format.Source([]byte(b.String()))
 }
 
-// deepen returns statements that turn out, a shallow copy of in, into a deep copy.
+// deepen returns Go statements that complete a deep copy. The arguments in and out are Go expressions for the original and its shallow copy.
 func (g *generator) deepen(t reflect.Type, in, out string) string {
 	_, generated := reflect.PointerTo(t).MethodByName("DeepCopyInto")
 	switch kind := t.Kind(); {
