@@ -122,7 +122,7 @@ func TestPaginatedListReachesSinkAsOneList(t *testing.T) {
 	})
 }
 
-// Time spent waiting for a full sink must not count towards the idle timeout or the streaming list's deadline.
+// Config.Room blocks while the sink is full. That wait must not count towards SilenceTimeout or the streaming list's deadline.
 func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	cfg := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
 	runScenario(t, cfg, []response{
@@ -176,8 +176,8 @@ func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	})
 }
 
-// A streaming list must not time out because its events arrive slowly. The reflector would fall back to a paginated list,
-// which omits objects that were deleted in the meantime. The sink would then never see the last state of those objects.
+// The time to receive an event must not count towards a streaming list's deadline. After a timeout, the reflector would fall back to a
+// paginated list, which omits objects that were deleted in the meantime. The sink would never see the last state of those objects.
 func TestWatchListDeadlineExcludesTheTransferOfAnEvent(t *testing.T) {
 	var slow response
 	for _, name := range []string{"x", "y"} { // each event takes 135 s
@@ -490,8 +490,7 @@ func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 }
 
 // Guarantee 3: a list never returns older state than was already observed.
-// If the server cannot serve the last observed resourceVersion, the reflector relists without one to get the
-// latest state.
+// If the server cannot serve the last observed resourceVersion, the reflector lists again with no resourceVersion, which returns the latest state.
 func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T) {
 	for name, refusal := range map[string]act{
 		"expired":               fail(410, expiredStatus),

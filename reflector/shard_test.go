@@ -14,8 +14,7 @@ import (
 
 const half = "shardRange(object.metadata.namespace, '0x0000000000000000', '0x8000000000000000')"
 
-// probeResponse is the server's reply to the shard support check. A server that supports shard selectors includes
-// shardInfo.
+// probeResponse returns the reply to the request that checks whether the server supports shard selectors. If it does, the reply includes shardInfo.
 func probeResponse(shardInfo, items string) response {
 	return response{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"8","continue":"x"` + shardInfo + `},"items":[` + items + `]}`)}
 }
@@ -101,8 +100,8 @@ func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 }
 
 // Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
-// For custom resources, the server may apply the shard selector without returning shardInfo. Sending the selector
-// is safe if the sink also filters by shard.
+// A server confirms support with shardInfo in its response, but may omit that field for custom resources. If the sink also filters by
+// shard (ShardFiltered), the reflector can safely send the selector without that confirmation.
 func TestReflectorThatFiltersLocallySendsShardSelectorUnlessServerRejectsIt(t *testing.T) {
 	rejects := response{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {
@@ -158,7 +157,7 @@ func TestCheckForServerSideShardingIsRetriedAfterTransientError(t *testing.T) {
 }
 
 // Guarantee 8: the reflector reconnects if a connection stops delivering data.
-// After the request that checks for sharding support times out, the retry sets "Connection: close" to discard a dead connection.
+// If the check for shard selector support times out, its connection may be dead. The retry sets "Connection: close" to discard the connection.
 func TestRetryOfATimedOutShardingCheckSetsTheConnectionCloseHeader(t *testing.T) {
 	var closes []bool
 	note := func(_ http.ResponseWriter, r *http.Request) { closes = append(closes, r.Close) }

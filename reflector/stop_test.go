@@ -29,7 +29,7 @@ var (
 	broken           = response{reset}
 )
 
-// blockingPoints returns every point, in every state, at which the reflector can wait.
+// blockingPoints returns every situation in which the reflector can be waiting, by name.
 func blockingPoints() map[string]blockingPoint {
 	pages := Config{PagedListOnly: true}
 	return map[string]blockingPoint{

@@ -37,7 +37,7 @@ type responseStream struct {
 	// readErr is the error that ended the body, if any.
 	readErr error
 	onRead  func()
-	// onData, if set, is called after a read that returns more than keep-alive whitespace.
+	// onData, if set, is called after each read that returns data. Whitespace that only keeps the connection alive is not data.
 	onData func()
 }
 

@@ -115,7 +115,7 @@ func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 }
 
 // Guarantee 6: the reflector never retries in a hot loop.
-// The test repeats every combination of three request results in a loop. The reflector must back off after at most 12 requests.
+// For every sequence of three request results, the test repeats that sequence many times. The reflector may send at most 12 requests between backoffs.
 func TestNoSequenceOfRequestResultsMakesReflectorHotLoop(t *testing.T) {
 	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired,
 		endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}
@@ -197,8 +197,8 @@ func describePosition(p loopState) string {
 }
 
 // Guarantee 3: a list never returns older state than was already observed.
-// A relist requires at least the last observed resourceVersion, unless the server's versions went backward or the
-// resource was removed.
+// A relist asks for state that is no older than the last observed resourceVersion. It sets no minimum if the server's resourceVersions
+// went backward, or if the resource type was removed.
 func TestRelistUsesLastSeenResourceVersionAsTheMinimum(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))

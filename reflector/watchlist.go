@@ -25,7 +25,7 @@ const (
 // A countdown is a timer that can be paused. It is not safe for concurrent use.
 type countdown struct {
 	timer     *time.Timer
-	left      time.Duration // as of resumedAt
+	left      time.Duration // the time that remained at resumedAt
 	resumedAt time.Time
 	paused    bool
 }

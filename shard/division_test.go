@@ -37,7 +37,7 @@ func TestHashRangeIsFormattedAsAPIServerShardSelector(t *testing.T) {
 	}
 }
 
-// Namespace names that differ only in a number have nearby hashes. Equal hash ranges would leave most shards empty, so ranges are sized by load.
+// Namespace names that differ only in a number have nearby hashes. Hash ranges of equal width would leave most shards empty, so ranges are sized by load.
 func TestNamespacesDifferingOnlyInNumericSuffixFallInSameHashRange(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
@@ -155,7 +155,7 @@ func TestShardLoadExceedsAverageByAtMostOneHashBucket(t *testing.T) {
 	})
 }
 
-// The shard assignment annotation can be edited by hand. A range given to a nonexistent shard would never be reconciled.
+// A user can edit the annotation that assigns hash ranges to shards. If it named a nonexistent shard, nothing would reconcile that shard's namespaces.
 func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	share := func(shard int, from string) string { return fmt.Sprintf(`{"shard":%d,"from":%q}`, shard, from) }
 	begin, half := "0x0000000000000000", "0x8000000000000000"
@@ -177,7 +177,7 @@ func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	}
 }
 
-// When a shard is added or removed, at most about half of the total load may move away from the other shards.
+// Adding or removing a shard may move at most about half of the total load. The load of a removed shard has to move, so it does not count.
 func TestAddingOrRemovingShardMovesAtMostHalfTheLoad(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {

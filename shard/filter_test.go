@@ -43,7 +43,7 @@ func pod(t *testing.T, namespace, version string) *wire.Object {
 	return o
 }
 
-// The filter drops objects that belong to other shards. It forwards their adds and updates as bookmarks, so the resourceVersion still advances.
+// The filter drops objects that belong to other shards. It replaces their add and update events with bookmarks, so the resourceVersion still advances.
 func TestShardFilterForwardsOwnObjectsAndCountsThoseOfOtherShards(t *testing.T) {
 	h, foreign := &recordingSink{err: errors.New("full")}, 0
 	at := Hash("ours")

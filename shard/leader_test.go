@@ -14,7 +14,7 @@ import (
 
 const leaderLease = "leader"
 
-// twoShardsWithLeaderLease sets up two shards. The returned replica also checks the leader election Lease that unsharded controllers use.
+// twoShardsWithLeaderLease is like twoShards, but replica "a" also checks whether an unsharded controller holds the leader election Lease.
 func twoShardsWithLeaderLease(t *testing.T) (*fakeLeases, *Leases, *Member) {
 	t.Helper()
 	s, l, m := twoShards(t)
@@ -88,8 +88,8 @@ func (b unreadableLeaderLease) Get(ctx context.Context, name string, o metav1.Ge
 	return b.fakeLeases.Get(ctx, name, o)
 }
 
-// A leader that runs without sharding waits until all shards release their namespaces. It does not wait for its own shard Lease,
-// which is left over from before a restart.
+// A leader that runs without sharding waits until all shards release their namespaces. It ignores a shard Lease that names the leader
+// itself as the holder, because such a Lease is left over from before a restart.
 func TestUnshardedLeaderWaitsUntilShardsReleaseTheirNamespaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeLeases()
@@ -113,7 +113,7 @@ func TestUnshardedLeaderWaitsUntilShardsReleaseTheirNamespaces(t *testing.T) {
 	})
 }
 
-// A replica with a shard Lease but no namespaces yet must report not ready, so that a rolling update waits until it has some.
+// A replica that holds a shard Lease is not ready until it is assigned namespaces. This makes a rolling update wait for the assignment.
 func TestShardWithoutNamespaceRangeIsNotReady(t *testing.T) {
 	s, _, m := twoShards(t)
 	s.setLease(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
@@ -147,7 +147,7 @@ func (k *failingLister) listsDuring(d time.Duration) int64 {
 	return k.lists.Load() - n
 }
 
-// If the image is upgraded before its Role, the leader may lack permission to list Leases.
+// If the controller's image is upgraded before its RBAC Role is, the leader may lack permission to list Leases.
 func TestLeaderReportsNotReadyAndBacksOffWhileListingLeasesFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &logBuffer{}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// twoShards returns replica "a", which is assigned the first half of the hash space. Replica "b" holds the second half.
+// twoShards assigns the first half of the namespace hashes to replica "a" and the second half to replica "b". It returns the Member for "a".
 func twoShards(t *testing.T) (*fakeLeases, *Leases, *Member) {
 	t.Helper()
 	s := newFakeLeases()

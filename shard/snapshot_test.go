@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A shard without objects must report its load as zero, not as unknown. Otherwise rebalancing would never give the shard namespaces.
+// A shard without objects must report its load (Weights) as zero, not as unknown. Otherwise rebalancing would never assign namespaces to it.
 func TestShardWithoutObjectsReportsZeroLoad(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"

@@ -1,6 +1,6 @@
 package differential
 
-// addEnv adds random env variables. Steps, templates and ConfigMaps all use the same few variable names, to test which definition takes precedence.
+// addEnv adds random env variables. Steps, step templates, pod templates and ConfigMaps share a few variable names, to test which one takes precedence.
 func (g *generator) addEnv(c chooser, to object, s scope, percent uint64) {
 	c = c.at("env")
 	for _, name := range c.some(percent, "A", "B", "C") {

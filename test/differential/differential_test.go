@@ -84,7 +84,7 @@ func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	}
 }
 
-// With the Mounts profile, the generator evaluates some random choices twice. Shrink must still be able to remove those choices.
+// With the Mounts profile, the generator makes some random choices twice, under the same path. Shrink must still be able to remove those choices.
 func TestShrinkRemovesEveryChoiceOfAMountsInputThatAlwaysFails(t *testing.T) {
 	for seed := 1; seed <= 10; seed++ {
 		in := Generate(seed, Options{Profile: Mounts})

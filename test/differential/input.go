@@ -12,8 +12,8 @@ import (
 // A Profile selects the Tekton features that the generated runs may use.
 type Profile string
 
-// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default. Mounts varies the pod instead of the
-// values: volumes, workspaces, users, credentials, sidecars and long names.
+// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default. Mounts varies volumes, workspaces,
+// users, credentials, sidecars and name lengths, instead of params and results.
 const (
 	Default Profile = "default"
 	Alpha   Profile = "alpha"
@@ -36,15 +36,15 @@ type Options struct {
 	Claims        bool // bind a writable volumeClaimTemplate workspace, and add the KeepsClaims annotation to the run
 }
 
-// KeepsClaims is a YAML annotation line that keeps a generated run's workspaces on PVCs. To store the workspaces in an OCI registry
-// instead, replace "none" with a repository.
+// KeepsClaims is an annotation, as a line of YAML, that keeps a generated run's workspaces on PVCs. To store the workspaces in an
+// OCI registry instead, replace "none" with the name of an OCI repository.
 const KeepsClaims = "millrace.dev/workspace-repository: none"
 
 // An Input is a generated test case: one TaskRun or PipelineRun, and the objects that it refers to.
 type Input struct {
 	YAML []byte
-	// HidesWorkspace is set if a container mounts a workspace and another volume at the same path. Millrace 0.4.0 and earlier left the
-	// workspace out of such a container. The run may therefore succeed on those releases but fail on the current one.
+	// HidesWorkspace is set if a container mounts a workspace and another volume at the same path. Millrace 0.4.0 and earlier did not
+	// mount the workspace in such a container. The run may therefore succeed on those releases but fail on the current one.
 	HidesWorkspace bool
 
 	seed    int
@@ -125,7 +125,7 @@ func (o object) add(field string, items ...any) {
 type generator struct {
 	alpha      bool
 	claims     bool // see Options.Claims
-	enums      bool // declare a param's enum everywhere, because Tekton and Millrace differ if only the Task declares it
+	enums      bool // repeat a param's enum in every declaration of the param, because Tekton and Millrace differ if only the Task has the enum
 	explicit   bool // give every param a type, because Tekton and Millrace differ on untyped params in an embedded nested Pipeline
 	objects    []object
 	usesConfig bool // the generated run refers to ConfigMaps, so they must be created too

@@ -130,7 +130,7 @@ func addSubPath(c chooser, to object) {
 	}
 }
 
-// longName sometimes pads a name to the given length, to test how controllers truncate names. The padded name has a hyphen near the truncation point.
+// longName sometimes pads a name to the given length, to test how controllers truncate names. It puts a hyphen near where the name may be cut.
 func longName(c chooser, name string, length int) string {
 	if !c.chance("longName", 12) {
 		return name

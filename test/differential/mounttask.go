@@ -8,8 +8,8 @@ import (
 )
 
 // printView is a script that prints a container's user, mounts and files, except for the controller's internal mounts. It then
-// writes a file to each mount, so that the output of later containers shows which mounts share a volume. The script omits the mode
-// and owner of directories named "wd". That name is used for a workingDir that does not exist yet, where Tekton and Millrace differ.
+// writes a file to each mount, so that the output of later containers shows which mounts share a volume.
+// A workingDir that does not exist yet is named "wd". The script omits its mode and owner, because Tekton and Millrace differ on them.
 const printView = `set +e; exec 2>/dev/null
 echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
 mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" ` +
@@ -24,8 +24,8 @@ mounts | while read -r dir rest; do echo "$dir" >>"$dir/from-$ME" || echo "canno
 `
 
 // parentPaths returns the mount paths that may have other mounts below them. The generator mounts only writable volumes at these
-// paths, because Tekton and Millrace differ if a nested mount point is missing in a read-only volume. It also never spells one path
-// in two ways, because the controllers differ on that too.
+// paths, because Tekton and Millrace differ if a read-only volume lacks the directory for a nested mount. It also never spells one path
+// in two ways, such as /data and /data/, because the controllers differ on that too.
 func parentPaths() []string { return []string{"/data", "/workspace", "/tekton/home"} }
 func leafPaths() []string {
 	return []string{"/config", "/data/sub", "/workspace/src/sub", "/tekton/home/.docker", "/root/.ssh"}
@@ -48,7 +48,7 @@ type mountTask struct {
 	volumes  []volume
 	declared []declaredWorkspace
 	shared   []string // the paths of the workspaces that every container mounts
-	// unshared holds the paths at which the steps may mount different volumes.
+	// unshared holds the mount paths at which one step may see a different volume than another step.
 	unshared []string
 
 	showsImplicit  bool     // a sidecar mounts Tekton's implicit /workspace volume at another path
@@ -59,7 +59,7 @@ type declaredWorkspace struct {
 	boundWorkspace
 
 	path     string
-	isolated bool // the workspace is mounted only in the containers that list it under workspaces, or in all containers if none does
+	isolated bool // containers may list the workspace in their workspaces field; if any do, only those containers mount it
 }
 
 // addTask generates a Task and sets it as the taskSpec or taskRef of caller, which is a TaskRun spec or a pipeline task.
@@ -102,7 +102,7 @@ func (t *mountTask) declareWorkspaces(c chooser, embedded bool) {
 		if c.chance("mountPath", 30) {
 			dir := pick(c, "parent", "/mnt/", "/data/", "/tekton/home/", "") + short
 			declaration["mountPath"], w.path = dir, path.Join("/", dir)
-			if !path.IsAbs(dir) && short != "src" { // a relative path resolves from /, and the printView script would not list /cache or /cfg
+			if !path.IsAbs(dir) && short != "src" { // a relative path resolves from /, and printView lists /src and /mnt, but not /cac or /cfg
 				declaration["mountPath"], w.path = "mnt/"+short, "/mnt/"+short
 			}
 		}
@@ -191,8 +191,8 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 		alsoAt = t.shared
 	}
 	taken := t.addMounts(c, container, alsoAt)
-	// A step can inherit mounts from the stepTemplate or from the Task's workspaces. For such a step, do not mount a workspace at the
-	// path of a volumeMount: Tekton and Millrace differ there.
+	// If a step inherits any mount from the stepTemplate or from the Task's workspaces, do not give it a workspace and a volumeMount
+	// at the same path: Tekton and Millrace differ there.
 	lists := func(w declaredWorkspace) bool {
 		return w.isolated && c.at("workspaces").at(w.name[:3]).chance("listed", 65)
 	}
@@ -297,7 +297,7 @@ func (t *mountTask) sourcePath(step object) string {
 		mountPath, _ := usage["mountPath"].(string)
 		return usage["name"] == "src" && mountPath == at
 	})
-	// The path /src comes from a relative mountPath, so it would produce a relative workingDir. Tekton and Millrace differ there.
+	// If the path is /src, the workspace's mountPath is the relative path "src". Tekton and Millrace differ if that becomes a workingDir.
 	if src := t.declared[0]; src.path != "/src" && (!src.isolated || listed) {
 		return "$(workspaces.src.path)"
 	}
@@ -323,7 +323,7 @@ func appendScript(container object, line string) {
 	container["script"] = fmt.Sprint(container["script"], line, "\n")
 }
 
-// moveScript sometimes replaces a container's script field with "sh -c SCRIPT" in one of the given fields, command or args.
+// moveScript sometimes removes a container's script field, and instead sets one of the given fields ("command" or "args") to "sh -c SCRIPT".
 func moveScript(c chooser, container object, fields ...string) {
 	if field := pick(c, "field", append([]string{"script"}, fields...)...); field != "script" {
 		container[field] = []any{"sh", "-c", container["script"]}

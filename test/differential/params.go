@@ -39,7 +39,7 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
-			delete(declared, "default") // Tekton and Millrace differ if an array result of a step overrides a StepAction param's default.
+			delete(declared, "default") // Tekton and Millrace differ if a StepAction param has a default and is passed a step's array result.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)

@@ -65,7 +65,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("workspaces", object{"name": "w"})
 	}
 	p.runParams = literalScope().with(params.variables...)
-	// Do not generate a literal "$(WORD)" in a pipeline task, directly or through a param: Tekton and Millrace differ there.
+	// Keep literal text that looks like a variable, such as "$(A)", out of pipeline tasks and the params that they use: Tekton and Millrace differ there.
 	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
 	names := []string{"fetch", "build", "test"}
 	if p.nested {
@@ -129,7 +129,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Refer to another task's artifacts only inside the taskSpec, and only if this task runs after that task. Otherwise Tekton and Millrace differ.
+		// Only an embedded taskSpec may refer to another task's artifacts, and only if it runs after that task. Otherwise Tekton and Millrace differ.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -172,8 +172,8 @@ func (p *pipeline) inheritedScope(own params) scope {
 	s := p.runParams.with(own.variables...)
 	for _, outer := range p.runParams.variables {
 		if i := slices.IndexFunc(own.variables, func(v variable) bool { return v.name == outer.name }); i >= 0 {
-			// Tekton and Millrace differ on indexing a task param that has the same name as a pipeline param. Record no
-			// array length for such a param, so that the generator never indexes it.
+			// Tekton and Millrace differ on $(params.list[0]) if both the task and the Pipeline have a param "list". Leave minLength at 0
+			// for such a param, so that the generator never indexes it.
 			s = s.with(variable{outer.name, outer.kind, value{literals: outer.literals + own.variables[i].literals}})
 		}
 	}
@@ -187,7 +187,7 @@ func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
 	// Do not generate a task's status as a matrix value: Tekton and Millrace differ there.
 	s := p.scope.without(func(v variable) bool { return v.name == "tasks.status" || slices.Contains(p.statuses, v.name) })
-	if p.mayLackResults { // Do not generate a matrix over the result of a skipped task: Tekton and Millrace differ there.
+	if p.mayLackResults { // Do not use a result as a matrix value if its task may be skipped: Tekton and Millrace differ there.
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))

@@ -9,7 +9,7 @@ import (
 
 const (
 	image = "busybox"
-	// printEnvironment starts every step's script. It contains no "$(", so variable substitution leaves it unchanged.
+	// printEnvironment is the first part of every step's script. It contains no "$(", so variable substitution leaves it unchanged.
 	printEnvironment = `printf '<%s>' args "$@"; echo
 printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
 `
@@ -18,7 +18,7 @@ printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
 // step generates a step, and adds its results to the task.
 func (t *task) step(c chooser, name string) object {
 	step := object{"name": name}
-	runtime := t.scope.with(t.stepResults...) // variables for fields such as env and args, which unlike script can refer to step results
+	runtime := t.scope.with(t.stepResults...) // the variables for fields such as env and args, which can refer to step results; script cannot
 	guarded := c.chance("guarded", 15)
 	if guarded {
 		step["when"] = t.stepWhen(c, runtime)
@@ -38,7 +38,7 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // Set the user on the StepAction, if any. Tekton and Millrace differ if the referring step has a securityContext.
+	addUser(c, container, 20) // If the step refers to a StepAction, set the user there. Tekton and Millrace differ if such a step has its own securityContext.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
@@ -72,7 +72,7 @@ func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
 	}
-	if t.hasWorkspace && t.claims { // write a dotfile, which no step prints, because parallel tasks share files on a PVC but not through a registry
+	if t.hasWorkspace && t.claims { // Write a dotfile, so that no step prints it. A parallel task would see the file on a PVC, but not in an OCI registry.
 		script += fmt.Sprintf("touch $(workspaces.w.path)/.%s-%s 2>/dev/null || echo unwritable\n", t.name, step)
 	}
 	if t.sharedDir != "" && c.chance("share", 80) {
@@ -117,8 +117,8 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 
 func resultNames() []string { return []string{"a", "b", "list", "obj"} }
 
-// taskResultScope returns the strings that a generated task result may contain. It excludes strings with "$(", because
-// Tekton and Millrace differ on results that contain it.
+// taskResultScope returns the strings that a generated task result may contain. It excludes strings that contain "$(", because
+// Tekton and Millrace differ on such results.
 func taskResultScope(name string) scope {
 	s := literalScope().withoutLiterals("$(")
 	if typeOf(name) == stringType {
@@ -178,7 +178,7 @@ func (t *task) writeArtifacts(c chooser, step string) (script string) {
 
 func isArtifact(v variable) bool { return strings.Contains(v.name, "puts") }
 
-// exit randomly decides whether the step fails, and returns the shell command that causes the failure, or "".
+// exit randomly decides whether the step fails. It returns a shell command that causes the failure, or "" if the step should succeed.
 func (t *task) exit(c chooser, name string, step object) string {
 	switch {
 	case c.chance("continue", 12):

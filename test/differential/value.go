@@ -46,7 +46,7 @@ func declaration(name string) object {
 	}
 }
 
-// otherScript is Japanese text, with three bytes per character.
+// otherScript is non-Latin (Japanese) text. Each character takes three bytes in UTF-8.
 const otherScript = "\u65e5\u672c\u8a9e"
 
 // awkwardStrings returns literals that are likely to expose quoting and substitution bugs.
@@ -61,7 +61,7 @@ func awkwardStrings() []string {
 type value struct {
 	content   any
 	minLength int    // the minimum number of elements, if the value is an array
-	literals  string // all literal text that the value can contain after substitution, used to filter out unsuitable values
+	literals  string // all literal strings that can end up in the value after substitution, concatenated; withoutText searches it
 }
 
 // A variable is a Tekton variable, such as a param or result, that the generated YAML can refer to as $(name).
@@ -119,7 +119,7 @@ func (s scope) has(name string) bool {
 	return slices.ContainsFunc(s.variables, func(v variable) bool { return v.name == name })
 }
 
-// variableOfType returns a random variable of type t with the given probability. Otherwise, or if the scope has no such variable, it returns false.
+// variableOfType picks a random variable of type t. It returns false if the scope has none, and otherwise returns true with the given probability.
 func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable, bool) {
 	s = s.without(func(v variable) bool { return v.kind != t })
 	if len(s.variables) == 0 || !c.chance("variable", percent) {
@@ -128,7 +128,8 @@ func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable,
 	return pick(c, "which", s.variables...), true
 }
 
-// strings returns the scope's string variables, array elements and object keys.
+// strings returns a scope with only string variables. An object becomes a reference to its key, NAME.k, and an array becomes NAME[0].
+// An array that may be empty is left out.
 func (s scope) strings() (flat scope) {
 	for _, v := range s.variables {
 		switch {

@@ -18,7 +18,7 @@ import (
 )
 
 // loadBuildahImage builds a stand-in for the public Buildah image from this machine's buildah binary, and loads it into the cluster.
-// The stand-in pulls Docker Hub images from the cluster's own registry, and allows plain HTTP for any registry on the node.
+// Its registries.conf redirects Docker Hub to the cluster's own registry, and allows plain HTTP for any registry at the node's IP address.
 func loadBuildahImage(t *testing.T) {
 	t.Helper()
 	loadImage(t, debianImage(t, []string{"/usr/bin/buildah"}, map[string]string{

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// binDir holds the millrace binary, which all tests share because linking it takes seconds.
+// binDir is the directory of the millrace binary. All tests share one binary, because linking it takes seconds.
 var binDir string
 
 func TestMain(m *testing.M) {

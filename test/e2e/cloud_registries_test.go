@@ -23,7 +23,7 @@ import (
 	"millrace/test/util/remotes"
 )
 
-// One private registry is served at two addresses, and the Docker config's credHelpers lists only the first. The runs have no image pull secret.
+// One private registry is served at two addresses. The controller's Docker config names a credential helper for only the first. The runs have no pull secret.
 func TestCloudRegistriesComponentLogsInForCommandsAndBundles(t *testing.T) {
 	s, registry := newSpace(t), remotes.New(t)
 	private := remotes.RequireLogin("cloud", "canary", registry)

@@ -33,7 +33,7 @@ func newSpace(t *testing.T) space {
 
 func randomName(length int) string { return strings.ToLower(rand.Text()[:length]) }
 
-// newNamedSpace creates a namespace, and deletes it after the test. If the test fails, it logs the runs, pods and events.
+// newNamedSpace creates a namespace, and deletes it after the test. After a failed test, it logs the namespace's TaskRuns, pods and events.
 func newNamedSpace(t *testing.T, name string) space {
 	t.Helper()
 	s := space{t, testcluster.FromEnv(t).Namespace(t, metav1.ObjectMeta{Name: name})}
@@ -80,7 +80,7 @@ func kubectl(stdin string, args ...string) (string, error) {
 	return new(testcluster.Cluster).Kubectl(ctx, stdin, args...)
 }
 
-// waitForRollout waits for the rollout of the controller's Deployment in the given namespace.
+// waitForRollout waits for the rollout of the controller's Deployment. The argument install is the Deployment's namespace.
 func (s space) waitForRollout(install string) {
 	s.t.Helper()
 	s.kubectl("-n", install, "rollout", "status", "deployment/millrace-controller", "--timeout="+patience.String())

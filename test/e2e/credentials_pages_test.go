@@ -37,8 +37,8 @@ import (
 	"millrace/test/util/remotes"
 )
 
-// The test runs the commands of the docs pages that need a git server and a registry. The test servers use plain HTTP instead of
-// HTTPS, because the installed controller would not trust their certificates.
+// Two docs pages need a git server and a registry. The test starts those servers and runs the pages' commands. The servers use plain
+// HTTP, because the installed controller would not trust their certificates.
 func TestResolverAndCredentialPagesWork(t *testing.T) {
 	cli, env := program(t), startPrivateServers(t)
 	t.Run("resolvers", func(t *testing.T) {
@@ -100,7 +100,7 @@ func fakeHub() http.Handler {
 	return mux
 }
 
-// inNodeNetwork calls open in the network namespace of the devcluster's node. A socket stays in the namespace that it was opened in.
+// inNodeNetwork calls the function open in the Linux network namespace of the test cluster's node. The returned socket stays in that namespace.
 func inNodeNetwork[T any](open func() (T, error)) (socket T, err error) {
 	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
 	if err != nil {
@@ -123,7 +123,8 @@ func inNodeNetwork[T any](open func() (T, error)) (socket T, err error) {
 	return socket, err
 }
 
-// startRegistryWithBundle starts a password-protected registry and returns its address. It copies the Tekton bundle from host to ci/tasks:1.
+// startRegistryWithBundle starts a password-protected registry and returns its address. It copies the Tekton bundle "tasks" from the
+// fake server host into the new registry, as ci/tasks:1.
 func startRegistryWithBundle(t *testing.T, host *remotes.Host) string {
 	t.Helper()
 	unpack := exec.CommandContext(t.Context(), "bash", "-ec",
@@ -155,7 +156,7 @@ func startRegistryWithBundle(t *testing.T, host *remotes.Host) string {
 	return registry.host
 }
 
-// serveGitOverSSH lets the user git fetch one repository. It returns host:port, and a directory with the files key and known_hosts.
+// serveGitOverSSH serves one repository to the SSH user "git". It returns host:port, and a directory with the client's files "key" and "known_hosts".
 func serveGitOverSSH(t *testing.T, repository string) (address, dir string) {
 	t.Helper()
 	newKey := func() (ssh.Signer, []byte) {
@@ -191,7 +192,7 @@ func serveGitOverSSH(t *testing.T, repository string) (address, dir string) {
 	return address, dir
 }
 
-// uploadPack answers every command of an SSH connection with git upload-pack.
+// uploadPack serves an SSH connection. It runs "git upload-pack", whichever command the client asks for.
 func uploadPack(ctx context.Context, conn net.Conn, config *ssh.ServerConfig, repository string) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// BenchmarkDecodes measures how often the controller fully decodes a TaskRun, per TaskRun event. The workload is five sequential
-// tasks that pass a result along. Nothing else may run on the cluster.
+// BenchmarkDecodes measures how many times the controller fully decodes a TaskRun for each TaskRun watch event. The workload is five
+// sequential tasks that pass a result along. Nothing else may run on the cluster.
 func BenchmarkDecodes(b *testing.B) {
 	tasks := make([]string, 5)
 	for i, input := 0, "start"; i < len(tasks); i, input = i+1, fmt.Sprintf("$(tasks.t%d.results.r)", i) {

@@ -106,8 +106,8 @@ func (s space) startPipeline(way string, files *fileServer, spec, pipeline strin
 }
 
 // A Pipeline must be validated whether it is embedded, referenced by name, fetched by a resolver or reused by a rerun.
-// Some cases make the Pipeline invalid. A rerun needs an original run with a valid Pipeline, so for reruns the test
-// instead breaks the remote Task, which the rerun fetches again.
+// Some cases make the Pipeline invalid. That is not possible for a rerun, because its original run needs a valid Pipeline. For a rerun,
+// those cases instead invalidate a remote Task that the Pipeline refers to, and that the rerun fetches again.
 func TestAllPipelineSourcesAreValidated(t *testing.T) {
 	const rejected, succeeded = "is invalid", "Succeeded Tasks Completed: 1 (Failed: 0"
 	ways := []string{"embedded", "name", "builtin", "external", "rerun"}

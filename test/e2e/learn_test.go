@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The test runs the solution of the "make learn" course in a namespace with Pod Security "restricted" and a quota. The solution must leave nothing behind.
+// The test runs the solution to the "make learn" exercises in a namespace with a quota and Pod Security "restricted". The solution must clean up its objects.
 func TestCourseSolutionPassesOnARealCluster(t *testing.T) {
 	t.Parallel()
 	s, module := newSpace(t), filepath.Join(t.TempDir(), "my-informer")

@@ -45,7 +45,7 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 }
 
 func (s space) interruptedDownloadChangesNothing(cli string) {
-	// The file is sparse, and so large that its download is still running when the test interrupts it.
+	// The file "big" is sparse, and so large that its download is still running when the test interrupts it.
 	dir, command := s.project(cli, sourceTask("echo new >a; truncate -s 4G big"), "echo precious | tee a big")
 	term := startInTerminal(s.t, command("-w", "source=new-pvc:1Gi", "--out", "source:.=src"))
 	term.answer("succeeded", "")

@@ -126,7 +126,7 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
 
-	// This when expression uses a context variable, so the CLI cannot evaluate it. If the CLI could, it would fail before creating the run.
+	// The CLI cannot evaluate this when expression, because it uses a context variable. Otherwise the CLI would report the skip before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
 		tasks: [{name: deploy, when: [{input: $(context.pipelineRun.name), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
 	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")
