@@ -41,7 +41,7 @@ type settings struct {
 	ExternalResolvers []string        // the resolvers that are called through a ResolutionRequest
 	TrustedKey        string          // if set, a remote definition must have this value in its annotation "signature"
 	OnlyWarn          bool            // accept a remote definition even if its signature does not match TrustedKey
-	WithoutPins       bool            // remote definitions are not stored, as in earlier releases
+	WithoutPins       bool            // do not store resolved definitions in ResolutionRequests; earlier releases did not
 }
 
 // runKey is the key of the run that runOfTasks returns.
@@ -115,7 +115,7 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 	return New(config, parts)
 }
 
-// describePatch says what a patch does, if it cancels a run or only appends to a status.
+// describePatch describes a patch that cancels a run or only appends to its status. It returns "" for any other request.
 func describePatch(r *reconciletest.Request) string {
 	if r.PatchType == types.JSONPatchType {
 		return "append only"

@@ -83,8 +83,8 @@ type Parts struct {
 	Groups *concurrency.Groups
 	// Prestart creates pods early for runs with the annotation crds.AnnotationPrestart. Optional.
 	Prestart Prestarter
-	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Above the
-	// default of 1, Client must be safe for concurrent use.
+	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Default: 1.
+	// If it is greater than 1, Client must be safe for concurrent use.
 	ConcurrentCancels int
 }
 
@@ -164,8 +164,8 @@ func (r *Reconciler) planAndAct(ctx context.Context, key types.NamespacedName, o
 }
 
 // executePlan performs a plan's actions in order, then its lookups. It stops at the first error.
-// Consecutive cancellations are concurrent, and all return before the next action starts.
-// replan is true if a response changed the observation, so that a new plan is needed.
+// Adjacent actions that cancel children run concurrently, and all finish before the next action starts.
+// The result replan is true if an API response changed o, so that a new plan is needed.
 func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan,
 ) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID

@@ -10,7 +10,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Guarantee 10: a TaskRun predicted for prestart equals the one created later, except for results that were not yet known.
+// Guarantee 10: prestart creates a pod early, from a predicted TaskRun. The real TaskRun must equal it, except for results that were not yet known.
 func TestTaskRunPredictedForPrestartEqualsTheOneCreatedLater(t *testing.T) {
 	h := newHarness(t, `
 kind: PipelineRun

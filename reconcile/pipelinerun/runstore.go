@@ -74,7 +74,7 @@ func (s *runStore) takeDecoded(key types.NamespacedName, uid types.UID, resource
 func (s *runStore) save(key types.NamespacedName, o *observation) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
-	// Keep a decoded copy only of runs that this controller manages. Other runs are not reconciled on completion, so their copy would leak.
+	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
 	if o.Run != nil && o.isManaged() && !o.Run.IsDone() && o.Unreadable == nil {
 		decoded = &decodedRun{o.Run, o.Index, o.childSnapshots, o.Confirmed, o.Gone, o.AllChildrenKnown, o.noTektonObjects, nil}
 		if scheduling = controls.Of(o.Run); scheduling.HasLimits() {

@@ -23,7 +23,7 @@ type createdChild struct {
 	createConfirmed bool
 }
 
-// addChild records a child that may be missing from the run's status. It reports whether the child is already known to have been created.
+// addChild remembers a child that may be missing from the run's status. It returns the child's createConfirmed, which is false for a new entry.
 func (r *runRecord) addChild(parent types.UID, child dag.Child) (confirmed bool) {
 	if i := slices.IndexFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }); i >= 0 {
 		return r.unrecorded[i].createConfirmed

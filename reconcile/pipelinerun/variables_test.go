@@ -55,8 +55,8 @@ spec:
 	}
 }
 
-// A workspace binding refers to a param that a nested Pipeline's tasks might not define. The parent run passes its
-// default for that param to the child in an annotation.
+// A workspace binding refers to a param that a nested Pipeline's tasks might not define. The parent run passes the
+// outer Pipeline's default for that param to the nested run in an annotation.
 func TestNestedPipelineWorkspaceBindingsUseTheParentsParamDefaults(t *testing.T) {
 	for name, c := range map[string]struct{ nested, task, want string }{
 		"outer default":  {want: "outer"},

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// PriorityClasses returns a function for Parts.PriorityClasses. It reads the API server's watch cache.
+// PriorityClasses returns a function for Parts.PriorityClasses. The function lists them from the API server's watch cache.
 func PriorityClasses(client rest.Interface) func(context.Context) ([]schedulingv1.PriorityClass, error) {
 	return func(ctx context.Context) ([]schedulingv1.PriorityClass, error) {
 		var list schedulingv1.PriorityClassList

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Guarantees 1, 2 and 4: a task's pod is created early once the preceding tasks' pods are scheduled, and is deleted if unusable. Retries are limited.
+// Guarantees 1, 2 and 4: a task's pod is created early, once the preceding tasks' pods are scheduled. An unusable pod is deleted. Retries are limited.
 func TestPlanCreatesAndDeletesPrestartedPods(t *testing.T) {
 	now := time.Unix(1000, 0)
 	b := []Upcoming{upcoming("b", "a")}

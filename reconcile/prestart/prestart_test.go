@@ -156,7 +156,7 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 	}
 }
 
-// Guarantee 4: a rejected pod create is not retried, and a create with a network error is tried at most five times.
+// Guarantee 4: creating a pod is not retried after a rejection, and is tried at most five times after network errors.
 func TestPodCreateRetriesAreBounded(t *testing.T) {
 	for want, err := range map[string]error{
 		"create b-pod, rejected": apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
@@ -294,7 +294,7 @@ func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 	}
 }
 
-// Guarantee 8: events of runs without prestart are not decoded. Decoding allocates, so the test requires zero allocations.
+// Guarantee 8: watch events are not decoded for runs that do not use prestart. Decoding allocates, so the test requires zero allocations.
 func TestEventsOfUnrelatedRunsCauseNoAllocations(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.sync()

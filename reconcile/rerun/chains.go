@@ -13,9 +13,9 @@ import (
 // reused tasks.
 const AnnotationWithheld = crds.StatusWithheld
 
-// ChainsWatches reports whether Tekton Chains handles a run. Chains adds a finalizer to each run in the namespaces that it watches,
-// so detection needs no RBAC permission. A rerun also counts as handled if its source run was, because Chains may not have added the
-// finalizer yet.
+// ChainsWatches reports whether Tekton Chains handles a run. It looks for the finalizer that Chains adds to each run in the namespaces that
+// it watches, which needs no extra RBAC permission. A new rerun may not have the finalizer yet, so the result is also true if Chains
+// handled the run that it repeats.
 func ChainsWatches(run *crds.PipelineRun) bool {
 	return slices.ContainsFunc(run.Finalizers, func(name string) bool { return strings.HasPrefix(name, "chains.tekton.dev") }) ||
 		run.Annotations["chains.tekton.dev/signed"] == "true" || run.Status.Annotations[crds.StatusSourceHadChains] != ""

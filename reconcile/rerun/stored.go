@@ -31,7 +31,7 @@ type Child struct {
 	Reason      string               `json:"reason"`
 	Failed      bool                 `json:"failed,omitempty"`    // the child failed, and the pipeline ignored the failure
 	Partial     bool                 `json:"partial,omitempty"`   // only some matrix combinations of this child's task are reused
-	LostFiles   bool                 `json:"lostFiles,omitempty"` // not all of the child's changes to its workspaces reached their registry
+	LostFiles   bool                 `json:"lostFiles,omitempty"` // some of the child's workspace changes were not pushed to the OCI registry
 	Matrix      map[string]string    `json:"matrix,omitempty"`
 	Results     []crds.TaskRunResult `json:"results,omitempty"`
 }

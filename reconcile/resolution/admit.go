@@ -47,8 +47,8 @@ func Supplied(params crds.Params, workspaces []crds.WorkspaceBinding) map[string
 	return supplied
 }
 
-// validateDefinition checks a resolved Task, Pipeline or StepAction with the admission webhook's rules. If this run
-// can use the definition despite an error, the error is reported as a warning.
+// validateDefinition checks a resolved Task, Pipeline or StepAction with the admission webhook's rules. A validation error
+// becomes a warning if it does not keep this run from using the definition.
 func (s *Scope) validateDefinition(kind string, definition any, supplied map[string]bool) error {
 	if s.Rules == nil {
 		return nil

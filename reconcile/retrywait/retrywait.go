@@ -5,7 +5,7 @@
 // retriesStatus when the wait ends. tkn needs that: it finds no logs without podName and
 // startTime, and stops waiting for another pod once retriesStatus has an entry for every retry.
 //
-// A release that does not read crds.StatusFailedAttempt sees an attempt whose pod has failed, and retries it.
+// An older Millrace release ignores the annotation crds.StatusFailedAttempt. It sees an attempt whose pod has failed, and retries it.
 package retrywait
 
 import (
@@ -17,8 +17,8 @@ import (
 	"millrace/internal/base/pure"
 )
 
-// Hold returns the status of a run that is waiting to retry. failed is the status of the attempt that just failed.
-// conditions become the run's conditions, and have the reason ToBeRetried.
+// Hold returns the status of a run that is waiting to retry. The argument failed is the status of the attempt that just failed.
+// The argument conditions replaces the run's conditions, and must have the reason ToBeRetried.
 func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
 	condition.LastTransitionTime = *failed.CompletionTime

@@ -14,8 +14,8 @@ import (
 	"millrace/test/util/verdicts"
 )
 
-// This test runs the admission test cases through the reconciler's validation. A run that admission rejects,
-// or warns will fail, must fail. Every other run must be valid.
+// This test runs the admission webhook's test cases through the reconciler's validation. The reconciler must fail a run if the
+// webhook rejects it or warns that it will fail. The reconciler must accept every other run.
 func TestReconcilerAndWebhookAgreeOnWhichTaskRunsAreInvalid(t *testing.T) {
 	verdicts.Play(t, []string{"task", "variables", "taskrun"}, map[string]string{
 		"# In the dotted way a name ends at the dot.": "the reconciler supports it",

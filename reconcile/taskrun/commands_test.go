@@ -95,7 +95,7 @@ func (w *world) doLog(command transcript.Command) error {
 	return nil
 }
 
-// doPrestart also checks that WaitingPod has no side effects.
+// doPrestart runs the command "prestart": it creates the pod of a TaskRun that does not exist yet. It checks that WaitingPod has no side effects.
 func (w *world) doPrestart(command transcript.Command) error {
 	if err := yaml.UnmarshalStrict([]byte(command.Input), &w.predicted); err != nil {
 		return err

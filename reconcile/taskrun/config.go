@@ -96,13 +96,13 @@ type Config struct {
 	RequireSPIRE bool
 	// SetSecurityContext keeps the controller's own containers non-root even if the pod runs as root.
 	SetSecurityContext bool
-	// OpenShift keeps the controller's own containers within OpenShift's pipelines SCC. ModeAuto then uses an init container.
+	// OpenShift makes the containers that the controller adds to a pod comply with OpenShift's pipelines SCC. ModeAuto then uses an init container.
 	OpenShift bool
 	// ReserveLargestStep makes a pod request the CPU and memory of its largest step. crds.AnnotationReserveLargestStep on a run overrides it.
 	ReserveLargestStep bool
-	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pass workspaces through a registry.
+	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
-	// WorkspacePlainHTTP lists the workspace registries that pods may reach without TLS (workspace-plain-http). Default: auto.
+	// WorkspacePlainHTTP lists the hosts that pods may reach without TLS to pull or push workspace files (workspace-plain-http). Default: auto.
 	WorkspacePlainHTTP string
 	// SurfacePodEvents makes the condition of a pending run quote its pod's warning Event in Tekton's format (surface-pod-events).
 	SurfacePodEvents bool

@@ -64,7 +64,7 @@ type story struct {
 	*world
 
 	start     time.Time
-	rejection map[string]error // the response to every create, by kind
+	rejection map[string]error // the error that every create request returns, by object kind
 	events    strings.Builder
 	out       strings.Builder
 }
@@ -188,7 +188,7 @@ func (s *story) reject(kind string, response *metav1.Status) {
 
 func (s *story) reconcile(at, say string) {
 	fmt.Fprintf(&s.out, "%s after its creation: %s\n", at, say)
-	clear(s.Gate) // this test's caches show each write at once, so no reconcile has to wait for them
+	clear(s.Gate) // these caches show each write at once, so no reconcile has to wait for a cache to catch up
 	key := runKey(s.run())
 	s.recordPlan(key)
 	s.Requests = nil

@@ -30,7 +30,7 @@ type Image struct {
 	Cmd        []string
 	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.
 	StopSignal string
-	// Architectures holds, by GOARCH, the other images of a multi-platform index whose Entrypoint, Cmd or StopSignal differ from this image's.
+	// Architectures holds a multi-platform image's other variants, by GOARCH. It omits those with the same Entrypoint, Cmd and StopSignal as this one.
 	Architectures map[string]Image
 }
 

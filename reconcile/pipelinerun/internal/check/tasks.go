@@ -69,9 +69,9 @@ func Resolved(s *scope.Scope, definitions Definitions) (pending []resolution.Out
 	return pending, nil
 }
 
-// failsOnlyItsTask reports whether a failure to resolve t's definition should fail only t's child run, not the whole
-// PipelineRun. The task must be optional: it has when expressions or onError: continue. The error must be an invalid
-// definition, or come from a resolver that is not built in.
+// failsOnlyItsTask reports whether a failure to resolve t's definition should fail only t's child run, not the whole PipelineRun.
+// That requires two things. First, t has when expressions or onError: continue. Second, the definition is invalid or its
+// resolver is not built in.
 func failsOnlyItsTask(remote Remote, t graph.Node) bool {
 	isOptional := len(t.When) > 0 || t.OnError == crds.PipelineTaskContinue
 	return isOptional && (errors.Is(remote.Err, resolution.ErrInvalid) || resolution.IsCustom(remote.Ref.Resolver))

@@ -46,7 +46,7 @@ type Request struct {
 	Combination   crds.Params // nil without a matrix
 	IgnoreFailure bool        // the task has onError: continue
 
-	Files registryworkspaces.Files // what the child's registry workspaces start with
+	Files registryworkspaces.Files // the initial contents of the child's workspaces that are stored in an OCI registry
 }
 
 // A Builder builds the children of one run. Each plan creates a new Builder.

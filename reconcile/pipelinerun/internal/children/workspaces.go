@@ -133,8 +133,8 @@ func (b *Builder) allPVCNames() []string {
 	return b.ClaimNames(all)
 }
 
-// combinesClaims reports whether any task mounts two PVCs. All pods with a PVC then share one
-// coscheduling group, because a pod can be in only one group.
+// combinesClaims reports whether any task mounts more than one PVC. If so, all of the run's pods that mount a PVC share one
+// coscheduling group. A group per PVC would not work, because a pod can be in only one group.
 func (b *Builder) combinesClaims() bool {
 	if b.anyTaskMountsSeveralPVCs == nil {
 		b.anyTaskMountsSeveralPVCs = new(len(b.allPVCNames()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
@@ -189,7 +189,8 @@ func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec, referen
 	switch {
 	case legacy:
 		references = expand.References(&t.TaskSpec.TaskSpec)
-	case slices.ContainsFunc(references, func(name string) bool { return strings.HasPrefix(name, "workspaces") }): // only references in containers count
+	case slices.ContainsFunc(references, func(name string) bool { return strings.HasPrefix(name, "workspaces") }):
+		// A $(workspaces...) reference counts only in steps, sidecars and stepTemplate.
 		references = expand.References(&crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate})
 	}
 	for _, name := range references {

@@ -72,7 +72,7 @@ func (t *Task) firstFailedRun() int {
 }
 
 // stoppedEarly reports whether the task `from` was cancelled by fail fast, or left some matrix combinations
-// unstarted. If so, its missing results do not count as a validation error of t, which uses them.
+// unstarted. t uses results of `from`. If `from` stopped early, a missing result does not make t invalid.
 func stoppedEarly(d *DAG, from, t *Task) bool {
 	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
 	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
@@ -109,8 +109,8 @@ func freeSlots(d *DAG, t *Task) (free int, byMatrixLimit bool) {
 	return d.Controls.FreeSlots(t.PipelineTask, d.usedSlots, t.unfinishedChildren())
 }
 
-// unstoredLimitedSize returns the number of t's matrix combinations if t is about to start under a parallelism limit
-// and that number is not in the status yet. Otherwise it returns 0.
+// unstoredLimitedSize returns the number of t's matrix combinations if the status must store that number, and otherwise 0.
+// The number is stored once, just before a matrix starts under a parallelism limit.
 func unstoredLimitedSize(d *DAG, t *Task) int {
 	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.Controls.MatrixLimit(t.PipelineTask) > 0)
 	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {

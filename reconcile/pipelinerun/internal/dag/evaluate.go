@@ -84,9 +84,9 @@ func (d *DAG) resumeState(t *Task) State {
 	return Ready
 }
 
-// recordWithoutStarting handles a task that has children missing from the status when the run stops. For a matrix, a quota
-// or a crash may have kept some children from being created. So the number of combinations is stored first, and the task is
-// later evaluated as a limitedMatrix. If that number cannot be computed, the task stays Ready, and Start reports the error.
+// recordWithoutStarting is called when the run is stopping and t has children that the status does not list. It marks t as Recorded,
+// unless t has several matrix combinations. A quota or a crash may have left some of those without a child, so their number is stored first,
+// and t is later evaluated as a limitedMatrix. If that number cannot be computed, t stays Ready, and Start reports the error.
 func recordWithoutStarting(d *DAG, t *Task) {
 	size := 1
 	if t.Matrix != nil {

@@ -24,9 +24,9 @@ type Index struct {
 	justSucceeded   *Task   // see TakeResultsToPrefetch
 	hasDuplicateRef bool    // childRefs lists a child twice, which happens only if another client edits the status
 	dagTaskBuffer   []Task  // storage for the tasks of the latest DAG
-	dagPointers     []*Task // backs DAG.Tasks and then DAG.Order; every DAG built from this Index reuses it
+	dagPointers     []*Task // holds DAG.Tasks followed by DAG.Order; every DAG built from this Index reuses it
 
-	withMatrixOrOnError []*Task                  // the DAG.Tasks with a matrix or onError, so that a plan need not read every task's spec
+	withMatrixOrOnError []*Task                  // the DAG.Tasks that have a matrix or onError; saves reading every task's spec
 	limitedMatrices     map[string][]combination // by task; see limitedMatrix.combinations
 }
 
@@ -196,8 +196,8 @@ func (x *Index) setChild(refIndex int, c *Child) {
 	}
 }
 
-// TakeResultsToPrefetch returns the children of the most recently succeeded task, if another task is now ready and
-// uses their results. A second call returns nil until Update sees another task succeed.
+// TakeResultsToPrefetch returns the children of the task that succeeded last. It returns nil unless a task that uses
+// their results is now ready. Further calls return nil until Update sees another task succeed.
 func (x *Index) TakeResultsToPrefetch() []Run {
 	if x == nil || x.justSucceeded == nil {
 		return nil

@@ -14,8 +14,8 @@ import (
 	"millrace/reconcile/pipelinerun/internal/failure"
 )
 
-// WorkspaceInputs returns the registry workspace files that t starts from, or the run's final files if t is nil. If
-// d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceInputs again.
+// WorkspaceInputs returns what the workspaces stored in an OCI registry contain when t starts, or when the run ends if t is nil.
+// If d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceInputs again.
 func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure.Failure) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	if registry.Repository == "" {
@@ -72,8 +72,8 @@ func predecessors(d *DAG, t *Task) (tasks []*Task) {
 	return tasks
 }
 
-// workspaceOutputs returns the digests that t's children left in a workspace. used is false if the children do not bind the
-// workspace, or ended before their steps started.
+// workspaceOutputs returns the OCI digests of a workspace's contents after t's children ran. The result used is false if
+// the children do not bind the workspace, or if they ended before their steps started.
 func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used bool, _ *failure.Failure) {
 	for _, r := range t.Runs {
 		if r.Child == nil || !r.Child.Done() || r.Kind == crds.KindCustomRun {
@@ -95,8 +95,8 @@ func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used
 	return digests, used, nil
 }
 
-// lostFiles returns the changes that t's children did not push, and those that were already missing when they started.
-// The children's results must have been read.
+// lostFiles returns the workspace changes that t's children did not push to the registry. It includes the changes of earlier
+// tasks that were already missing when the children started. The children's results must be in d.Results.
 func lostFiles(d *DAG, t *Task, registry crds.RegistryWorkspaces) (lost []crds.LostFiles) {
 	for _, r := range t.Runs {
 		record, recorded := registryworkspaces.RecordIn(d.Results[r.Name])
@@ -110,7 +110,7 @@ func lostFiles(d *DAG, t *Task, registry crds.RegistryWorkspaces) (lost []crds.L
 			unknown = "had not completed when its PipelineRun did"
 		case !recorded && !pushed:
 			unknown = "has no record of them"
-		case reuses(d, t): // t is reused by a rerun: omit record.Inherited, because the tasks before t may have run again
+		case reuses(d, t): // omit the losses of earlier tasks (record.Inherited), because a rerun may run those tasks again
 			lost = append(lost, record.Lost...)
 		default:
 			lost = slices.Concat(lost, record.Inherited, record.Lost)
@@ -139,7 +139,7 @@ func writablePaths(d *DAG, t *Task, registry crds.RegistryWorkspaces) registrywo
 	})
 }
 
-// HasUnsavedFiles reports whether a running child may still push changes.
+// HasUnsavedFiles reports whether a running child may still push workspace changes to the registry.
 func HasUnsavedFiles(d *DAG) bool {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	running := func(r Run) bool {
@@ -168,8 +168,8 @@ func WorkspaceFailure(d *DAG) (first string) {
 				d.neededResults[r.Name] = true
 			}
 			record, _ := registryworkspaces.RecordIn(results)
-			// An unfinished pull or push is excused only if the child alone was cancelled. If this PipelineRun was cancelled too,
-			// the cause may be a timeout of an outer PipelineRun.
+			// An unfinished pull or push is not a failure if only the child was cancelled. It is one if this PipelineRun was cancelled
+			// too, because an outer PipelineRun may have timed out.
 			interrupted := r.Child.wasCancelled() && !r.Child.TimedOut && !d.Scope.Run.IsCancelled()
 			first = cmp.Or(first, record.DescribeFailure(t.Name, interrupted))
 		}

@@ -25,7 +25,7 @@ func loadRerun(d *DAG) *failure.Failure {
 	return nil
 }
 
-// reuses reports whether the run takes any of t's children from its source run.
+// reuses reports whether the run is a rerun that reuses any of t's children from the earlier run.
 func reuses(d *DAG, t *Task) bool { return len(d.Rerun.Reused) > 0 && len(d.Rerun.Reused[t.Name]) > 0 }
 
 // applyReusedChildren assigns the source run's children to a task that a rerun reuses. It waits for

@@ -187,8 +187,8 @@ func (t *Task) failedState() State {
 	return Failed
 }
 
-// cutShortBy reports whether a timeout cancelled a child of the task, or kept one from starting. The argument is the
-// skip reason that this timeout gives to tasks.
+// cutShortBy reports whether a timeout cancelled a child of the task, or kept one from starting. The argument identifies
+// the timeout by its skip reason, such as SkippingReasonTasksTimedOut.
 func (t *Task) cutShortBy(timeout crds.SkippingReason) bool {
 	return t.SkipReason == timeout || slices.ContainsFunc(t.Runs, func(r Run) bool { return r.Child != nil && r.Child.TimedOut })
 }

@@ -9,8 +9,8 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// reportRepository writes the Pipeline's workspace repository to a pending run's status, so that the command
-// "millrace run" knows where to upload local files. left is how much longer the run waits for that upload.
+// reportRepository writes to a pending run's status the OCI repository that the Pipeline specifies for workspaces. The command
+// "millrace run" uploads local files there. The argument left is how much longer the run waits for that upload.
 func (p *planner) reportRepository(left time.Duration) Plan {
 	if p.Lookup.Pending {
 		waiting := *p

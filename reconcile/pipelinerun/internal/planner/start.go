@@ -256,7 +256,7 @@ func (p *planner) storeDefinitionActions() []Action {
 
 func storeDefinitionAction(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
 	pin := resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))
-	if engine, ok := run.Labels[crds.LabelEngine]; ok { // without this label, Tekton's controller could overwrite the ResolutionRequest's status
+	if engine, ok := run.Labels[crds.LabelEngine]; ok { // pin is a ResolutionRequest; without this label, Tekton could overwrite its status
 		pin.Labels[crds.LabelEngine] = engine
 	}
 	return StoreResolvedDefinition{pin}

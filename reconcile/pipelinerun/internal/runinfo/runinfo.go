@@ -108,7 +108,7 @@ func ContextVariables(run *crds.PipelineRun, pipeline string) map[string]string 
 	}
 }
 
-// PVCOwnerUID returns the UID of the run that created this run's PVCs. Reruns share those of the original run.
+// PVCOwnerUID returns the UID of the run that created this run's PVCs. A rerun uses the PVCs of the original run.
 func PVCOwnerUID(run *crds.PipelineRun) types.UID {
 	_, uid := rerun.Origin(run)
 	return uid

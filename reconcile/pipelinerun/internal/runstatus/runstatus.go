@@ -107,7 +107,7 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	return b.completedStatus(status, b.withDetails(b.finalCondition(n), withheld), withheld)
 }
 
-// withWorkspaceOutputs records the final files and problems of the workspaces that pass through a registry.
+// withWorkspaceOutputs adds status annotations for the workspaces stored in an OCI registry: their final digests, lost changes and first failure.
 func (b *Builder) withWorkspaceOutputs(status crds.PipelineRunStatus) (crds.PipelineRunStatus, *failure.Failure) {
 	files, f := dag.WorkspaceInputs(b.DAG, nil)
 	if files.Digests != nil {
@@ -119,8 +119,8 @@ func (b *Builder) withWorkspaceOutputs(status crds.PipelineRunStatus) (crds.Pipe
 	return status, f
 }
 
-// withWorkspaceFailure turns the final condition c into a failure if status records a failure of a registry
-// workspace. A nested run gets a reason that fails its parent despite onError: continue.
+// withWorkspaceFailure turns the final condition c into a failure if status records that a workspace stored in an OCI registry
+// failed. Unless it was cancelled, a nested run gets a reason that fails its parent despite onError: continue.
 func (b *Builder) withWorkspaceFailure(status crds.PipelineRunStatus, c crds.Condition) crds.Condition {
 	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
 	if problems.Failure == "" {

@@ -14,9 +14,9 @@ import (
 )
 
 // BindingParams decides, for each task, which params in the run's workspace bindings are left for the child run to substitute.
-// It returns the decision as status annotations, because Tasks are read only when the run starts. As in Tekton, the
-// PipelineRun's value has priority. Next comes the child's value, from the pipeline task, its matrix or the Task's default.
-// The Pipeline's default applies last. If taskSpec returns nil, as for a nested Pipeline, the decision is left to the TaskRun.
+// It returns the decision as status annotations, because Tasks are read only when the run starts. As in Tekton, a param takes the first
+// of these values: the PipelineRun's, the child's (from the pipeline task, its matrix or the Task's default), the Pipeline's default.
+// If taskSpec returns nil, as for a nested Pipeline, the child gets the Pipeline's default as a fallback; see BindingDefaults.
 func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[string]string {
 	defaulted := s.defaultedBindingReferences()
 	annotations := map[string]string{}
@@ -46,7 +46,7 @@ func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[str
 	return annotations
 }
 
-// defaultedBindingReferences returns the param references in the run's workspace bindings for which only the Pipeline's default gives a value.
+// defaultedBindingReferences returns the references in the run's workspace bindings to params that the Pipeline has a default for and the run does not set.
 func (s *Scope) defaultedBindingReferences() []string {
 	names := expand.References(s.RunSpec.Workspaces)
 	if len(names) == 0 {
@@ -68,8 +68,8 @@ func isString(v variables.Set, name string) bool {
 	return v.Known(name) && !isArray && !isObject
 }
 
-// ForBindings returns a copy of v for substituting workspace bindings. The copy leaves a reference unchanged if a
-// child run of one of the tasks substitutes that reference itself.
+// ForBindings returns a copy of v for substituting workspace bindings. The copy does not substitute the references that
+// BindingParams left to the child run of any of the given tasks.
 func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set {
 	unchanged := map[string]string{}
 	for _, t := range tasks {

@@ -37,7 +37,7 @@ const (
 	VolumePrefix       = "tekton-internal-"
 	BinVolume          = VolumePrefix + "bin" // the volume that holds the entrypoint binary
 
-	WorkingDirInitializer = "working-dir-initializer" // an init container's name; if a pod has several, the others get a numeric suffix
+	WorkingDirInitializer = "working-dir-initializer" // the init container that creates the steps' working directories; further ones get a numeric suffix
 
 	PullContainer = transfer.PullContainer
 	PushContainer = transfer.PushContainer

@@ -138,7 +138,7 @@ func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Cond
 }
 
 // statusForRetry moves a failed attempt to retriesStatus and resets the status for the next attempt.
-// It omits a large task from retriesStatus, because all attempts run the same task.
+// It omits a large taskSpec from retriesStatus, because all attempts have the same one.
 func statusForRetry(o *Observation, failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
 	next := failed
 	failed.RetriesStatus, failed.ObservedGeneration = nil, o.Run.Generation

@@ -13,7 +13,7 @@ import (
 // maxStopWait is how long a retry waits for the failed attempt's pod to stop.
 const maxStopWait = time.Hour
 
-// podCollected ends the message "waiting until ..." of a run whose Node was deleted. It says a minute because the pod
+// podCollected is the text after "waiting until" in the message of a run whose Node was deleted. It says a minute because the pod
 // garbage collector allows 40 s for the Node to return, and checks every 20 s.
 const podCollected = "Kubernetes removes the pod, which takes about a minute"
 

@@ -55,7 +55,7 @@ type Observation struct {
 	ResultsLog           []byte // the log of the results sidecar; nil until it is read
 	ResultsLogErr        error  // a permanent error from reading the log of the results sidecar
 	Events               EventCheck
-	TransferLog          EventCheck // the last read of the workspace pull or push container's log, with the error being retried
+	TransferLog          EventCheck // the error, if any, in the last log read from the container that pulls or pushes workspace files
 	TransferLogIsCurrent bool       // this reconcile has read TransferLog
 
 	Derived

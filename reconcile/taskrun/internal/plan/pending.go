@@ -16,8 +16,8 @@ func (pl planner) stayPending(runStatus crds.TaskRunStatus) Plan {
 	return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(runStatus, pending))
 }
 
-// awaitUpload keeps a run pending while the command "millrace run" uploads local files. It fails the run if the upload can no
-// longer complete. If the command needs to know where to upload, awaitUpload writes the Task's workspace repository to the status.
+// awaitUpload keeps a run pending while the command "millrace run" uploads local files. It fails the run if the upload can no longer complete.
+// If the command needs to know where to upload, awaitUpload writes to the status the OCI repository that the Task specifies for workspaces.
 func (pl planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.clock.now)
 	if left <= 0 || !pl.Run.IsPending() {

@@ -21,7 +21,7 @@ type Plan struct {
 	Actions         []Action
 	Lookups         []string      // images to look up
 	ReadLog         bool          // read the log of the results sidecar
-	ReadTransferLog string        // read the log of this container, which moves workspace files
+	ReadTransferLog string        // read the log of this container, which pulls or pushes workspace files
 	Inquire         bool          // read the pod's events
 	FindPod         bool          // read the pod from the API server
 	Requeue         time.Duration // delay until the next reconcile; 0 means wait for a watch event

@@ -19,12 +19,12 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// registryFiles describes how a task uses the workspaces that pass through a registry.
+// registryFiles describes how a task uses registry workspaces, whose files are stored in an OCI registry between tasks.
 type registryFiles struct {
 	crds.RegistryWorkspaces
 
 	writable registryworkspaces.Paths // the paths that the task can change
-	missing  string                   // describes an earlier task's lost changes to a path that this task mounts
+	missing  string                   // a message, set if this task mounts a path in which an earlier task's changes were lost
 }
 
 // registryFilesOf returns how the run uses its registry workspaces, if it has any. spec is the resolved task, or nil before resolution.
@@ -63,8 +63,8 @@ func stoppedAttemptOf(run *crds.TaskRun) *transfer.StoppedAttempt {
 	return transfer.ParseStoppedAttempt(text, layout.PodName(run))
 }
 
-// saveFilesFirst delays the end of a failed attempt whose pod can still push its workspace files. It stores the attempt's outcome and stops
-// the pod, so that the push runs in the grace period. It does not delete the pod, because the push's result is read from the pod's status.
+// saveFilesFirst delays the end of a failed attempt whose pod can still push its workspace files. It stores the attempt's outcome and stops the pod,
+// so that the push runs in the termination grace period. It does not delete the pod, because the push's result is read from the pod's status.
 func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condition) (_ Plan, ok bool) {
 	if !transfer.MaySaveFiles(pl.Pod) || pl.nodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
 		return Plan{}, false
@@ -73,7 +73,7 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	switch {
 	case !ran && !pl.PodFromServer:
 		return Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !transfer.PushStarted(pl.Pod): // no step ran, so there is nothing to save; after the push container starts, a sidecar may have written files
+	case !ran && !transfer.PushStarted(pl.Pod): // no step ran, so there is nothing to save; if the push had started, a sidecar might have written files
 		return Plan{}, false
 	}
 	stopped := transfer.StoppedAttempt{
@@ -92,7 +92,7 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	return p, true
 }
 
-// awaitSavedFiles ends the attempt that saveFilesFirst stopped, once its push has ended or its time is up.
+// awaitSavedFiles ends the attempt that saveFilesFirst stopped, once the workspace push has ended or transfer.SaveWait has passed.
 func awaitSavedFiles(pl planner) Plan {
 	stopped, owned := stoppedAttemptOf(pl.Run), pl.OwnsPod()
 	var stop Action
@@ -115,7 +115,7 @@ func awaitSavedFiles(pl planner) Plan {
 	}
 	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == transfer.PushContainer && owned && status.HasPushed(pl.Pod) &&
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
-		return pl.reportCompleted(pl.Run.Status) // only the push exceeded the timeout, so report the steps' success, as with a PVC
+		return pl.reportCompleted(pl.Run.Status) // the steps succeeded in time and only the push was late; with a PVC the run would have succeeded
 	}
 	runStatus := pl.Run.Status
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
@@ -200,8 +200,8 @@ func unfinishedTransfer(o *Observation) transfer.Unfinished {
 	return unfinished
 }
 
-// checkTransfer returns the condition of an attempt whose pull or push is retrying after an error, or nil. nextRead is the
-// time until the container's log must be read again. It is negative if the log must be read now, and 0 if no transfer runs.
+// checkTransfer returns a condition for the attempt if its workspace pull or push is retrying after an error, and otherwise nil. nextRead is
+// the time until that container's log must be read again. It is negative if the log must be read now, and 0 if no pull or push is running.
 func checkTransfer(o *Observation, now time.Time) (retried *crds.Condition, nextRead time.Duration) {
 	unfinished := unfinishedTransfer(o)
 	if unfinished.Container == "" || unfinished.Error != "" {
