@@ -137,7 +137,7 @@ func (s *scenario) wantState(want State) {
 	}
 }
 
-// wantLastError checks the text of the reflector's LastError. An empty text means no error.
+// wantLastError checks the text of the reflector's LastError. If want is empty, there must be no error.
 func (s *scenario) wantLastError(want string) {
 	s.t.Helper()
 	if err := s.r.LastError(); (err == nil) != (want == "") || err != nil && err.Error() != want {
@@ -191,7 +191,7 @@ func (s *scenario) logf(format string, args ...any) {
 	s.lines = append(s.lines, fmt.Sprintf("%v %s", time.Since(s.began), strings.Join(strings.Fields(fmt.Sprintf(format, args...)), " ")))
 }
 
-// trace installs hooks that write to the scenario's log. Hooks that the test already set in Trace.Failed and Trace.Moved still run.
+// trace installs hooks that write to the scenario's log. If the test has already set t.Failed or t.Moved, that hook still runs.
 func (s *scenario) trace(t *Trace) {
 	failed := t.Failed
 	t.Failed = func(f Failure) {

@@ -38,8 +38,8 @@ func (w blockingSink) Update(o *wire.Object) error { <-w.unblock; return w.scena
 
 func TestBlockedSinkFailsLivenessCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The pause lets the reflector's refetch goroutine go idle before the event arrives. The reflector holds a mutex
-		// while the sink blocks on the event. If the refetch goroutine waited for that mutex, synctest's clock would stop.
+		// The pause lets the reflector's refetch goroutine go idle before the event arrives. Otherwise that goroutine could wait for a mutex that
+		// the reflector holds while the sink blocks. The synctest clock does not advance while a goroutine waits for a mutex.
 		s := serve(t, []response{synced("9", pause(time.Second), event("MODIFIED", pod("a", "10")), open)})
 		w := blockingSink{s, make(chan struct{})}
 		s.beginWith(w, Config{})

@@ -202,7 +202,7 @@ func (m *faultyServer) live(d time.Duration) {
 		for range m.intN(5) {
 			m.change()
 		}
-		// Restore only if the resourceVersion would drop by more than 400. After a smaller drop, new writes could hide the drop from the reflector.
+		// Restore only if the resourceVersion would drop by more than 400. After a smaller drop, new writes could catch up before the reflector notices.
 		if m.chance(100) && m.Version() > version+400 {
 			m.restored.Store(true)
 			m.Restore(backup, 0)
@@ -289,7 +289,7 @@ func (m *faultyServer) Request(apiserver.Request) apiserver.Verdict {
 func (m *faultyServer) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	isBookmark := e.Type == "BOOKMARK"
 	switch {
-	case isBookmark && e.Object.Version() > m.Version(): // after a restore, the watch is ahead of the server; a real server then sends nothing
+	case isBookmark && e.Object.Version() > m.Version(): // a real server sends nothing to a watch that is ahead of it, as after a restore
 		verdict.End = apiserver.StopSending
 	case isBookmark && e.Initial && m.chance(4):
 		verdict.End = []apiserver.WatchEnd{apiserver.Close, apiserver.StopSending}[m.intN(2)]

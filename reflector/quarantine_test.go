@@ -18,7 +18,7 @@ func malformed(name, resourceVersion string) string {
 	return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"default","resourceVersion":%q,"labels":[]}}`, name, resourceVersion)
 }
 
-// wantOneQuarantined requires that exactly one object is quarantined, for the given reason, and returns it.
+// wantOneQuarantined requires that exactly one object is quarantined (set aside to be refetched), with the given error. It returns that object.
 func (s *scenario) wantOneQuarantined(reason error) Quarantined {
 	s.t.Helper()
 	got := s.r.Quarantine()
@@ -29,7 +29,7 @@ func (s *scenario) wantOneQuarantined(reason error) Quarantined {
 }
 
 // Guarantee 1: no object is skipped silently.
-// An object that the sink rejects is reported and refetched with backoff until the sink accepts it. It neither
+// An object that the sink rejects is reported and refetched with backoff until the sink accepts it. The rejection neither
 // blocks other events nor causes a relist.
 func TestObjectIsFetchedAgainWhenSinkReturnsErrorForIt(t *testing.T) {
 	runScenario(t, Config{}, []response{
@@ -302,8 +302,8 @@ func TestReflectorRelistsIfServerCannotListOneObjectAtExactVersion(t *testing.T)
 	}
 }
 
-// A refetch is a list request with the watch's selectors plus the object's name, at the watch's current
-// resourceVersion.
+// A refetch is a list request at the watch's current resourceVersion. It uses the watch's selectors, plus a field selector for the
+// object's name.
 func TestRefetchListsOneObjectAtExactResourceVersion(t *testing.T) {
 	cfg := Config{LabelSelector: "app=x", FieldSelector: "status.phase!=Failed", ShardSelector: half}
 	runScenario(t, cfg, []response{

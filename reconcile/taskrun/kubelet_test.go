@@ -16,7 +16,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// doPod implements the pod command, which commands_test.go describes.
+// doPod implements the transcript command "pod", which commands_test.go describes.
 func (w *world) doPod(command transcript.Command) error {
 	if w.pod() == nil {
 		return fmt.Errorf("the current attempt has no pod; these pods exist: %q", w.Names("Pod"))
@@ -82,7 +82,7 @@ func containerStatus(pod *corev1.Pod, name string) *corev1.ContainerStatus {
 	return &(*statuses)[i]
 }
 
-// exitState returns the state of a container that has exited. A step's message is the report that the entrypoint writes.
+// exitState returns the state of a container that has exited. For a step, it includes the termination message that the entrypoint would write.
 func exitState(container string, started metav1.Time, code string, details []string) (*corev1.ContainerStateTerminated, error) {
 	exitCode, err := strconv.Atoi(code)
 	exit := &corev1.ContainerStateTerminated{ExitCode: int32(exitCode), Reason: "Error", StartedAt: started}

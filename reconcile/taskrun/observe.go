@@ -195,7 +195,7 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 	return nil
 }
 
-// observeNode reads the state of the node that the attempt's pod, or its waiting pod, is bound to.
+// observeNode reads the state of the node that the attempt's pod is bound to. That may be a prestarted pod that the run has not adopted yet.
 func (r *Reconciler) observeNode(o *observation) {
 	o.NodeState = ""
 	if pod := cmp.Or(o.Pod, o.Waiting); pod != nil && pod.Spec.NodeName != "" && r.deps.Caches.NodeState != nil {

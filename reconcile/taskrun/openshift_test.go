@@ -23,7 +23,7 @@ import (
 	"millrace/test/util/reconciletest"
 )
 
-// An scc holds the rules that differ between OpenShift's pipelines-scc and restricted-v2. The method violations also checks their common rules.
+// An scc holds the rules that differ between OpenShift's pipelines-scc and restricted-v2. The rules that they share are in [scc.violations].
 type scc struct {
 	name         string
 	anyUser      bool // any UID is allowed; if false, the UID must come from the namespace's range
@@ -86,7 +86,7 @@ func admit(pod corev1.PodSpec, usable []scc) (string, error) {
 	return "", apierrors.NewForbidden(corev1.Resource("pods"), "run-pod", cause)
 }
 
-// runWithSCCs reconciles a new run, and returns the SCC that admitted its pod, or else the run's reason.
+// runWithSCCs reconciles a new run. The outcome is the name of the SCC that admitted its pod or, if none did, the reason of the run's condition.
 func runWithSCCs(t *testing.T, config Config, run string, usable ...scc) (w *world, outcome string) {
 	t.Helper()
 	w = newWorldWithRun(t, run)
@@ -122,7 +122,7 @@ func TestPodsStayWithinThePipelinesSCC(t *testing.T) {
 		buildah = "taskSpec: {steps: [{image: x, script: x, securityContext: {runAsUser: 0, capabilities: {add: [SETFCAP]}}}]}"
 		subdir  = "workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}], " +
 			"taskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: /workspace/w/a, securityContext: {runAsUser: 7}}]}"
-		// helper is the step that the command "millrace run" adds to copy files, if it cannot see any of the run's own steps.
+		// helper is the task that the command "millrace run" uses to copy files if the user's run embeds no suitable step.
 		helper = "taskSpec: {steps: [{image: '" + crds.ImageEntrypoint + "', command: [" + crds.PathLocalHelper + "], securityContext: " +
 			"{runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}}]}"
 		rejected = string(crds.TaskRunReasonPodAdmissionFailed)
@@ -220,7 +220,7 @@ func TestPullOnOpenShiftIsRootAndTrustsTheOperatorsCABundles(t *testing.T) {
 	}
 }
 
-// On OpenShift every pod gets an fsGroup. Prestarting a pod would therefore change the file ownership on a PVC that an earlier task still uses.
+// On OpenShift every pod gets an fsGroup. Starting a pod early (prestart) would therefore change file ownership on a PVC that an earlier task still uses.
 func TestPrestartOnOpenShiftStaysWithinThePipelinesSCCAndOffSharedPVCs(t *testing.T) {
 	const onPVC = "workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}]"
 	for run, want := range map[string]bool{

@@ -94,7 +94,7 @@ func ordinaryStep(pod *corev1.Pod, step int) (args []string, env map[string]stri
 
 func TestRunDeletedDuringAReconcileAdoptsNoPod(t *testing.T) {
 	w := newWorld(t)
-	w.parts.Trace.Started = func(key types.NamespacedName) { // called between the first status write and the adoption
+	w.parts.Trace.Started = func(key types.NamespacedName) { // called after the first status write, before the run adopts the prestarted pod
 		w.reconciler().Forget(key, w.run().UID)
 		w.Remove(crds.KindTaskRun, key.Name)
 	}

@@ -157,8 +157,8 @@ func readImageConfig(image v1.Image) (Image, error) {
 	return Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}, nil
 }
 
-// differingArchitectures returns the images of a multi-platform index whose command or stop signal differs from base's. It checks
-// only amd64 and arm64, which the entrypoint supports. It skips an image that the registry lacks, as a partial mirror may.
+// differingArchitectures returns each image in a multi-platform index that differs from base in its command or stop signal. It checks only amd64
+// and arm64, the architectures that the entrypoint supports. It skips an image that is missing from the registry, which can happen in a mirror.
 func differingArchitectures(descriptor *remote.Descriptor, base Image) (images map[string]Image, err error) {
 	for _, architecture := range []string{"amd64", "arm64"} {
 		if architecture == runtime.GOARCH { // base is already the image for this architecture

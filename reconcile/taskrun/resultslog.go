@@ -15,7 +15,7 @@ import (
 
 const (
 	maxLogBytes     = 4 << 20
-	maxStepLogBytes = 32 << 20 // by default, the kubelet serves about the last 10 MiB
+	maxStepLogBytes = 32 << 20 // by default, the kubelet serves only about the last 10 MiB of a log
 )
 
 // logRetryPeriod is how long a failed read of the results log is retried after the steps finish.

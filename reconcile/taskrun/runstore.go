@@ -58,7 +58,7 @@ type activeRun struct {
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
 	lastTransferLog plan.EventCheck
-	// pushedPod is a deleted pod that had pushed its files. It is kept because the kubelet removes the pod right after reporting the push.
+	// pushedPod is the last state of a deleted pod that had pushed its workspace files. The kubelet removes the pod right after reporting the push.
 	pushedPod *corev1.Pod
 }
 

@@ -35,8 +35,8 @@ func runLabels(name, uid string) map[string]string {
 	return map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: uid}
 }
 
-// A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started,
-// so that it does not repeat the steps after a failover, and must free the record when the run completes.
+// A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started, so that the steps
+// do not run again after a failover. It must free the record when the run completes.
 func TestStandbyReplicaRemembersThatADeletedPodHadStarted(t *testing.T) {
 	key, run, pod := runWithStartedPod("build")
 	var r Reconciler
@@ -101,7 +101,7 @@ func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *test
 	}
 }
 
-// A live read finds no pod, but the stalled cache shows that the pod started before it was deleted.
+// The API server no longer has the pod, but the stale cache shows that the pod started before it was deleted.
 // The reconciler must record that start, or it would run the steps again.
 func TestReconcilerLearnsFromTheCacheThatADeletedPodHadStarted(t *testing.T) {
 	key, run, cached := runWithStartedPod("build")

@@ -37,8 +37,8 @@ func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
 	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded")
 }
 
-// A conflictReporter is a client that returns every Conflict error from deleting a pod. APIClient takes that error to
-// mean that the pod was replaced, and ignores it. That is wrong for an injected Conflict, which leaves the pod in place.
+// A conflictReporter is a client whose DeletePod returns Conflict errors. APIClient ignores them, because it assumes that the pod was
+// replaced. That is wrong for a Conflict that the test injects, which leaves the pod in place.
 type conflictReporter struct {
 	*APIClient
 
@@ -53,7 +53,7 @@ func (c conflictReporter) DeletePod(ctx context.Context, key types.NamespacedNam
 	return resourceVersion, err
 }
 
-// waitOutCreateBackoff makes the reconcile command continue after a rejected pod creation, as the work queue would.
+// waitOutCreateBackoff makes the transcript command "reconcile" wait and retry after a rejected pod creation, as the work queue would.
 func waitOutCreateBackoff(w *world) {
 	handler := w.Commands["reconcile"]
 	settle := handler.Run

@@ -14,8 +14,8 @@ import (
 // transferLogTimeout keeps an unreachable kubelet from delaying the end of an attempt.
 const transferLogTimeout = 3 * time.Second
 
-// readTransferLog reads the log of the workspace pull or push container, to find the error that the container is retrying.
-// If the read fails, it keeps the previous error and does not fail the reconcile, because the log is read again later.
+// readTransferLog reads the log of the workspace pull or push container, to find the error that makes the container retry. If the read fails,
+// it keeps the error that it last found in the log. It does not fail the reconcile, because the log is read again later.
 func (r *Reconciler) readTransferLog(ctx context.Context, key types.NamespacedName, o *observation, container string) {
 	ctx, cancel := context.WithTimeout(ctx, transferLogTimeout)
 	defer cancel()

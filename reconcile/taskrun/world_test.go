@@ -41,7 +41,7 @@ type world struct {
 	log           string // of every container
 	podsCreated   int
 	lastPod       *corev1.Pod   // the last state of the run's pod that a watch could have seen
-	predicted     *crds.TaskRun // the input of the prestart command
+	predicted     *crds.TaskRun // the TaskRun that was passed to the transcript command "prestart"
 	interruptions []interruption
 }
 
@@ -49,12 +49,12 @@ type world struct {
 type settings struct {
 	Config
 
-	// These two fields shadow those of Config, so that a test script can write a duration as "5m".
+	// These two fields shadow those of Config, so that a transcript can write a duration as "5m".
 	DefaultTimeout          metav1.Duration
 	ImagePullBackOffTimeout metav1.Duration
 
 	Resolvers     []string             // the external resolvers
-	GitFiles      map[string]string    // the fake git resolver's files, keyed by the reference's first param; other fetches stay pending
+	GitFiles      map[string]string    // the fake git resolver's files, by the first resolver param; a request for any other file stays pending
 	Unsigned      bool                 // every remote definition fails verification
 	Images        map[string]fakeImage // the image registry
 	NodeState     string               // of every node, such as "is unreachable"
@@ -90,7 +90,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// newWorldWithRun is for tests in Go. run is the TaskRun's YAML in block style, without its kind.
+// newWorldWithRun creates a world with one TaskRun, for tests that use no transcript. The argument run is block-style YAML without the kind field.
 func newWorldWithRun(t *testing.T, run string) *world {
 	t.Helper()
 	w := newWorld(t)
@@ -188,7 +188,8 @@ func (w *world) gitResolver() resolution.Hooks {
 	return hooks
 }
 
-// respond answers a request as the fake API server. It runs any "before" commands first, and handles pod creation and logs itself.
+// respond answers a request as the fake API server. It first runs any commands that the transcript scheduled with "before". It handles
+// requests to create a pod or read a log, and passes the others to Serve.
 func (w *world) respond(r *reconciletest.Request) ([]byte, error) {
 	w.interrupt(r)
 	switch {

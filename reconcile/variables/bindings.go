@@ -15,8 +15,8 @@ func readBindingDefaults(annotations map[string]string) (defaults map[string]str
 	return defaults
 }
 
-// SetBindingDefaults stores param defaults for workspace bindings in the annotations child. It merges the defaults in
-// the annotations parent with own, which takes precedence.
+// SetBindingDefaults stores param defaults for workspace bindings in a child run's annotations (child). It merges the defaults stored in
+// the parent run's annotations (parent) with the defaults in the argument own, which take precedence.
 func SetBindingDefaults(child, parent, own map[string]string) {
 	defaults := map[string]string{}
 	maps.Copy(defaults, readBindingDefaults(parent))
@@ -29,8 +29,8 @@ func SetBindingDefaults(child, parent, own map[string]string) {
 	}
 }
 
-// ApplyBindingDefaults substitutes the enclosing Pipelines' param defaults, read from annotations, in a child run's
-// workspace bindings. It skips the params that have a string value in v.
+// ApplyBindingDefaults replaces the param references in a child run's workspace bindings with the enclosing Pipelines' defaults. It reads
+// those defaults from annotations, and skips the params that have a string value in v.
 func ApplyBindingDefaults(annotations map[string]string, v Set, bindings []crds.WorkspaceBinding) ([]crds.WorkspaceBinding, error) {
 	defaults := readBindingDefaults(annotations)
 	maps.DeleteFunc(defaults, func(name, _ string) bool {

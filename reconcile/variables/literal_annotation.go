@@ -44,7 +44,7 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	return sealStrings(meta, spec)
 }
 
-// paramsOnly gives params the JSON paths that they have in a spec.
+// paramsOnly wraps params, so that their JSON paths are the same as in a whole TaskRunSpec.
 type paramsOnly struct {
 	Params crds.Params `json:"params,omitempty"`
 }

@@ -18,8 +18,8 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// rejectionGracePeriod is how long an attempt waits for a user to fix the cause of a rejection, for example by creating the
-// ServiceAccount. The wait is limited, because the cause is often a mistake in the run.
+// rejectionGracePeriod is how long an attempt waits after the API server rejects its pod or PVC. It gives a user time to fix the cause, for
+// example by creating a missing ServiceAccount. The wait is limited, because the cause is often a mistake in the run.
 const rejectionGracePeriod = time.Minute
 
 // A ClaimError is the API server's rejection of a workspace's PVC.
@@ -84,8 +84,8 @@ func (pl planner) reportRejectedCreate(kind, message string, runStatus crds.Task
 	return p
 }
 
-// rejectionDeadline returns the end of the grace period, which starts with the first rejection. The
-// run's condition stores the deadline, so a restart does not move it.
+// rejectionDeadline returns the time at which rejectionGracePeriod ends, counted from the first rejection. The deadline is stored in the
+// message of the run's condition, so a controller restart does not move it.
 func (c runClock) rejectionDeadline() time.Time {
 	if condition := c.run.Succeeded(); condition.Reason == string(crds.TaskRunReasonPending) {
 		_, rest, _ := strings.Cut(condition.Message, retriedUntilText)

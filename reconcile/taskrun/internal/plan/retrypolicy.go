@@ -109,8 +109,8 @@ func (r retryPolicy) inBackoff(now time.Time) bool {
 	return betweenAttempts && now.Before(r.retryTime(r.Run.Status.RetriesStatus))
 }
 
-// awaitRetry requeues the run for the end of its retry backoff. During the wait, the run's condition changes only if
-// a user edits the backoff annotation.
+// awaitRetry requeues the run for the end of its retry backoff. It also recomputes the run's condition, whose message gives the time of
+// the retry. That time changes if a user edits the backoff annotation.
 func (pl planner) awaitRetry(runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
 	policy := retryPolicyOf(&pl.Observation)
 	p := pl.patchStatus("the retry waits for its backoff", pl.withCondition(runStatus, policy.toBeRetried(attempts)))
@@ -118,7 +118,7 @@ func (pl planner) awaitRetry(runStatus crds.TaskRunStatus, attempts []crds.TaskR
 	return p
 }
 
-// holdsFailedAttempt reports whether the status shows a failed attempt whose retry is waiting.
+// holdsFailedAttempt reports whether the run is waiting to retry, with the failed attempt not yet moved to retriesStatus.
 func holdsFailedAttempt(run *crds.TaskRun) bool {
 	_, held := retrywait.FailedAttempt(run.Status)
 	return held

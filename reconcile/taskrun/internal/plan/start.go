@@ -55,7 +55,7 @@ func (pl planner) planWithoutPod() Plan {
 	return pl.joinConcurrencyGroupOrStart(spec)
 }
 
-// taskLookupFailure returns the failure to report if the run's Task could not be resolved, verified or validated, or nil.
+// taskLookupFailure returns why the run's Task could not be resolved, verified or validated. It returns nil if nothing failed.
 func (pl planner) taskLookupFailure() *failure.Error {
 	_, failed := taskspec.Source(pl.Run, pl.config.Task)
 	switch {
@@ -82,7 +82,7 @@ func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 	}
 	runStatus := withTaskAndTimeout(pl.Run, pl.config, pl.Run.Status, spec)
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
-	if files := registryFilesOf(pl, spec); files.missing != "" && !files.AllowIncomplete { // fail without a retry, which would lack the same files
+	if files := registryFilesOf(pl, spec); files.missing != "" && !files.AllowIncomplete { // do not retry: a retry would lack the same files
 		p := pl.completeRun(runStatus, status.Failed(crds.TaskRunReasonWorkspacePullFailed, files.missing))
 		p.Actions = append(preceding, p.Actions...)
 		return p

@@ -158,7 +158,7 @@ func whenFlags(when crds.WhenExpressions) (args []string) {
 		switch match := raw[at[0]:at[1]]; {
 		case match == "$$":
 			text.WriteByte('$')
-		case strings.ContainsAny(match, `=\`) || len(match) > maxArgumentBytes: // not a variable's name
+		case strings.ContainsAny(match, `=\`) || len(match) > maxArgumentBytes: // the text in the parentheses cannot be an env variable's name
 			text.WriteString(match)
 		default:
 			flush()

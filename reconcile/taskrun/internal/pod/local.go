@@ -29,7 +29,7 @@ func pausesOnFailure(run *crds.TaskRun) bool {
 	return run.Annotations[crds.AnnotationDebug] == "true" && (debug == nil || debug.Breakpoints == nil)
 }
 
-// addLocalAccess replaces the placeholder image crds.ImageEntrypoint with the real one. In a debugged run, it also makes failed steps pause.
+// addLocalAccess replaces the placeholder image crds.ImageEntrypoint with the real one. It also makes failed steps pause if pausesOnFailure is true.
 func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 	for i := range b.Spec.Steps {
 		c := &pod.Containers[i]
@@ -37,7 +37,7 @@ func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 			c.Image, c.ImagePullPolicy = b.Config.EntrypointImage, b.Config.EntrypointPullPolicy
 		}
 		if pausesOnFailure(b.Run) {
-			// The volume holds the step's environment, which may contain secrets, so it is private and in memory.
+			// The volume holds the step's environment, which may contain secrets. Only this step mounts it, and it is kept in memory.
 			volume := emptyDir(layout.VolumePrefix + "pause-" + strconv.Itoa(i))
 			volume.EmptyDir.Medium = corev1.StorageMediumMemory
 			pod.Volumes = append(pod.Volumes, volume)

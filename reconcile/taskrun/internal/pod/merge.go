@@ -17,7 +17,7 @@ import (
 type mergedStep struct {
 	crds.Step
 	container         corev1.Container
-	markerFlags       []string // the entrypoint flags for the references that markReferences found
+	markerFlags       []string // entrypoint flags for the step's references to earlier steps; see markReferences
 	architectureFlags []string // entrypoint flags with the image's commands for other architectures
 }
 
@@ -63,8 +63,8 @@ func mergeContainers(base, override corev1.Container) (corev1.Container, error) 
 	return merged, err
 }
 
-// mergeEnvVar merges a step's env variable into the stepTemplate's variable of the same name. As in Tekton, an empty
-// value overrides nothing. If both use the same kind of valueFrom, such as secretKeyRef, they merge field by field.
+// mergeEnvVar merges a step's env variable into the stepTemplate's variable of the same name. As in Tekton, an empty value
+// overrides nothing. If both variables use the same kind of valueFrom, such as secretKeyRef, they merge field by field.
 func mergeEnvVar(base, override corev1.EnvVar) corev1.EnvVar {
 	if override.Value == "" && override.ValueFrom == nil {
 		return withOptionalSource(base)
@@ -79,8 +79,8 @@ func mergeEnvVar(base, override corev1.EnvVar) corev1.EnvVar {
 	return merged.Env[0]
 }
 
-// withOptionalSource marks a variable's Secret or ConfigMap as optional. It is used if a step overrides the variable
-// with an empty value. Older releases started such a step even if the object was missing, and that must keep working.
+// withOptionalSource marks a variable's Secret or ConfigMap as optional. It is for a stepTemplate variable that a step redeclares with an
+// empty value. Older releases started such a step even if the Secret or ConfigMap was missing, and that must keep working.
 func withOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
 	variable = *variable.DeepCopy()
 	if from := variable.ValueFrom; from != nil && from.SecretKeyRef != nil {

@@ -40,7 +40,7 @@ func TestMergeIsAStrategicMergePatch(t *testing.T) {
 	}
 }
 
-// Only the object size limits the number of env variables, so a quadratic merge could block a worker.
+// A Task can have as many env variables as fit in a Kubernetes object, so a quadratic merge could block a reconcile worker.
 func TestStepTemplateMergeTakesLinearTime(t *testing.T) {
 	spec := &crds.TaskSpec{StepTemplate: &crds.StepTemplate{}, Steps: []crds.Step{{Image: "x"}}}
 	for i := range 50_000 {

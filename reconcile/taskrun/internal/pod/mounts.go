@@ -14,8 +14,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// stepMounts adds the workspace mounts to those of the stepTemplate (base) and of a step (own). A workspace named in
-// step.workspaces goes into own, and replaces any mount at the same path in base. The other workspaces go into base.
+// stepMounts returns the stepTemplate's mounts as base and the step's mounts as own, with the workspace mounts added. A workspace named in
+// step.workspaces is added to own, and any mount at the same path is removed from base. The other workspaces are added to base.
 func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, workspaces []workspace.Mount) (base, own []corev1.VolumeMount, err error) {
 	base, own = slices.Clone(template), slices.Clone(step.VolumeMounts)
 	for _, m := range workspaces {
@@ -27,7 +27,7 @@ func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, work
 		if !m.Listed {
 			continue
 		}
-		for i, other := range step.VolumeMounts { // a step's mount of the workspace's volume inherits the subPath
+		for i, other := range step.VolumeMounts { // if the step mounts the workspace's volume itself, default to the workspace's subPath
 			if other.Name == m.Name && other.MountPath == m.MountPath {
 				own[i].SubPath = cmp.Or(other.SubPath, m.SubPath)
 			}
@@ -44,7 +44,7 @@ func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, work
 // its path is already mounted, unless sidecar.workspaces names that workspace.
 func sidecarMounts(sidecar crds.Sidecar, name string, workspaces []workspace.Mount) ([]corev1.VolumeMount, error) {
 	mounts := slices.Clone(sidecar.VolumeMounts)
-	for i, m := range mounts { // a sidecar may watch the steps' state, but not change it
+	for i, m := range mounts { // a sidecar may read the volumes that hold the steps' state, but not write to them
 		if m.Name == layout.VolumePrefix+"steps" {
 			mounts[i].Name, mounts[i].ReadOnly = stepLinksVolumeName(0), true
 		} else if strings.HasPrefix(m.Name, layout.VolumePrefix+"run-") {
@@ -77,7 +77,7 @@ func addListedWorkspace(mounts []corev1.VolumeMount, m workspace.Mount, workspac
 	case other.Name == m.Name && other.SubPath == m.SubPath: // for example, a mount of $(workspaces.NAME.volume)
 		other.ReadOnly = other.ReadOnly || m.ReadOnly
 	case other.MountPath != m.MountPath && !isListed:
-		// The paths differ only in spelling. Kubernetes would accept both mounts, but either could hide the other, so keep only the workspace's.
+		// The paths differ only in spelling, as /a and /a/ do. Kubernetes accepts both mounts, but either could hide the other, so keep the workspace's.
 		*other = m.VolumeMount
 	default:
 		return nil, fmt.Errorf("%s mounts workspace %q and another volume at %s: change one mountPath", container, m.Workspace, m.MountPath)

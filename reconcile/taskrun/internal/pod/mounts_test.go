@@ -13,8 +13,8 @@ import (
 	"millrace/test/util/fixture"
 )
 
-// mountsOf describes the last container's mounts, except the controller's own, or the failure to build the pod. The
-// workspaces "a" and "b" are bound to the ConfigMaps of these names.
+// mountsOf builds a pod and describes its last container's mounts, leaving out those that the controller adds for itself. If the build
+// fails, it describes the failure. The workspaces "a" and "b" are bound to ConfigMaps with the same names.
 func mountsOf(t *testing.T, task string) string {
 	t.Helper()
 	run := fixture.TaskRun(t, "workspaces: [{name: a, configMap: {name: a}}, {name: b, configMap: {name: b}, subPath: sub}]\n"+

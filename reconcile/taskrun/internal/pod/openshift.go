@@ -12,10 +12,10 @@ const (
 	clusterCADir    = transfer.Dir + "/certs"
 )
 
-// adaptToOpenShift makes the containers that the controller adds acceptable to OpenShift's pipelines SCC. One SCC must allow
-// every container of a pod. Otherwise the pod would fall to restricted-v2, which rejects it or runs the steps as another user.
+// adaptToOpenShift changes the containers that the controller adds, so that OpenShift's pipelines-scc allows them. If that SCC rejects even one
+// container, OpenShift tries the restricted-v2 SCC for the whole pod. That one rejects the pod or runs the steps as another user.
 //
-// With set-security-context the seccomp profile stays, and selects restricted-v2 as it does on Tekton.
+// If the feature flag set-security-context is on, the containers keep their seccomp profile. The pod then gets restricted-v2, as it does on Tekton.
 func (b podBuilder) adaptToOpenShift(pod *corev1.PodSpec) {
 	if !b.Config.OpenShift {
 		return

@@ -138,8 +138,8 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	return inputs, nil
 }
 
-// substituteTemplate substitutes params in a pod template. It treats env like a step's env: a step result reference
-// counts only if the author wrote it there, not if it came from a param's value.
+// substituteTemplate substitutes params in a pod template. As in a step's env, a step result reference in the template's env is expanded
+// later only if it was written there directly. One that comes from a param's value stays literal.
 func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.PodTemplate, error) {
 	env := written.Env
 	written.Env = nil

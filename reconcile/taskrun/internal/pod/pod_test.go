@@ -181,7 +181,7 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 	}
 }
 
-// stepTemplate is copied into every step, so the size limit applies to all copies together.
+// stepTemplate is copied into every step, so each copy counts toward the size limit.
 func TestSizeLimitCountsTheStepTemplateOncePerStep(t *testing.T) {
 	run := fixture.TaskRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a",
 		40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
@@ -196,7 +196,7 @@ func TestSizeLimitCountsTheStepTemplateOncePerStep(t *testing.T) {
 	}
 }
 
-// With the maximum number of steps, each step's termination message must still fit its start time and reason.
+// With the maximum number of steps, each step's termination message must still have room for the step's start time and reason.
 func TestTerminationMessageFitsItsSizeLimitWithTheMaximumNumberOfSteps(t *testing.T) {
 	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
 	if size := terminationMessageLimit(validation.MaxContainers + 2); size < len(longest) { // plus the init container and the results sidecar

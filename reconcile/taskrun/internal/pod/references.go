@@ -15,8 +15,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), in the step's
-// command, args, env and when. The entrypoint later replaces only the references that have the marker. The form is
+// markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), where MARKER comes from newMarker. It covers
+// the step's command, args, env and when expressions. The entrypoint later replaces only the references that have the marker. The form is
 // still $(...), so the kubelet expands the surrounding $$ and $(NAME) as it does for Tekton.
 func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	c := &step.container
@@ -65,9 +65,9 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	return flags
 }
 
-// newMarker returns the token that marks a step's real references to earlier steps. It is a hash of the step's strings, so
-// a task result inside them cannot contain it. The hash includes the run's UID and name, so the author of a ConfigMap or
-// Secret cannot predict it. A child run uses its parent's UID, because its pod may be prestarted before the child exists.
+// newMarker returns a token that distinguishes a step's real references to earlier steps from text that only looks like one. The token is a hash
+// of texts, so a task result substituted into texts cannot contain it. The run's UID and name are hashed too, so the author of a ConfigMap or
+// Secret cannot predict it. A child run uses its parent's UID, because its pod may be created (prestarted) before the child exists.
 func (b podBuilder) newMarker(texts []*string) string {
 	uid := b.Run.UID
 	if parent := metav1.GetControllerOfNoCopy(b.Run); parent != nil {
@@ -77,7 +77,7 @@ func (b podBuilder) newMarker(texts []*string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// withMarker decodes a string from status.taskSpec, and adds marker to its step result and artifact references. A
+// withMarker takes a string from status.taskSpec, unescapes its literal text, and adds marker to its step result and artifact references. A
 // malformed reference stays as written.
 func withMarker(text, marker string, earlierSteps []crds.Step, takesArtifacts bool) string {
 	var out strings.Builder

@@ -14,7 +14,7 @@ import (
 const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
 
 // received returns a step's command and env after the kubelet has expanded $(VAR). To keep expectations readable, it writes M for
-// the generated prefix in step result references, and puts ? around values that are known only at run time.
+// the marker (see newMarker) in step result references, and puts ? around values that are known only at run time.
 func received(t *testing.T, step *corev1.Container) (command []string, env map[string]string) {
 	t.Helper()
 	e, err := expandContainer(step)

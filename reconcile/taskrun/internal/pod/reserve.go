@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// assignRequests adjusts the steps' requests, because the scheduler adds them up although steps run one at a time.
+// assignRequests adjusts the steps' resource requests. The scheduler adds them up, although only one step runs at a time.
 func assignRequests(in Input, inputs resolvedPodInputs) {
 	specified := slices.Clone(inputs.steps)
 	splitDefaultRequests(inputs.steps, in.LimitRanges)
@@ -38,9 +38,9 @@ type share struct {
 	wanted, floor, granted int64
 }
 
-// reserveLargestStep lowers requests until the pod reserves only enough for its largest step and its sidecars. Limits
-// do not change. No request drops below what the LimitRanges allow, and a request that comes from a LimitRange's
-// default is not lowered. specified holds the steps as they were before those defaults were applied.
+// reserveLargestStep lowers requests until the pod reserves only enough for its sidecars and its largest step. Limits do not change. No
+// request drops below what the LimitRanges allow, and a request that comes from a LimitRange's default is not lowered. The argument
+// specified holds the steps as they were before those defaults were applied.
 func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedStep, name corev1.ResourceName) {
 	if limitsPodRatio(in.LimitRanges, name) { // the pod's limit-to-request ratio also depends on sidecars, which a webhook may inject
 		return
@@ -50,7 +50,7 @@ func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedSt
 		limit, limited := resources.Limits[name]
 		request, requested := resources.Requests[name]
 		if !requested && limited {
-			request = limit // the API server's default
+			request = limit // the API server defaults a missing request to the limit
 		} else if !requested {
 			request = fallback
 		}
@@ -96,9 +96,9 @@ func grantLargestFirst(shares []share, spare int64) {
 	}
 }
 
-// grantInProportion divides total CPU among shares in proportion to their original requests. A CPU request is also a
-// container's weight within its pod, so equal scaling keeps a busy sidecar from starving a step. A share never gets
-// less than its floor; the other shares divide what remains.
+// grantInProportion divides total, an amount of CPU, among shares in proportion to their original requests. A CPU request also sets a
+// container's CPU weight within its pod. Scaling all requests by the same factor therefore keeps a busy sidecar from starving a step.
+// A share never gets less than its floor; the other shares divide what remains.
 func grantInProportion(shares []share, total int64) {
 	var wanted int64
 	for _, s := range shares {

@@ -48,7 +48,7 @@ func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Co
 
 const artifactsDir = "/tekton/artifacts"
 
-// outputMounts returns read-only copies of a step's results and artifacts mounts, for the results sidecar. They are
+// outputMounts returns read-only copies of a step's results mount and artifacts mount, for the results sidecar. They are
 // copied from the step, because a workspace may be mounted at those paths instead of the usual volume.
 func (b podBuilder) outputMounts(step corev1.Container) (mounts []corev1.VolumeMount) {
 	for _, mount := range step.VolumeMounts {

@@ -15,7 +15,7 @@ import (
 	"millrace/test/util/fixture"
 )
 
-// podWithRegistry returns the pod of a run that names a repository, and its pull container if it has one.
+// podWithRegistry builds the pod of a run whose annotation names an OCI repository for workspace files. It also returns the pull container, or nil.
 func podWithRegistry(t *testing.T, claimSpec, podTemplate string) (*corev1.Pod, *corev1.Container) {
 	t.Helper()
 	run := fixture.TaskRun(t, `{params: [{name: proxy, value: "http://u:$$p@proxy"}], podTemplate: {`+podTemplate+`},

@@ -21,12 +21,12 @@ func absoluteWorkingDir(dir string) string {
 	return path.Join(crds.PathWorkspaces, dir)
 }
 
-// workingDirInitializers returns the init containers that create the steps' missing working directories in volumes. The container
-// runtime would create them as root with mode 0755.
+// workingDirInitializers returns the init containers that create the steps' missing working directories in volumes. Without them, the
+// container runtime would create the directories as root with mode 0755.
 //
 // Each directory is created with the image and security context of the first step that uses it. That step's user may be the only one
 // who can write to the parent directory, and git requires that user to be the owner. Steps with the same image and security context
-// share a container. See withImageUserFallbacks for a directory that this user cannot create.
+// share an init container. See withImageUserFallbacks for a directory that the step's user cannot create.
 func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	type location struct{ volume, subPath, dir string }
 	seen := map[location]bool{}
@@ -53,8 +53,8 @@ func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) [
 	return initializers
 }
 
-// withImageUserFallbacks appends a copy without runAsUser of each init container that may be unable to write to a
-// volume. A new PVC is often writable only by root, and the image's default user may be root. Call it only if neither
+// withImageUserFallbacks appends a copy of each init container that may be unable to write to a volume. The copy has no runAsUser, so it runs
+// as the image's default user. That may be root, and a new PVC is often writable only by root. Call withImageUserFallbacks only if neither
 // the pod template nor the controller sets a security context, so that no restriction is bypassed.
 func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	mayBelongToRoot := func(m corev1.VolumeMount) bool {
@@ -74,8 +74,8 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	return initializers
 }
 
-// overflowFlags keeps added init containers from reducing the size of the results that a step can report. The kubelet divides the
-// termination message limit among all containers of a pod, so the flag passes the limit that would apply without the added ones.
+// overflowFlags keeps the init containers that create working directories from reducing the space for a step's results. The kubelet divides
+// the termination message limit among all containers of a pod. The flag gives the entrypoint the limit that would apply without those containers.
 func overflowFlags(containers, initializers int) []string {
 	without := min(terminationMessageLimit(containers-initializers), maxTerminationMessageBytes)
 	if terminationMessageLimit(containers) >= without {
@@ -101,7 +101,7 @@ func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {
 	}
 }
 
-// canCreateFor reports whether an existing init container can also create the step's working directory. It must have
+// canCreateFor reports whether an existing init container can also create the step's working directory. The init container must have
 // the step's image and security context, and no conflicting mount.
 func canCreateFor(initializer, step corev1.Container, mount corev1.VolumeMount) bool {
 	conflicts := func(m corev1.VolumeMount) bool {

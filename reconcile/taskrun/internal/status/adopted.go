@@ -11,9 +11,9 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// WaitingPodProblem returns why a prestarted pod must not be adopted, or "" if it is running or starting normally. A
-// new pod may succeed where this one failed, for example if an earlier task has since pushed a missing image.
-// nodeState is as for [NodeProblem].
+// WaitingPodProblem returns why a TaskRun must not adopt the pod that was created for it in advance (prestarted). It returns "" if the pod is
+// running or starting normally. A new pod may succeed where this one failed, for example if an earlier task has since pushed a missing image.
+// See [NodeProblem] for nodeState.
 func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 	exited := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return s.State.Terminated != nil && (layout.IsStep(s.Name) || s.Name == layout.ResultsSidecarName)

@@ -77,7 +77,7 @@ func NeedsStop(pod *corev1.Pod) bool {
 		(!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !transfer.PushDone(pod))
 }
 
-// hasStopDeadline reports whether the controller has stopped the pod.
+// hasStopDeadline reports whether the controller has stopped the pod by lowering its activeDeadlineSeconds.
 func hasStopDeadline(pod *corev1.Pod) bool {
 	return pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= layout.StopDeadline
 }

@@ -21,7 +21,7 @@ func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondi
 	return condition
 }
 
-// disruptionTarget returns the reason and message of a true DisruptionTarget condition, or "".
+// disruptionTarget returns the reason and message of the pod's DisruptionTarget condition if its status is True, and otherwise "".
 func disruptionTarget(pod *corev1.Pod) string {
 	if c := podCondition(pod, corev1.DisruptionTarget); c.Status == corev1.ConditionTrue {
 		return strings.TrimSuffix(c.Reason+": "+c.Message, ": ")
@@ -29,7 +29,7 @@ func disruptionTarget(pod *corev1.Pod) string {
 	return ""
 }
 
-// wasDisrupted reports whether the cluster stopped the pod before a step failed by itself.
+// wasDisrupted reports whether the cluster stopped the pod, as in a node shutdown. It is false if a step had already failed by itself.
 func wasDisrupted(pod *corev1.Pod) bool {
 	nodeStopped := slices.Contains([]string{"NodeShutdown", "Terminated", "NodeLost"}, pod.Status.Reason)
 	return (nodeStopped || disruptionTarget(pod) != "" || lostContainer(pod)) && !stepFailedByItself(pod)
@@ -47,8 +47,8 @@ func stepFailedByItself(pod *corev1.Pod) bool {
 		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
 }
 
-// lostContainer reports whether the first failed container vanished, as it does in a node reboot. reasonNotFound does
-// not count if the kubelet stopped the pod, because it then means that the container never started.
+// lostContainer reports whether the first failed container vanished, as it does in a node reboot. If the kubelet stopped the pod, the reason
+// ContainerStatusUnknown means that the container never started, not that it vanished.
 func lostContainer(pod *corev1.Pod) bool {
 	for _, status := range slices.Concat(initContainerStatuses(pod), stepStatuses(pod)) {
 		if t := status.State.Terminated; stepFailed(t) {
@@ -58,9 +58,9 @@ func lostContainer(pod *corev1.Pod) bool {
 	return false
 }
 
-// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState comes from the Node object, such as
-// "is unreachable". If it is empty, the controller may be unable to watch Nodes, so NodeProblem checks the pod's conditions. On a lost
-// node, the node controller sets Ready to false but leaves ContainersReady true. That check works only if all containers were ready.
+// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is a phrase such as "is unreachable",
+// derived from the Node object. It may be empty because the controller cannot watch Nodes, so NodeProblem then checks the pod's conditions. When a
+// node is lost, the node controller sets the pod's Ready to false but leaves ContainersReady true. That check works only if all containers were ready.
 func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
 		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {

@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/taskrun/internal/failure"
 )
 
-// readPush returns the report of a push that has saved all changes, and otherwise a failure.
+// readPush returns the report of the pod's workspace push container. It returns a failure unless the push saved all changes.
 func readPush(pod *corev1.Pod) (report transfer.PushReport, _ *failure.Error) {
 	container := transfer.PushStatus(pod)
 	switch terminated := container.State.Terminated; {
@@ -29,7 +29,7 @@ func readPush(pod *corev1.Pod) (report transfer.PushReport, _ *failure.Error) {
 	return report, nil
 }
 
-// transferError describes a pull or push that has failed.
+// transferError describes the failure of a workspace pull or push container.
 func transferError(container corev1.ContainerStatus) string {
 	switch terminated := container.State.Terminated; {
 	case terminated.Reason == reasonOOMKilled:
@@ -41,7 +41,7 @@ func transferError(container corev1.ContainerStatus) string {
 	}
 }
 
-// StepsAreBlocked reports whether no step can have run its command. A step waits until the sidecars are ready and the
+// StepsAreBlocked reports whether it is certain that no step has run its command. A step waits until the sidecars are ready and the
 // containers of all steps have started.
 func StepsAreBlocked(pod *corev1.Pod) bool {
 	return !hasReadyAnnotation(pod) || slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
@@ -55,7 +55,7 @@ func StepsAreBlocked(pod *corev1.Pod) bool {
 func UnfinishedTransfer(pod *corev1.Pod) transfer.Unfinished {
 	pull := transfer.PullStatus(pod)
 	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
-	// An eviction for ephemeral storage counts as a failed pull, because files on a PVC would not have caused it.
+	// An eviction for ephemeral storage counts as a failed pull: the pulled files use that storage, which files on a PVC would not.
 	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") {
 		return transfer.Unfinished{
 			Container: transfer.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
@@ -98,11 +98,11 @@ func WithWorkspaceOutputs(run *crds.TaskRun, status crds.TaskRunStatus, pod *cor
 	return status, nil
 }
 
-// HasPushed reports whether the pod has saved all its changes to a registry.
+// HasPushed reports whether the pod has pushed all its workspace changes to an OCI registry.
 func HasPushed(pod *corev1.Pod) bool {
 	_, failed := readPush(pod)
 	return failed == nil
 }
 
-// LastRetryCause returns the error that a pull or push is retrying according to its log, shortened to fit a condition.
+// LastRetryCause returns the error that caused the last retry in the log of a workspace pull or push. It shortens the error to fit a condition's message.
 func LastRetryCause(log []byte) string { return truncateMessage(transfer.LastRetryCause(log)) }

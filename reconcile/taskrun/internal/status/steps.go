@@ -16,7 +16,7 @@ func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return statusesOf(pod.Spec.Containers, pod.Status.ContainerStatuses, func(c corev1.Container) bool { return layout.IsStep(c.Name) })
 }
 
-// statusesOf returns the reported statuses of the matching containers, in the order of containers.
+// statusesOf returns the reported statuses of the matching containers, in the same order as the containers argument.
 func statusesOf(containers []corev1.Container, reported []corev1.ContainerStatus, matches func(corev1.Container) bool) (statuses []corev1.ContainerStatus) {
 	for _, container := range containers {
 		if !matches(container) {

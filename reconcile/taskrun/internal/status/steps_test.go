@@ -29,7 +29,7 @@ func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 	}
 }
 
-// On a full disk, a step cannot write the file that starts the next step, which would then wait forever.
+// On a full disk, a step cannot write the file that the next step waits for, so the next step would wait forever.
 func TestPodCountsAsCompletedIfAStepCannotWriteItsCompletionFile(t *testing.T) {
 	pod := &corev1.Pod{}
 	pod.Spec.Containers = []corev1.Container{{Name: "step-first"}, {Name: "step-second"}}

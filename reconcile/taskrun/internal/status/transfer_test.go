@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// podAfterPush returns a pod whose step and push have exited with the given codes.
+// podAfterPush returns a pod whose step and workspace push container have exited with the given codes.
 func podAfterPush(step, push int32, pushMessage string) *corev1.Pod {
 	exited := func(name string, code int32, message string) corev1.ContainerStatus {
 		state := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: "Error", Message: message}}

@@ -62,8 +62,8 @@ func stuckContainers(pod *corev1.Pod) []stuckContainer {
 	return waitingList
 }
 
-// stepOfInitializer returns the name of the first step that has the same image as a working directory initializer, or "" if status
-// is not an initializer's. Errors name that step, because the user can edit the step but not the initializer.
+// stepOfInitializer takes the status of an init container that creates working directories, and returns the name of the first step with the same
+// image. It returns "" for any other container. Errors name that step, because the user can edit the step but not the init container.
 func stepOfInitializer(pod *corev1.Pod, status corev1.ContainerStatus) string {
 	image := imageFromSpec(pod, status)
 	for _, c := range pod.Spec.Containers {

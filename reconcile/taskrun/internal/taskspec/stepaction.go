@@ -157,7 +157,7 @@ func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	}
 }
 
-// checkUsedDefaults returns an error if a StepAction's param default refers to an undeclared param. It ignores a
+// checkUsedDefaults returns an error if the default value of a StepAction's param refers to an undeclared param. It ignores a
 // default that the step does not use.
 func checkUsedDefaults(specs crds.ParamSpecs, passed crds.Params, substituted crds.Step) error {
 	unknown := undeclaredParamsInDefaults(specs, variables.Values(nil, passed))

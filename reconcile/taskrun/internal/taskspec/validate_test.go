@@ -167,7 +167,7 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 	}
 }
 
-// Only an embedded task may receive a workspace binding that it does not declare.
+// A run may bind an undeclared workspace only if it embeds its task.
 func TestWorkspaceBindingIsRejectedUnlessTheReferencedTaskDeclaresIt(t *testing.T) {
 	run := fixture.TaskRun(t, "taskRef: {name: t}\nworkspaces: [{name: w, emptyDir: {}}]")
 	task := &crds.Task{Spec: *fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}").Spec.TaskSpec}

@@ -33,7 +33,7 @@ type Config struct {
 type Set struct {
 	volumeSeed string // see volumeSeed
 	Declared   []crds.WorkspaceDeclaration
-	Registry   crds.RegistryWorkspaces // the bindings whose files pass through a registry; each is an emptyDir
+	Registry   crds.RegistryWorkspaces // the workspaces that are stored in an OCI registry; each is an emptyDir in the pod
 	bindings   []crds.WorkspaceBinding // for a volumeClaimTemplate binding, PersistentVolumeClaim is also set
 	bindingErr error                   // the error for the first binding that does not have exactly one volume source
 }
@@ -97,7 +97,7 @@ func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 	return volumeName(w.volumeSeed, r.Bindings[0])
 }
 
-// RegistryPaths returns the paths that the task's containers mount in each registry workspace, and those that they can change.
+// RegistryPaths returns the paths that the task's containers mount in each registry workspace, and the paths that the containers can write to.
 func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable registryworkspaces.Paths) {
 	var mounts []corev1.VolumeMount
 	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
