@@ -29,7 +29,8 @@ func TestLocalAccess(t *testing.T) {
 	}
 }
 
-// project creates a directory with run.yaml and src, and runs script in src. The returned function builds a millrace run command for that directory.
+// project creates a directory with the file run.yaml and the subdirectory src, and runs script in src.
+// The returned function builds the command "millrace run -f run.yaml ARGS", to be run in the new directory.
 func (s space) project(cli, yaml, script string) (dir string, command func(args ...string) *exec.Cmd) {
 	dir = s.t.TempDir()
 	setup := exec.CommandContext(s.t.Context(), "bash", "-ec", "cat >run.yaml; mkdir src; cd src; "+script)
@@ -103,7 +104,7 @@ spec:
 			s.t.Errorf("%s has %q (%v), want %q", name, got, err, want)
 		}
 	}
-	// Expect four runs, the PipelineRun and its three TaskRuns, each with the local-source annotation and
+	// Expect four runs: the PipelineRun and its three TaskRuns. Each has the annotations millrace.dev/local-source=source and
 	// chains.tekton.dev/signed=failed. The TaskRuns that the CLI created to transfer files must be gone.
 	s.expectOutput(s.must("get", "pipelineruns,taskruns", "-o", marks), strings.Repeat("source=failed ", 4))
 	s.expectOutput(s.must("get", "pvc", "-o", "jsonpath={.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")

@@ -13,7 +13,7 @@ import (
 
 var workers = []string{"node-1", "node-2", "node-3"}
 
-// newWorkerSpace returns a namespace, and a node that runs no replica of Millrace.
+// newWorkerSpace returns a new test namespace, and a worker node that runs none of Millrace's own pods.
 func newWorkerSpace(t *testing.T) (s space, node string) {
 	t.Helper()
 	if os.Getenv("NODE_FAULT") == "" {
@@ -65,7 +65,7 @@ spec:
 	}
 }
 
-// wantRetried waits for the run to succeed, and checks that its first attempt's status contains text.
+// wantRetried waits for a TaskRun to succeed, and checks that its status.retriesStatus contains the given text.
 func (s space) wantRetried(name, text string) {
 	s.t.Helper()
 	s.untilReason(name, "Succeeded")

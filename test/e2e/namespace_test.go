@@ -16,14 +16,14 @@ import (
 // localOwner is the spec.managedBy value of the runs that the single-namespace installation handles.
 const localOwner = "e2e.millrace.dev/one-namespace"
 
-// installNamespaced installs a second controller in the test's namespace, from the namespaced overlay. It reuses
-// the installed image and handles only runs whose managedBy is localOwner.
+// installNamespaced installs a second controller in the test's namespace, from the kustomize overlay "namespaced". The second
+// controller uses the same image as the first, and handles only runs whose managedBy is localOwner.
 func (s space) installNamespaced(externalResolvers ...string) {
 	s.t.Helper()
 	s.installWith(nil, "--resolvers="+strings.Join(externalResolvers, ","))
 }
 
-// installWith is like installNamespaced, but adds kustomize components, a controller flag and more fields of the kustomization.
+// installWith is like installNamespaced, but adds kustomize components and a controller flag. The fields argument is YAML to append to kustomization.yaml.
 func (s space) installWith(components []string, flag string, fields ...string) {
 	s.t.Helper()
 	image := s.kubectl("-n", "tekton-pipelines", "get", "deployment", "millrace-controller", "-o", "jsonpath={.spec.template.spec.containers[0].image}")
@@ -60,8 +60,8 @@ patches:
 	s.waitForRollout(s.ns)
 }
 
-// auditRequests starts collecting a user's requests from the audit log. The returned function stops collecting, and returns the
-// requests that were forbidden or not limited to namespace.
+// auditRequests starts collecting a user's requests from the audit log. The returned function stops collecting. It returns each
+// request that got HTTP 403 or was not limited to the given namespace.
 func auditRequests(t *testing.T, user, namespace string) (violations func() []audit.Request) {
 	t.Helper()
 	log := os.Getenv("AUDIT_LOG")
@@ -100,8 +100,7 @@ func auditRequests(t *testing.T, user, namespace string) (violations func() []au
 	}
 }
 
-// A single-namespace installation executes the runs in its namespace, ignores all others, and makes no request
-// beyond its Role.
+// A single-namespace installation executes only the runs in its own namespace, and makes only the API requests that its Role allows.
 func TestNamespacedInstallNeedsOnlyARole(t *testing.T) {
 	s := newSpace(t)
 	other := newNamedSpace(t, s.ns+"-not")

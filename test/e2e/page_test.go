@@ -26,8 +26,8 @@ type pageShell struct {
 	namespace string
 }
 
-// newPageShell returns a shell for running the commands of a docs page. The shell has an empty directory, a new namespace, the
-// millrace binary at the path cli, and the environment variables in env.
+// newPageShell returns a shell for running the commands of a docs page. The shell starts in an empty directory, and kubectl defaults to a new namespace.
+// The cli argument is the path of the millrace binary, and env holds extra environment variables.
 func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 	t.Helper()
 	// The namespace name is as long as "default", so that command output wraps and aligns as it does in the docs.
@@ -43,8 +43,8 @@ func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 // pageBlock matches a fenced Markdown code block, with an optional file name before the block (as in `greet.sh`:) or after the language tag.
 var pageBlock = regexp.MustCompile("(?ms)(?:`([\\w./-]+)`:\n\n)?^```(\\w*) ?(\\S*)\n(.*?)^```\n")
 
-// follow executes the code blocks of a docs page in order. It runs sh blocks, and replays console blocks in a terminal. It saves any other block under
-// the file name that precedes the block. Without such a name, a block quoted from examples/ is saved under the example's base name.
+// follow executes the code blocks of a docs page in order. It runs each "sh" block, and replays each "console" block in a terminal.
+// It saves any other block to the file that the page names just before the block. Failing that, it saves a block that quotes examples/x.yaml as x.yaml.
 func (s pageShell) follow(page string) {
 	s.t.Helper()
 	commands := 0

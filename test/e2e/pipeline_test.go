@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// The budget is five API calls for the PipelineRun and five for its TaskRun. Events and the status updates for a
-// slow pod start do not count.
+// The controller may make five API calls for the PipelineRun and five for its TaskRun. Events do not count, and neither do
+// the extra status updates that report a slow pod start.
 func TestOneStepPipelineRunMakesAtMostTenAPICalls(t *testing.T) {
 	s := newSpace(t)
 	before := calls(t, s.ns)

@@ -13,7 +13,7 @@ import (
 // testCommandAndUsers tests workspaces that are stored in a registry: their use with millrace run, and with steps that run as different users.
 func testCommandAndUsers(t *testing.T, cli string, registry testRegistry) {
 	t.Helper()
-	// This subtest changes the cluster's default workspace repository, so it must not run in parallel with the others.
+	// This subtest changes the cluster-wide default OCI repository for workspaces, so it must not run in parallel with the others.
 	t.Run("Repository", func(t *testing.T) { newRegistrySpace(newSpace(t), registry).commandObeysTheDefinitionsRepository(cli) })
 	for name, test := range map[string]func(registrySpace, string){
 		"OutOfSeveralUsers": registrySpace.downloadReadsEveryUsersFiles, "OutWithoutRoot": registrySpace.downloadNeedsNoRoot,
@@ -37,13 +37,13 @@ func (s registrySpace) createPipeline(name, repository, tasks string) {
 		name, annotation, tasks))
 }
 
-// runThatRefers returns the YAML of a run with ref in its spec. The run binds the workspace "w" to a volumeClaimTemplate.
+// runThatRefers returns the YAML of a run. The ref argument is its taskRef or pipelineRef field. The run binds the workspace "w" to a volumeClaimTemplate.
 func runThatRefers(kind, ref string) string {
 	return fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: %s, metadata: {generateName: r-}, spec: {%s,
   workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]}}`, kind, ref)
 }
 
-// download passes the YAML in run to "millrace run --out". It returns the command's output and the content of the downloaded file "report".
+// download executes "millrace run --out" on the run argument, which is YAML. It returns the command's output and the content of the downloaded file "report".
 func (s registrySpace) download(cli, run string, exitCode int, args ...string) (output, report string) {
 	s.t.Helper()
 	dir, command := s.project(cli, run, "echo local >report")
@@ -145,7 +145,7 @@ func (s registrySpace) downloadSurvivesLostFiles(cli string) {
 
 func (s registrySpace) filesPassBetweenUsers(string) {
 	const nonRoot, show = "runAsUser: 65532, runAsNonRoot: true", "stat -c '%n %u' * | xargs"
-	// The first step of this task is root, and the second is not.
+	// The first step of this task runs as root, and the second does not.
 	mixed := strings.Replace(runsAs(nonRoot, fileTask("mixed", "runAfter: [other]", show)), "steps: [",
 		`steps: [{image: busybox, securityContext: {runAsUser: 0}, script: "umask 77; touch $(workspaces.w.path)/private"},`, 1)
 	s.create(s.pipelineRun("r", "", fileTask("prepare", "", "chown -R 65532:65532 .")+

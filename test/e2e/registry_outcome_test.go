@@ -45,7 +45,7 @@ func withSecondStep(task, fields string) string {
 
 func (s registrySpace) stoppedAttemptsSaveTheirFiles(string) {
 	const ignored, skipped = "onError: continue", "command: [touch, /workspace/w/skipped]"
-	// When the pod is stopped, the second step exits at once but the first takes 2 s. The workspace push must wait for the first step.
+	// When the pod is stopped, the second step exits at once but the first takes 2 s. The pod must not push the workspace until the first step has exited.
 	slowToStop := func(file string) string { return fmt.Sprintf("trap 'sleep 2; touch %s; exit 1' TERM", file) + hangs }
 	outOfMemory := strings.Replace(fileTask("oom", ignored, "touch oom; tail /dev/zero"), "image: busybox,",
 		"image: busybox, computeResources: {limits: {memory: 32Mi}},", 1)

@@ -25,7 +25,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// A testRegistry is a running image registry, started from the binary at $DOCKER_REGISTRY in the control plane's network namespace.
+// A testRegistry is an image registry that runs in the control plane's network namespace. $DOCKER_REGISTRY is the path of its binary.
 type testRegistry struct{ host, storage string }
 
 // startPlainRegistry starts a registry with plain HTTP and basic authentication.

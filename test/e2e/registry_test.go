@@ -80,7 +80,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 	})
 	t.Run("RequireTLS", func(t *testing.T) {
 		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
-		// Run the docs example while Millrace is set to require TLS. Without that setting, Millrace would warn about the registry's private IP address.
+		// The previous line configured Millrace to require TLS, so run the docs page now. Otherwise Millrace would warn that pods may use plain HTTP.
 		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
 		newPageShell(t, cli, env...).follow("use/registry-workspaces.md")
 	})
@@ -125,7 +125,7 @@ func (s registrySpace) conflictNamesThePathAndBothTasks(string) {
 	s.completes("taskrun/r-join", "", "WorkspacePullFailed", `"a (r-a)"`, `"b (r-b)"`, `changed "file" differently`)
 }
 
-// rerunFailed returns the name of a new run that repeats a run's failed tasks.
+// rerunFailed runs "millrace rerun --failed" on a PipelineRun, and returns the name of the new PipelineRun.
 func (s registrySpace) rerunFailed(cli, run string) string {
 	names := func() []string {
 		return strings.Fields(s.must("get", "pipelineruns", "-o", "jsonpath={.items[*].metadata.name}"))
@@ -162,7 +162,7 @@ func (s registrySpace) failedPushFailsTheTask(string) {
 func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	run := s.pipelineRun("r", "", fileTask("a", "", "echo a >>dir/file; touch new")+fileTask("b", "runAfter: [a]", "echo b >>dir/file; rm new"), "")
-	run = regexp.MustCompile(`(?m)^metadata: .*`).ReplaceAllString(run, "metadata: {generateName: r-}") // drop the repository annotation
+	run = regexp.MustCompile(`(?m)^metadata: .*`).ReplaceAllString(run, "metadata: {generateName: r-}") // drop the workspace-repository annotation
 	eventually(s.t, "the default repository to apply", func() bool {
 		out, _ := s.try(run, "create", "-f", "-", "--dry-run=server", "-o", "jsonpath={.metadata.annotations}")
 		return strings.Contains(out, s.host+"/default/"+s.ns)
@@ -208,8 +208,8 @@ func (s registrySpace) settingRequiresTLS() {
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
 }
 
-// The test compares fsGroup on a registry workspace with fsGroup on a PVC. The PVC uses a local volume that no other pod has
-// mounted, because the kubelet does not apply fsGroup to volumes of the default StorageClass.
+// The pod's fsGroup must have the same effect on a workspace in a registry as on a PVC. The kubelet does not apply fsGroup to volumes
+// of the default StorageClass, so the PVC uses a local PersistentVolume that no other pod has mounted.
 func (s registrySpace) fsGroupActsAsOnAPVC(string) {
 	const write = "mkdir -m 700 dir; touch dir/file; chmod 600 dir/file; chown -R 1000:3000 dir"
 	const show = "echo text >>dir/file; stat -c '%a %u %g' dir dir/file | xargs"

@@ -16,7 +16,7 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s := newRegistrySpace(newSpace(t), startPlainRegistry(t))
 	s.create(s.pipelineRun("failed", "", fileTask("a", "", "echo $(context.taskRun.name) >file")+
 		fileTask("b", "runAfter: [a]", "cat file; test $(context.taskRun.name) != failed-b"), ""))
-	// Task "during" pulls the workspace before the upgrade and pushes it afterwards. Task "join" pulls layers that both Millrace versions wrote.
+	// Task "during" pulls the workspace before the upgrade and pushes it afterwards. Task "join" pulls files that the old and new versions pushed.
 	s.create(s.pipelineRun("r", "", fileTask("before", "", "echo before >file; touch gone; mkdir -m 750 dir")+
 		fileTask("sibling", "runAfter: [before]", "echo sibling >dir/sibling")+
 		fileTask("during", "runAfter: [before]", "until test -e /tmp/upgraded; do sleep 0.2; done; echo during >>file; rm gone")+

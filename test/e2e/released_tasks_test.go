@@ -68,8 +68,8 @@ spec:
 	s.wantField("pipelinerun/"+name, `.metadata.annotations.chains\.tekton\.dev/signed`, "failed")
 }
 
-// Task b has two missing working directories. One must be created as the step's user, under a directory that UID
-// 1000 owns. The other must be created as the image's user, under a directory that root owns.
+// Task b has two missing working directories. user/a/b must be created as the step's user (UID 1000), who owns its parent "user".
+// root/scan must be created as the image's default user (root), because UID 1000 cannot write to its parent.
 func TestMissingWorkingDirsAreCreatedForStepsOfDifferentUsers(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -97,9 +97,9 @@ spec:
 	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }
 
-// Kubernetes splits 12 KiB of termination messages among a pod's containers, so an extra init container that creates
-// workingDir leaves each step less room for results. A 3,800-byte result must still reach the TaskRun status.
-// The second step sleeps to force a status update before the controller reads the first step's log.
+// Kubernetes splits 12 KiB of termination messages among a pod's containers, so the init containers that create workingDir leave each step
+// less room for results. A 3,800-byte result no longer fits, and the controller must read it from the first step's log.
+// The second step sleeps so that the controller updates the TaskRun's status once before it reads that log.
 func TestWorkingDirDoesNotLowerTheResultSizeLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

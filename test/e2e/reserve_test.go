@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// createReservingRun creates a TaskRun on a node. Each of its steps requests the given bytes of memory.
+// createReservingRun creates a TaskRun on the given node. The memory argument is each step's request, in bytes.
 func (s space) createReservingRun(name, node string, reserve bool, steps int, memory int64, script string) {
 	step := fmt.Sprintf("{image: busybox, script: %q, computeResources: {requests: {memory: %d}}},", script, memory)
 	s.create(fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: %s, annotations: {millrace.dev/reserve-largest-step: "%t"}},
@@ -50,8 +50,8 @@ func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
 		eventually(t, "the pods to be deleted", func() bool { return s.must("get", "pods", others, "-o", "name") == "" })
 	}
 
-	// Check that the steps get different oom_score_adj values, because the OOM killer picks the highest score first. In the test
-	// cluster, no container can have a lower value than this test process.
+	// Only the first step keeps its memory request, so the second must get the higher oom_score_adj, which makes the OOM killer prefer it.
+	// In the test cluster, a container's value is never below that of this test process, so both steps may get that minimum.
 	s.createReservingRun("scores", node, true, 2, 5*gib, "cat /proc/self/oom_score_adj >>$(results.out.path)")
 	s.completes("taskrun/scores", "", "Succeeded")
 	own, err := os.ReadFile("/proc/self/oom_score_adj")

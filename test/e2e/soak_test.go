@@ -17,9 +17,9 @@ import (
 	"millrace/crds"
 )
 
-// soakTask is a Task that appends its pod's UID to a hostPath file once a second, and finally appends "done". Even a partitioned
-// node can write to the hostPath, so the files show which pods really ran. The step keeps running while the file hold-NODE exists.
-// That ensures that the node still has running pods when the test injects a node failure.
+// soakTask is a Task that appends its pod's UID to a hostPath file once a second, and appends "done" at the end. Even a partitioned
+// node can write to the hostPath, so the files show which pods really ran. The step keeps running while the file hold-NODE exists, where
+// NODE is its node's name. The test creates that file so that the node still has running pods when the test injects a node failure.
 const soakTask = `
 apiVersion: tekton.dev/v1
 kind: Task
@@ -132,8 +132,8 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	s.waitForRollout("tekton-pipelines")
 }
 
-// podsGivenUp reports whether the cluster has reacted to a node failure: all unfinished pods on the node are being deleted,
-// and all TaskRun attempts on it that have a timeout have timed out.
+// podsGivenUp reports whether the cluster has reacted to a node failure. That is so when every unfinished pod on the node is being deleted,
+// and the pods of "flaky" runs have also timed out. Only those runs set a task timeout.
 func (s space) podsGivenUp(node string) bool {
 	s.t.Helper()
 	pods := listOf[corev1.Pod](s, "pods", "--field-selector=status.phase!=Succeeded,status.phase!=Failed,spec.nodeName="+node)

@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// BenchmarkUpload times millrace run until its first step prints. It uploads 10,000 files of 100 MB in total, and half of each file is random.
-// For comparison, it also times the manual method: create a PVC and a pod, run tar | kubectl exec, and start a bare pod.
+// BenchmarkUpload times "millrace run" until the first step prints output. The command uploads 10,000 files of 10 KB, each half random bytes.
+// For comparison, the benchmark also times the manual method: create a PVC and a pod, run tar | kubectl exec, and start a bare pod.
 func BenchmarkUpload(b *testing.B) {
 	const ns, rounds = "bench-upload", 5
 	dir := b.TempDir()

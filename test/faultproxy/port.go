@@ -52,7 +52,7 @@ func bindSamePort(l net.Listener) (port, error) {
 	return port(fd), os.NewSyscallError("bind", unix.Bind(fd, &unix.SockaddrInet4{Addr: [4]byte(at.IP.To4()), Port: at.Port}))
 }
 
-// allowReuse lets a socket share its port with other such sockets, and with connections in TIME_WAIT.
+// allowReuse lets a socket share its port with connections in TIME_WAIT, and with other sockets on which allowReuse was called.
 func allowReuse(fd int) error {
 	return os.NewSyscallError("setsockopt", errors.Join(
 		unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1),

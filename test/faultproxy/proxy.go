@@ -37,8 +37,8 @@ type Proxy struct {
 	hooks       map[Request]func()
 }
 
-// Start starts a Proxy on a loopback port. The transport must trust the API server's CA. It needs no credentials,
-// because the client's token is forwarded.
+// Start starts a Proxy on a loopback port. The transport argument must trust the API server's CA. The transport needs no credentials,
+// because the proxy forwards the client's token.
 func Start(ctx context.Context, upstream *url.URL, transport http.RoundTripper) (*Proxy, error) {
 	ca, err := NewCA()
 	if err != nil {
@@ -76,7 +76,7 @@ func (p *Proxy) Close() error {
 	return err
 }
 
-// Present makes the proxy serve new connections with a certificate that has the given CA and expiry time.
+// Present replaces the proxy's serving certificate for new connections. The new certificate is signed by ca and expires at the given time.
 func (p *Proxy) Present(ca *CA, until time.Time) error {
 	certificate, err := ca.Sign(until)
 	if err != nil {

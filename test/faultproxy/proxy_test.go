@@ -131,7 +131,7 @@ func TestRequestsAreForwardedAndRecorded(t *testing.T) {
 	}
 }
 
-// Guarantee 4: the status code of a lost response is recorded.
+// Guarantee 4: a response's status code is recorded even if the client never receives the response.
 func TestResetBeforeResponseHidesOneCommittedWrite(t *testing.T) {
 	f := newFixture(t)
 	f.BeforeResponse(faultproxy.Request{Verb: "create", Resource: "pods", Namespace: "blue"}, f.Reset)

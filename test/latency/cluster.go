@@ -37,7 +37,7 @@ func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Keep the length of this name constant: it affects the benchmark that measures the bytes written to etcd.
+	// Do not change the length of the namespace's name. It affects the benchmark that measures the bytes written to etcd.
 	namespace, err := c.CreateNamespace(ctx, metav1.ObjectMeta{Name: fmt.Sprint("race-", time.Now().Unix())})
 	return &cluster{Cluster: c, version: server.Major + "." + server.Minor, namespace: namespace}, err
 }

@@ -50,7 +50,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	if *ours == "" {
 		return errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
 	}
-	// The compared setups are measured in the order below, which avoids using one cluster twice in a row.
+	// The setups are measured in the order below. Three of them share one cluster, so the other two go between them.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
 		if each.kubeconfig == "" {

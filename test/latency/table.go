@@ -45,7 +45,7 @@ func title(results benchmark.Results, side string) string {
 	return strings.Join(titles, ", ")
 }
 
-// A row describes one line of the results table. The line shows the median of the measurement that the value field names.
+// A row describes one line of the results table. Its value field names a measurement, such as "pods", and the line shows that measurement's median.
 type row struct{ value, unit, format string }
 
 func (r row) cell(result benchmark.Result) string {
@@ -58,8 +58,8 @@ func (r row) cell(result benchmark.Result) string {
 	return fmt.Sprintf(r.format, result.Median(r.value))
 }
 
-// targets returns the performance goals. Runs with prestart (early pod creation) are compared with the earlier Millrace release. If
-// that release was not measured, they are compared with this checkout without prestart.
+// targets returns the performance goals. The goals for prestart (early pod creation) are relative to the earlier Millrace release. If
+// that release was not measured, they are relative to the current code with prestart turned off.
 func targets(results benchmark.Results) []benchmark.Target {
 	baseline := current
 	if slices.ContainsFunc(results, func(r benchmark.Result) bool { return r.Side == released }) {

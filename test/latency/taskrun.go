@@ -66,7 +66,7 @@ func oneStepSides(s side, image string) []benchmark.Side {
 		}}
 	}
 	// The step runs long enough for the kubelet to see it running. If it exited sooner, the kubelet would
-	// notice only at its next poll, which would add up to a second of noise.
+	// notice only at its next poll, which would make the measured time vary by as much as a second.
 	command := []object{{"name": "step", "image": image, "command": []string{"sleep", "0.5"}}}
 	script := []object{{"name": "step", "image": image, "script": "sleep 0.5\n"}}
 	pod := object{"restartPolicy": "Never", "containers": command}

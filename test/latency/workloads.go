@@ -125,7 +125,7 @@ func checkValue(value string) error {
 	return nil
 }
 
-// etcdWrites measures the kilobytes written to etcd during a PipelineRun of five Tasks whose size is typical for CI.
+// etcdWrites measures the kilobytes written to etcd during a PipelineRun of five Tasks. The Tasks are as large as typical CI Tasks.
 func etcdWrites(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	if err := s.createCI(ctx); err != nil {
 		return nil, err

@@ -29,8 +29,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// The test builds the example controller in docs/learn/library.md, and runs it against a simulated API server
-// in both JSON and protobuf.
+// The test builds the example controller from docs/learn/library.md. It runs the controller against a simulated API server,
+// once with JSON and once with protobuf.
 func TestDocumentedControllerMirrorsConfigMapsToSecrets(t *testing.T) {
 	binary := buildDocumentedModule(t)
 	for contentType, flag := range map[string]string{"application/json": "-protobuf=false", "application/vnd.kubernetes.protobuf": "-protobuf"} {

@@ -107,7 +107,7 @@ func TestGateStallsAKeyOnlyForAReportedWriteOutsideTheSelector(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				// A send on write makes the next reconcile patch the ConfigMap. Every other reconcile only sends its start time on reconciled.
+				// Sending to the channel "write" makes the next reconcile patch the ConfigMap. All other reconciles only send their start time to "reconciled".
 				write, reconciled := make(chan struct{}, 1), make(chan time.Time, 10)
 				c := startSelectorController(t, managed, func(ctx context.Context, c *selectorController, _ *corev1.ConfigMap) error {
 					if len(write) == 0 {

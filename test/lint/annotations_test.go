@@ -73,8 +73,8 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	}
 }
 
-// crds/keys.go declares the annotations that users set in groups marked "Users write". These must be exactly the annotations that
-// package crds/validation checks, because admission warns about any annotation that the package does not know.
+// In crds/keys.go, the const groups whose comment starts with "Users write" hold the annotations that users set. Package crds/validation
+// must check exactly these annotations, because admission warns about any annotation that the package does not know.
 func TestEveryValidatedAnnotationIsDocumented(t *testing.T) {
 	var validation strings.Builder
 	for name, text := range productCode(t) {

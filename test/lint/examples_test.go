@@ -12,7 +12,7 @@ var (
 	pageComment     = regexp.MustCompile(`(?m)^# page: (\S+\.md)$`)
 )
 
-// exampleFiles returns the text of each YAML file at the top of examples.
+// exampleFiles returns the text of each YAML file in examples/, excluding subdirectories.
 func exampleFiles(t *testing.T) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -40,7 +40,7 @@ func TestPagesShowWholeExamples(t *testing.T) {
 	}
 }
 
-// make acceptance runs every example, except those with a "# page:" comment. For those, a test in test/e2e must run the docs page that the comment names.
+// "make acceptance" runs every example that has no "# page:" comment. If an example has one, a test in test/e2e must run the docs page that it names.
 func TestEveryExampleIsRunAndListed(t *testing.T) {
 	pages := sources(t, ".md")
 	var clusterTests strings.Builder

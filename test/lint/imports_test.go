@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// allowedImports returns the packages of this module that each package may import.
+// allowedImports returns a map from each package to the packages of this module that it may import.
 func allowedImports(t *testing.T) (table map[string][]string) {
 	t.Helper()
 	raw, err := os.ReadFile("testdata/imports.yaml")

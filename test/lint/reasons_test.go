@@ -32,7 +32,7 @@ func parsedProduct(t *testing.T) (files []*ast.File, constants map[string]string
 	return files, constants
 }
 
-// reasonsInCode returns the status and Event reasons that the controller uses, keyed by their section heading in docs/reference/reasons.md.
+// reasonsInCode returns the reasons that the controller sets in statuses and Events, keyed by their section heading in docs/reference/reasons.md.
 func reasonsInCode(t *testing.T) map[string][]string {
 	t.Helper()
 	_, constants := parsedProduct(t)
@@ -47,7 +47,7 @@ func reasonsInCode(t *testing.T) map[string][]string {
 		}
 		for _, m := range condition.FindAllStringSubmatch(text, -1) {
 			for kind, section := range sections {
-				if m[1] == kind || m[1] == "" && kind != "Skipping" { // a crds.ReasonX constant without a prefix applies to both TaskRuns and PipelineRuns
+				if m[1] == kind || m[1] == "" && kind != "Skipping" { // a constant named just crds.ReasonX applies to both TaskRuns and PipelineRuns
 					add(section, constants[m[0]])
 				}
 			}

@@ -39,7 +39,7 @@ func TestDifferential(t *testing.T) {
 	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", Claims: *repository != ""}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
-	// This label assigns a namespace's runs to Millrace. A single cluster that runs both Tekton and Millrace can then serve as both clusters.
+	// This label assigns a namespace's runs to Millrace. So one cluster with both Tekton and Millrace can be the reference and the cluster under test.
 	sides[1].namespaceLabels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
 	for _, side := range sides {
 		setFeatureFlags(t, side, options.Profile.FeatureFlags())

@@ -47,7 +47,7 @@ type cluster struct {
 	mapper  meta.RESTMapper
 
 	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
-	cli             string        // path of the millrace CLI; if set, "millrace run" creates the Tekton objects instead of the test
+	cli             string        // path of the millrace CLI; if set, the test creates the Tekton objects through "millrace run"
 	customRuns      bool          // include CustomRuns when listing runs; optional because the recorded outcomes omit them
 	firstPoll       time.Duration // the initial polling interval when waiting for runs
 	namespaceLabels map[string]string
@@ -227,7 +227,7 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome returns the runs' state in the format of expected.json. It fetches slow values, such as a pod's final phase, only if want has their keys.
+// outcome returns the runs' state in the format of expected.json. It waits for a pod's final phase only if the expected outcome (want) includes that phase.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {

@@ -35,8 +35,8 @@ var (
 	expectField = regexp.MustCompile(`(\w+)=(?:("(?:[^"\\]|\\.)*")|(\S+))`)
 )
 
-// parseExpectation parses a file's "# expect:" comment, and defaults to success. A malformed comment is an error,
-// so that a typo cannot silently select the default.
+// parseExpectation parses a file's "# expect:" comment. A file without one is expected to succeed. A malformed comment is an error,
+// so that a typo cannot silently select that default.
 func parseExpectation(text string) (e expectation, err error) {
 	m := expectLine.FindStringSubmatch(text)
 	if m == nil {

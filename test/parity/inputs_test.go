@@ -35,8 +35,8 @@ func fromRoot(path string) string {
 	return filepath.Join(root, path)
 }
 
-// repositoryInputs returns the repository's YAML files that start a run and work in any empty namespace. It skips the bench
-// and crds directories, whose files are serialization fixtures that cannot run.
+// repositoryInputs returns the repository's YAML files that start a run and that need only an empty namespace. It skips the
+// directories bench/ and crds/, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
 	check(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {

@@ -68,7 +68,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 	e := newExecution(t, client, copies[0])
 	defer e.cleanUp(t)
 	if err := e.create(t); err != nil {
-		t.Log(err) // the test may expect a rejection, so leave it to the outcome comparison below to fail
+		t.Log(err) // a rejection may be the expected outcome; if it is not, the comparison below fails the test
 	}
 	awaited := e.created
 	if len(want) == 0 { // wait only for runs with a recorded outcome to check, because the others may need user action
