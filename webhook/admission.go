@@ -122,8 +122,8 @@ func (req admissionRequest) canSkipChecks() bool {
 	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
 }
 
-// isNamedAfterSpec reports whether the object's name contains the digest of its spec, as computed by
-// validation.UnmutatedName. The controller names dry-run objects this way to detect whether admission changed the spec.
+// isNamedAfterSpec reports whether the object's name contains the digest of its spec (see validation.UnmutatedName). The controller
+// uses such names in dry-run requests. If the digest no longer matches, a mutating webhook or policy has changed the spec.
 func (req admissionRequest) isNamedAfterSpec() bool {
 	var object partialObject
 	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil &&

@@ -7,8 +7,8 @@ import (
 	"millrace/crds/defaulting"
 )
 
-// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. The controller
-// does so when a newer run in the same concurrency group supersedes the run, or on behalf of the parent PipelineRun.
+// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. There are two cases:
+// a newer run in the same concurrency group supersedes the run, or a PipelineRun cancels its TaskRun or CustomRun.
 var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as )`)
 
 // dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
@@ -27,7 +27,7 @@ func dropCopiedState(object any) {
 		if run.Spec.Status == "" || run.IsPending() {
 			delete(run.Annotations, crds.AnnotationStatusMessage)
 		}
-		if len(run.OwnerReferences) == 0 { // only a nested run should have this annotation; a top-level run would pass it to its children
+		if len(run.OwnerReferences) == 0 { // AnnotationLegacyParams is only for nested PipelineRuns; a top-level run would pass it to its children
 			delete(run.Annotations, crds.AnnotationLegacyParams)
 		}
 	}

@@ -32,7 +32,7 @@ func defaultWorkspaceRepository(repository string, object any) {
 	}
 }
 
-// repositoryWarnings returns admission warnings about the OCI repository that stores a new object's workspace
+// repositoryWarnings returns admission warnings about the OCI repository in which a new object would store its workspace
 // files. It returns none for a child run, because the parent PipelineRun already got the same warnings.
 func repositoryWarnings(object any, o validation.Options) []string {
 	meta, ok := object.(metav1.Object)
@@ -49,8 +49,8 @@ func repositoryWarnings(object any, o validation.Options) []string {
 	return nil
 }
 
-// withDefaultRepository adds a patch to result that annotates a new run with the default workspace repository. It
-// is used when Tekton's webhook sets the run's other defaults. It reads only fields that v1 and v1beta1 share.
+// withDefaultRepository appends a patch to result. The patch annotates a new run with the default OCI repository for workspace files. The
+// function is for clusters where Tekton's webhook sets all other defaults. It reads only fields that are the same in v1 and v1beta1.
 func withDefaultRepository(result admissionResult, req admissionRequest, o validation.Options) admissionResult {
 	var written struct {
 		metav1.ObjectMeta `json:"metadata"`

@@ -15,8 +15,8 @@ import (
 // namedPod is a pod with kind and apiVersion, as in a watch event or a GET response.
 const namedPod = `{"kind":"Pod","apiVersion":"v1",` + podMembers
 
-// forEachBorrowed reads the same pod from watch events and list items in both formats. It passes each to the
-// callback while the object still points into the read buffer.
+// forEachBorrowed reads one pod as a watch event and as a list item, in JSON and in protobuf. It passes each
+// resulting object to the callback while the object is borrowed, that is, still points into the read buffer.
 func forEachBorrowed(t *testing.T, see func(way string, o *wire.Object)) {
 	t.Helper()
 	sent := podOf(t, []byte(pod))
@@ -81,7 +81,7 @@ func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	check(t, what, facts(got), facts(want))
 }
 
-// Guarantee 11: a list or watch returns objects that point into its read buffer. They must equal objects parsed from their own bytes.
+// Guarantee 11: a list or watch returns objects that point into its read buffer. Each must equal the same object parsed on its own with Scan.
 func TestZeroCopyObjectFromListOrWatchEqualsDirectlyParsedObject(t *testing.T) {
 	forEachBorrowed(t, func(way string, o *wire.Object) {
 		want := scanStandalone(t, o.Format())

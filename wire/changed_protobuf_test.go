@@ -132,7 +132,7 @@ func TestSameObjectInJSONAndProtobufCountsAsChanged(t *testing.T) {
 	}
 }
 
-// Protobuf field 3 is the status of a Pod but the type of a Secret.
+// Protobuf field number 3 is .status in a Pod, but .type in a Secret.
 func TestChangeToSecretTypeIsDetectedWhenStatusIsIgnored(t *testing.T) {
 	secret := func(kind string) *wire.Object {
 		s := &corev1.Secret{Type: corev1.SecretType(kind)}

@@ -9,8 +9,7 @@ import (
 	"millrace/wire"
 )
 
-// The stripped copy shares metadata with the original. That must not keep the original's bytes from being garbage
-// collected.
+// The copy that Cut returns shares parsed metadata with the original object. The original must still be garbage collected.
 func TestOriginalObjectCanBeGarbageCollectedAfterFieldsAreStripped(t *testing.T) {
 	two := strings.Replace(pod, `"ownerReferences":[`, `"ownerReferences":[{"kind":"Job","name":"j","uid":"u"},`, 1)
 	for _, raw := range []string{pod, two, `{"metadata":{"name":"a","managedFields":[]}}`} {

@@ -21,8 +21,7 @@ func path(tb testing.TB, text string) wire.Path {
 	return p
 }
 
-// Guarantee 3: Cut removes only the named fields. The result must equal a decoded pod with the same fields
-// cleared.
+// Guarantee 3: Cut removes only the named fields. Stripping fields from an encoded pod must give the same pod as clearing them in the struct.
 func TestStrippingProtobufFieldsEqualsClearingThemAfterDecoding(t *testing.T) {
 	cuts := map[string]func(*corev1.Pod){
 		"metadata.managedFields":   func(p *corev1.Pod) { p.ManagedFields = nil },
@@ -74,7 +73,7 @@ func TestStrippingProtobufFieldsEqualsClearingThemAfterDecoding(t *testing.T) {
 	}
 }
 
-// Besides unsupported paths, this test checks that an object's key, labels and owners stay readable after its metadata is stripped.
+// This test also checks that an object's key, labels and owners stay readable after its metadata is stripped.
 func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {

@@ -15,15 +15,15 @@ import (
 // and safe for concurrent use.
 type Decoded[T any] struct {
 	object *Object
-	value  T // callers get only copies, because the Decoded of a later version shares memory with this value
-	// updatable is false if a DecodeJSON method produced value. Such a method may derive one field from others, so a partial update is unsafe.
+	value  T // shares memory with the Decoded that Update returns, so callers get only copies
+	// updatable is false if T's DecodeJSON method decoded the object. That method may derive one field from others, so Update cannot decode single fields.
 	updatable bool
 }
 
 type jsonDecoder interface{ DecodeJSON(raw []byte) error }
 
-// unknownFieldDecoder marks a type whose DecodeJSON method behaves like ordinary decoding unless the JSON has
-// unknown fields. The marker method takes a *T so that a struct cannot inherit the marker by embedding T.
+// unknownFieldDecoder marks a type that needs its DecodeJSON method only if the JSON has unknown fields. Otherwise standard decoding gives the
+// same result. The marker method takes a *T, so that a struct that embeds T does not count as marked.
 type unknownFieldDecoder[T any] interface{ DecodesKnownFieldsNormally(self *T) }
 
 // Reusable reports whether T can be used with [NewDecoded]. Ordinary API structs can. Types with
@@ -54,7 +54,7 @@ func (d *Decoded[T]) Object() *Object { return d.object }
 // Copy returns a deep copy of the decoded value, equal to what [Decode] would return. The caller may modify the copy.
 func (d *Decoded[T]) Copy() T { return *deepcopy.New(&d.value) }
 
-// Update returns a new Decoded for o, which is another version of d's object. It decodes only the fields
+// Update returns a new Decoded for o, which must be another version of the same Kubernetes object. It decodes only the fields
 // that differ. If Update returns false, for example because o is invalid, call [NewDecoded] instead.
 func (d *Decoded[T]) Update(o *Object) (*Decoded[T], bool) {
 	if !d.updatable || o.format != d.object.format {

@@ -85,7 +85,7 @@ func TestExtractedFieldIsSameInJSONAndProtobuf(t *testing.T) {
 	}
 }
 
-// sameFacets compares the fields extracted from a protobuf object with those extracted from the same pod in JSON.
+// sameFacets checks that the facets (fields extracted during a scan) of the protobuf object o equal those of the pod p encoded as JSON.
 func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, counts map[string]int) {
 	t.Helper()
 	raw, err := stdjson.Marshal(p)
@@ -102,7 +102,7 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, co
 		for i := range got { // replace invalid UTF-8, as the JSON encoder does
 			got[i] = strings.Map(func(r rune) rune { return r }, got[i])
 		}
-		if counts == nil { // fuzz inputs may omit zero values that the API server always encodes
+		if counts == nil { // only the fuzz test passes nil; its inputs may omit zero values that the API server always encodes
 			zero := func(s string) bool { return s == "" || s == "0" || s == "false" }
 			got, want = slices.DeleteFunc(got, zero), slices.DeleteFunc(want, zero)
 		}
@@ -118,8 +118,8 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, co
 	}
 }
 
-// Guarantee 12: field extraction must agree with the standard decoder. If a pod's status is encoded several times, the decoder
-// concatenates the conditions, so the path selector [type=Ready] must pick the first match in the combined list.
+// Guarantee 12: field extraction must agree with the standard decoder. If a protobuf pod repeats its status field, the decoder
+// concatenates the conditions of all the copies. The path selector [type=Ready] must pick the first match in that combined list.
 func TestScannerAndDecoderAgreeOnAProtobufPodWithDuplicateStatusFields(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{

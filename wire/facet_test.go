@@ -157,7 +157,7 @@ func TestCompressedObjectKeepsExtractedFields(t *testing.T) {
 	}
 }
 
-// Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
+// Guarantee 2: objects from one Scanner share the memory of equal strings, including extracted field values.
 func TestEqualExtractedValuesShareMemory(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	s := wire.NewScanner(phase)

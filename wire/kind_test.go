@@ -35,7 +35,7 @@ func TestTypeCheckRejectsFieldPathDefinedForAnotherKindOrAPIVersion(t *testing.T
 	}
 }
 
-// Guarantee 12: extracting a Service field from a protobuf Pod must fail instead of returning the Pod field with the same number.
+// Guarantee 12: a scanner that extracts a Service field must fail on a protobuf Pod. It must not return the Pod field that has the same field number.
 func TestExtractingServiceFieldFromProtobufPodReturnsErrWrongKind(t *testing.T) {
 	pod := encodeProtobuf(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
 	for _, only := range []string{"", "Pod"} {

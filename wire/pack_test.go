@@ -155,7 +155,7 @@ func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	}
 }
 
-// Only 4 of the 200 training samples have the rare content. The compression dictionary must still include that content.
+// Only 4 of the 200 training samples have the spec.kind "rare". The compression dictionary must still include their content.
 func TestDictionaryAlsoCompressesObjectsThatAreRareInTrainingSamples(t *testing.T) {
 	var samples, rare []*wire.Object
 	for i := range 200 {

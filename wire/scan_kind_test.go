@@ -12,8 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object. After Only("Pod"), the scanner rejects objects
-// of other kinds. A list item without a kind inherits it from the list.
+// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object. After a call to Scanner.Only("Pod"),
+// objects of other kinds are invalid. A list item without a kind gets its kind from the list.
 func TestScannerRestrictedToOneKindRejectsOthers(t *testing.T) {
 	about := metav1.ObjectMeta{Namespace: "ci", Name: "b", ResourceVersion: "7"}
 	asPod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: about}

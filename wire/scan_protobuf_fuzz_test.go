@@ -121,8 +121,7 @@ func checkProtobufDecode(t *testing.T, o *wire.Object, raw []byte) {
 	}
 }
 
-// checkProtobufCut strips fields from o and compares the result with a decoded object that has the same fields
-// cleared.
+// checkProtobufCut checks that stripping fields from o gives the same result as decoding o and then clearing those fields.
 func checkProtobufCut(t *testing.T, o *wire.Object, want *metav1.PartialObjectMetadata) {
 	t.Helper()
 	cut, err := o.Cut(managedFields, lastApplied, wire.Path{"metadata", "ownerReferences", "name"})

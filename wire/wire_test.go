@@ -79,7 +79,7 @@ func TestListItemDoesNotKeepWholeResponseInMemory(t *testing.T) {
 	runtime.KeepAlive(body)
 }
 
-// Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
+// Guarantee 2: objects from one Scanner share the memory of equal strings.
 func TestScannerInternsRepeatedStrings(t *testing.T) {
 	const item = `{"metadata":{"name":"%s","namespace":"space","labels":{"app.kubernetes.io/name":"web"},"ownerReferences":[{"kind":"TaskRun","uid":"u"}]}}`
 	var s Scanner

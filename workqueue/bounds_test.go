@@ -49,7 +49,7 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 	})
 }
 
-// The timer moves expired keys to the ready queue in batches, which limits how long it holds the queue's lock.
+// When delays expire, the timer moves the keys to the ready queue in batches. That limits how long it holds the queue's lock.
 func TestKeysWhoseRequeueDelayExpiredBecomeReadyInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
@@ -141,7 +141,7 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 }
 
 // Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
-// The limit of 140 bytes per key includes the unused capacity that the hash table and the heap have at 50,000 keys.
+// The limit of 140 bytes per key includes the unused capacity that the hash table and the delayHeap have at 50,000 keys.
 func TestKeyInBackoffUsesAtMost140Bytes(t *testing.T) {
 	type key struct{ namespace, name string }
 	const n = 50_000
@@ -170,7 +170,7 @@ func TestKeyInBackoffUsesAtMost140Bytes(t *testing.T) {
 	runtime.KeepAlive(keys)
 }
 
-// HeapInUse returns the size of the live heap. It collects twice, because the contents of a sync.Pool survive one collection.
+// HeapInUse returns the size of the live heap. It runs the garbage collector twice, because the contents of a sync.Pool survive one collection.
 func HeapInUse() int64 {
 	var m runtime.MemStats
 	runtime.GC()
@@ -179,7 +179,7 @@ func HeapInUse() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// To save memory, keys share identical enqueue reasons (Cause values). Beyond maxInternedCauses distinct reasons, each key stores its own.
+// To save memory, delayed keys share identical Cause values. At most maxInternedCauses values are shared. Further values are stored per key.
 func TestNumberOfInternedEnqueueReasonsIsBounded(t *testing.T) {
 	q := New(Config[int]{})
 	for i := range 10 * maxInternedCauses {

@@ -52,8 +52,8 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 	return causes
 }
 
-// recordCauseLocked records why a key was enqueued. For a delayed add, the cause is stored separately, because Get
-// reports it only if the delay expires. If a delayed add did not change when the key is due, its cause is dropped.
+// recordCauseLocked records why a key was enqueued. The cause of a delay or backoff is stored separately, because Get reports
+// it only if the delay expires. That cause is dropped if the request changed neither the key's state nor its due time.
 func (q *Queue[K]) recordCauseLocked(e *keyEntry[K], request schedule, c *Cause, rescheduled bool, now int64) {
 	if request.state == Ready {
 		q.causePool.addToList(&e.causes, c, now)

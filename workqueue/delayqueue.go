@@ -13,7 +13,7 @@ const minHeapCapacityToShrink = 4096
 type delayQueue[K comparable] struct {
 	heap  delayHeap[K]
 	timer delayTimer
-	seq   uint32 // the last keyEntry.delaySeq that was assigned
+	seq   uint32 // the latest keyEntry.delaySeq, which orders keys with the same due time
 }
 
 func (d *delayQueue[K]) len() int { return len(d.heap) }

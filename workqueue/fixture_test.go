@@ -24,8 +24,8 @@ func newFixture(t *testing.T, cfg workqueue.Config[string]) *fixture {
 	return &fixture{workqueue.New(cfg), t}
 }
 
-// Explain, like the Len and Stats wrappers below, waits for any expired timer to fire before it queries the queue. Otherwise the
-// result would depend on goroutine scheduling.
+// Explain waits until the queue's timer has handled all expired delays, and then calls Queue.Explain. Otherwise the
+// result would depend on goroutine scheduling. Len and Stats below wait in the same way.
 func (r *fixture) Explain(key string) workqueue.Explanation {
 	synctest.Wait()
 	return r.Queue.Explain(key)

@@ -9,8 +9,8 @@ const (
 	maxFreeListSize = 512
 )
 
-// idleCache keeps the entries of keys that are neither queued nor being processed, oldest first. Keeping an entry with
-// failures lets the key's backoff continue to grow. Keeping an entry without failures only saves an allocation in Add.
+// idleCache keeps the entries of keys that are neither queued nor being processed, oldest first. If a key has failed, its entry preserves
+// the failure count, so that its next backoff is longer. The other entries are kept only to save an allocation in Add.
 type idleCache[K comparable] struct{ withoutFailures, withFailures entryList[K] }
 
 func (c *idleCache[K]) listFor(e *keyEntry[K]) *entryList[K] {

@@ -51,7 +51,7 @@ func TestExponentialBackoffDoublesUpToTheLimit(t *testing.T) {
 	}
 }
 
-// The default limiter allows a burst of 100 retries with only per-key backoff, and then ten retries per second.
+// With the default limiter, the first 100 retries wait only for their per-key backoff. After that, a token bucket allows ten retries per second.
 func TestDefaultLimiterUsesLongerOfBackoffAndTokenBucketDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := workqueue.DefaultLimiter()
@@ -82,7 +82,7 @@ func TestTokenBucketTreatsZeroBurstAsOne(t *testing.T) {
 	})
 }
 
-// 10,000 failing keys exhaust the shared token bucket, but Add and AddAfter must not be delayed by it.
+// 10,000 failing keys exhaust the token bucket that all retries share. The empty bucket must not delay Add or AddAfter.
 func TestTokenBucketDelaysOnlyRetries(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for i := range 10_000 {

@@ -188,7 +188,7 @@ func (k *modelKey) clear() {
 	*k = modelKey{held: k.held, ranLow: k.ranLow, ranAhead: k.ranAhead, ranReleased: k.ranReleased, renewed: k.renewed, failures: k.failures}
 }
 
-// enqueueNow records an enqueue without a delay, and the event that triggered it.
+// enqueueNow updates the reference model for an enqueue that has no delay. It records the event as a cause of the key's next reconcile.
 func (m *model) enqueueNow(name, event string, low, ahead bool) *modelKey {
 	k := m.ask(name, low, ahead)
 	k.events = append(k.events, event)

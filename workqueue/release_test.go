@@ -80,7 +80,7 @@ func TestOnlyBackoffsCausedByServerErrorsAreShortenedAfterOutage(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Queue.Release retries keys early after an outage. The retries keep a minimum interval, even across separate calls.
+// Guarantee 16: Queue.Release retries keys early after an outage. The retries are a minimum interval apart, even across several calls to Release.
 func TestRetriesAreSpacedOutWhenManyBackoffsAreShortenedAfterOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 100 {
@@ -150,7 +150,7 @@ func TestFlappingServerDoesNotCauseARetryHotLoop(t *testing.T) {
 	})
 }
 
-// Guarantee 16: after an outage, Queue.Release reschedules retries a fixed interval apart. No retry may end up later than it was.
+// Guarantee 16: after an outage, Queue.Release reschedules retries a fixed interval apart. That spacing must never postpone a retry.
 func TestReschedulingRetriesAfterOutageNeverPostponesARetry(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Each state transition that the merge function computes must have a matching row in the table in doc.go.
+// The function merge must compute the same state transitions as the table in doc.go.
 func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
 	const early, late = 5, 9
 	type row struct {

@@ -20,7 +20,7 @@ type Queue[K comparable] struct {
 
 	// Each entry is in exactly one of these four places.
 	ready      readyQueue[K] // keys that Get can return (ready.go)
-	processing entryList[K]  // keys between Get and Done, including dirty keys
+	processing entryList[K]  // keys between Get and Done, including dirty keys (those that were added again meanwhile)
 	delayed    delayQueue[K] // keys that wait for an AddAfter delay or a retry backoff (delayqueue.go)
 	idle       idleCache[K]  // known keys that are neither queued nor being processed (idle.go)
 
@@ -32,7 +32,7 @@ type Queue[K comparable] struct {
 	earlyRetries    earlyRetries[K] // shortens backoffs after an outage (release.go)
 	causePool       causePool       // stores why each key is enqueued (causelist.go)
 	spareReconciles reconcilePool   // saves an allocation in Get (active.go)
-	stats           Stats           // only the counters and BackingOff; the Stats method computes the other fields
+	stats           Stats           // holds only the cumulative counters and Stats.BackingOff; Queue.Stats computes the other fields
 }
 
 // New returns an empty queue. It starts no goroutine.

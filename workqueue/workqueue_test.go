@@ -76,7 +76,7 @@ func TestKeyWithSeveralAddAfterCallsBecomesReadyAtEarliestTime(t *testing.T) {
 	})
 }
 
-// Unlike in client-go, a reconcile can replace an earlier requeue delay with a later one.
+// A reconcile can replace a pending requeue delay with one that ends later. client-go would keep the one that ends first.
 func TestRequeueDelayFromRunningReconcileReplacesOlderDelay(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
@@ -481,7 +481,7 @@ func TestRetryKeepsPriority(t *testing.T) {
 }
 
 // Guarantee 9: namespaces are served round-robin.
-// A backlog of 10,000 keys in one namespace must not delay other namespaces (invariant I14).
+// A backlog of 10,000 keys in one namespace must not delay other namespaces (invariant I14 in test/simulation).
 func TestNamespacesAreServedRoundRobin(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Namespace: beforeSlash}, func(r *fixture) {
 		for i := range 10_000 {
@@ -880,7 +880,7 @@ func TestExplainReportsKeyStateAndTimes(t *testing.T) {
 	})
 }
 
-// HoldBack delays a key like a backoff, but does not increase its failure count.
+// HoldBack throttles a key: the key waits as it would in a backoff, but its failure count does not grow.
 func TestAddUrgentEndsThrottlingDelayButAddDoesNot(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.HoldBack("ns/a", time.Minute, because("held-back"))

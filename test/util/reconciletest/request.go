@@ -30,7 +30,7 @@ type Request struct {
 	Err                     error
 }
 
-// String returns the request as transcripts name it, such as "patch taskrun/status build".
+// String returns the request in the form that transcript files (golden-file tests) use, such as "patch taskrun/status build".
 func (r *Request) String() string {
 	return strings.TrimSpace(r.Verb + " " + path.Join(strings.ToLower(r.Kind), r.Subresource) + " " + r.Name)
 }
@@ -49,7 +49,7 @@ func typeOfKind(word string) (reflect.Type, error) {
 	return nil, fmt.Errorf("unknown kind %q", word)
 }
 
-// RoundTrip implements http.RoundTripper. It records the request, and injects any fault that applies to it.
+// RoundTrip implements http.RoundTripper. It records the request and answers it, unless the test has injected a fault for that request.
 func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 	r, err := parseRequest(in)
 	if err != nil {

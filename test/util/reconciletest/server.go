@@ -24,13 +24,13 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Namespace is the only namespace that the fake API server serves. An object in another namespace can be read only through a cache.
+// Namespace is the only namespace that the fake API server serves. A reconciler can read objects of other namespaces only from its cache.
 const Namespace = metav1.NamespaceDefault
 
 // A Server is an in-memory API server. It checks preconditions, and neither validates nor defaults objects.
 // It is not safe for concurrent use. Tests that need watches use the simulation's API server.
 type Server struct {
-	// Respond answers each request. A test can wrap it, to act as an admission webhook or to serve a subresource.
+	// Respond answers each request. A test can wrap this function to simulate an admission webhook or a subresource.
 	Respond func(*Request) ([]byte, error)
 	// Requests holds every request so far.
 	Requests []*Request

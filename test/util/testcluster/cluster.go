@@ -1,5 +1,5 @@
-// Package testcluster connects tests and benchmarks to a real cluster. It creates namespaces, reads runs, waits for
-// conditions and runs kubectl. On a devcluster, it also reaches the control plane's processes and etcd.
+// Package testcluster connects tests and benchmarks to a real cluster. It creates namespaces, reads TaskRuns and PipelineRuns, polls, and calls
+// kubectl. On a devcluster (the local development cluster, see devcluster/README.md), it can also query etcd and inspect control plane processes.
 //
 // Functions that take a [testing.TB] fail the test on error. The others return the error.
 package testcluster
@@ -44,8 +44,8 @@ type Cluster struct {
 	Kubeconfig string
 }
 
-// Connect returns the cluster of a kubeconfig file. An empty path selects the same cluster as kubectl does.
-// A timeout other than 0 limits every request, including watches.
+// Connect returns a client for the cluster that a kubeconfig file names. An empty path selects the same cluster as kubectl does.
+// The timeout applies to every request, including watches. 0 means no timeout.
 func Connect(kubeconfig string, timeout time.Duration) (*Cluster, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = kubeconfig
@@ -94,7 +94,7 @@ func (c *Cluster) CreateNamespace(ctx context.Context, meta metav1.ObjectMeta) (
 	})
 }
 
-// DeleteNamespace starts the deletion of a namespace if it exists. It is meant for cleanup, so it works after ctx is cancelled.
+// DeleteNamespace starts deleting a namespace, if the namespace exists. It is meant for cleanup, so it works even if ctx is already cancelled.
 func (c *Cluster) DeleteNamespace(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()

@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// EtcdURL is the URL of etcd's JSON gateway in the local development cluster. It is reachable only from the node's network namespace.
+// EtcdURL is the URL of etcd's JSON gateway in a devcluster. It is reachable only from the network namespace of the devcluster's "node" process.
 const EtcdURL = "http://127.0.0.1:2379/v3/"
 
-// EtcdCommand returns a command that posts a request to a devcluster's etcd n times, and prints the responses.
-// The path is relative to [EtcdURL], such as "kv/range".
+// EtcdCommand returns a curl command that posts the same request n times to a devcluster's etcd. The command prints the responses.
+// The argument path is relative to [EtcdURL], such as "kv/range".
 func (c *Cluster) EtcdCommand(ctx context.Context, path string, request any, n int) (*exec.Cmd, error) {
 	node, err := c.Process("node")
 	if err != nil {

@@ -19,7 +19,7 @@ type Run struct {
 	Status RunStatus
 }
 
-// A RunStatus is the status of a run without the embedded spec, which is large and slow to decode.
+// A RunStatus is the status of a run. It omits status.taskSpec and status.pipelineSpec, which are large and slow to decode.
 type RunStatus struct {
 	Conditions    []Condition
 	PodName       string

@@ -10,7 +10,8 @@ import (
 // PollInterval is the pause between two checks of a condition.
 const PollInterval = 100 * time.Millisecond
 
-// Poll calls done until it returns true or an error, or until ctx is cancelled. After a cancellation, the error starts with "waiting for "+what.
+// Poll calls the function done until it returns true or an error, or until ctx is cancelled.
+// The argument "what" describes the condition. If ctx is cancelled, the error starts with "waiting for " and that description.
 func Poll(ctx context.Context, what string, done func() (bool, error)) error {
 	for {
 		if ok, err := done(); ok || err != nil {

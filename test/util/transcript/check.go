@@ -9,10 +9,11 @@ import (
 	"strings"
 )
 
-// separator ends a command and its input.
+// separator is the line between a command (with its input) and the command's expected output.
 const separator = "----"
 
-// checkLayout returns an error if a missing "----" or blank line would make a command parse as part of the previous command's input or output.
+// checkLayout returns an error if a "----" line or a blank line is missing. Without this check, the parser would read the
+// next command as input or output of the previous one.
 func checkLayout(text string) error {
 	var command int // the line number of the current command, or 0 between commands
 	var inOutput bool

@@ -34,7 +34,7 @@ type Step struct {
 	Output   string
 }
 
-// A Case is a sequence of steps that starts from scratch.
+// A Case is one subtest of a transcript. It shares no state with other cases.
 type Case struct {
 	Name  string // empty if the file has no case command
 	Steps []*Step
@@ -42,7 +42,7 @@ type Case struct {
 
 // A File is a parsed transcript.
 type File struct {
-	Name  string // the path without the first directory and the extension
+	Name  string // "a/b" for the file testdata/a/b.txt
 	Cases []Case
 
 	path    string

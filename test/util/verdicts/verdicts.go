@@ -22,8 +22,8 @@ const (
 // minCases is the minimum number of cases per verdict. It keeps the test from passing on empty test data.
 const minCases = 10
 
-// Play calls judge for each YAML object in the named test data files, and passes the admission webhook's recorded verdict on that object.
-// It skips objects whose YAML starts with a key of except. The map's values give the reasons. A key that matches no object fails the test.
+// Play calls judge with each YAML object in crds/validation/testdata/NAME.txt, for each NAME in tables. It also passes the recorded verdict.
+// The map except lists objects to skip: a key is a prefix of their YAML, and its value is the reason. A key that matches no object fails the test.
 func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}

@@ -18,7 +18,7 @@ const (
 	// smallValuesBeforeShrink is the number of consecutive small values after which a large buffer
 	// shrinks. The delay keeps a stream of large objects from allocating for each one.
 	smallValuesBeforeShrink = 32
-	// maxBookmarkSize is a threshold in bytes. A watch event that is no larger is assumed to be a bookmark.
+	// maxBookmarkSize is the size in bytes up to which a watch event is assumed to be a bookmark.
 	maxBookmarkSize = 512
 )
 

@@ -2,11 +2,11 @@ package jsonscan
 
 import "bytes"
 
-// Members calls visit with the value of each member of a JSON object. data must be valid JSON. Members returns
+// Members calls visit with the value of each member of a JSON object. The argument data must be valid JSON. Members returns
 // false if data is not an object, if a member's name has escapes or non-ASCII bytes, or if visit returns false.
 //
-// Before each visit, Members calls expected with the member's name. expected returns a guess at the member's value as valid JSON, or
-// nil. A correct guess lets Members skip a nested object or array with one byte comparison, which is much faster than parsing it.
+// Before each visit, Members passes the member's name to the callback "expected", which returns a guess at the member's value (valid JSON) or nil.
+// A correct guess lets Members skip a nested object or array with one comparison of byte slices, which is much faster than parsing it.
 func Members(data []byte, expected func(name []byte) []byte, visit func(value []byte) bool) bool {
 	c := cursor{data: data}
 	if c.peek() != '{' {

@@ -14,8 +14,8 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// JSON updates v, which holds the decoded form of the document before, to match the document after. Both documents must be valid JSON.
-// If the function returns false, v's content is undefined. With strict, it also returns false if a changed part has an unknown field.
+// JSON updates v from the document "before" to the document "after". Both must be valid JSON, and v must hold the decoded form of "before".
+// If JSON returns false, v's content is undefined. If strict is true, an unknown field in a changed part also makes it return false.
 func JSON(v reflect.Value, before, after []byte, strict bool) bool {
 	s := schemasOf(v.Type()).json
 	return s != nil && s.updateJSON(v, before, after, strict)
@@ -50,7 +50,8 @@ func (s *schema) updateJSON(v reflect.Value, before, after []byte, strict bool) 
 	return true
 }
 
-// splitJSON stores the bytes of each field of object in into. It returns false for a duplicate field, because a full decode would merge the duplicates.
+// splitJSON stores the bytes of each field of a JSON object in the array "into". It returns false for a duplicate field, because a full
+// decode would merge the duplicates.
 func (s *schema) splitJSON(object []byte, into, expected *encodedFields, strict bool) bool {
 	var n int
 	var known bool

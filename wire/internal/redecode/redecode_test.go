@@ -19,7 +19,7 @@ type message interface {
 	Unmarshal(data []byte) error
 }
 
-// The schemas come from struct tags, so this test checks the tags of every built-in kind against its real decoders.
+// This package reads field names and numbers from struct tags. The test checks that the tags of every built-in kind agree with its standard decoders.
 // Package test/oracle has the tests with recorded and fuzzed input.
 func TestUpdateEqualsFullDecodeForEveryBuiltInKind(t *testing.T) {
 	for name, format := range map[string]struct {
