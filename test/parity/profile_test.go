@@ -32,7 +32,7 @@ func selectedProfile(t *testing.T) differential.Profile {
 const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
 	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
 
-// setFeatureFlags sets flags until the test ends. It waits until the webhook applies each change.
+// setFeatureFlags sets flags in the feature-flags ConfigMap, and restores the old values when the test ends. Both times, it waits for the webhook to load them.
 func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 	t.Helper()
 	if len(flags) == 0 {

@@ -15,8 +15,8 @@ import (
 
 var release = flag.String("release", "", "the commit that is installed on the cluster, for TestRecordRelease and TestUpgradeBetweenTasks")
 
-// TestRecordRelease runs YAML input files on the installed release and saves their outcomes. It runs the files that match -only.
-// Without -only, it runs the files that have no recorded outcome yet. It also removes the records of deleted files.
+// TestRecordRelease runs YAML input files on the installed Millrace release, and saves their outcomes in releases/COMMIT.txt. It runs the files that match
+// -only or, without -only, the files that have no recorded outcome yet. It also removes the outcomes of files that no longer exist.
 func TestRecordRelease(t *testing.T) {
 	if *release == "" {
 		t.Skip("run make record-releases")

@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A recording maps each YAML test file to its outcomes on an earlier release, such as "run0 succeeded".
-// On disk, each line has the form "PATH: OUTCOME, OUTCOME".
+// A recording maps each YAML input file to its outcomes on an earlier Millrace release, such as "run0 succeeded". The code also calls an outcome a fact.
+// On disk, each line has the form "FILE: OUTCOME, OUTCOME".
 type recording map[string][]string
 
 // releases returns the commit IDs of earlier releases, from the Makefile's RELEASED variable.
@@ -55,7 +55,7 @@ func loadRecording(t *testing.T, release string) recording {
 // parentPath drops the last element of a path such as "run0/build". It returns "" for a path with one element.
 func parentPath(path string) string { return path[:max(strings.LastIndex(path, "/"), 0)] }
 
-// factsOf summarizes the results of a file's runs as short strings, such as "run0 succeeded" or "TaskRuns 3".
+// factsOf summarizes how the runs in one input file ended, as short strings such as "run0 succeeded". The last one counts the TaskRuns: "TaskRuns 3".
 func factsOf(values map[string]any) (facts []string) {
 	if values["created"] == false {
 		return []string{"rejected"}
@@ -126,11 +126,11 @@ func loadPromises(t *testing.T) map[string][]promise {
 	return promises
 }
 
-// brokenPromises describes each regression from the outcomes recorded on earlier releases.
+// brokenPromises returns a message for each promise that this version did not reproduce. The argument values holds the outcome on this version.
 func brokenPromises(promises []promise, values map[string]any) (problems []string) {
 	for _, p := range promises {
 		path, property, _ := strings.Cut(p.fact, " ")
-		// An earlier release may have skipped this step after a failed step. Running it now is a regression, unless the TaskRun now succeeds.
+		// The promise "skipped" means that the earlier release skipped a step in a failed TaskRun. If the step now runs, the TaskRun must now succeed.
 		ranAfterFailure := values[path+" log"] != nil && values[parentPath(path)+" succeeded"] != "True"
 		if property == "succeeded" && values[p.fact] != "True" || property == "skipped" && ranAfterFailure {
 			problems = append(problems, fmt.Sprintf("on release %s, %s; now: %s", p.release, p.fact, strings.Join(factsOf(values), ", ")))

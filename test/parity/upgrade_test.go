@@ -31,7 +31,7 @@ const pauseQuota = "pause"
 var (
 	upgradeCommand = flag.String("upgrade", "", "the shell command that replaces -release with this checkout")
 
-	// shortTimeout matches a timeout that could expire while its run is paused.
+	// shortTimeout matches a timeout in YAML that is so short that it could expire while the test pauses the run for the upgrade.
 	shortTimeout = regexp.MustCompile(`\b(timeout|pipeline|tasks|finally): *["']?(\d+(\.\d+)?m?s|\d{1,2}m)`)
 )
 

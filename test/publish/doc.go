@@ -1,3 +1,3 @@
-// Package publish tests the scripts of the release workflow, with a registry on loopback and a stand-in for gh.
-// Run it with make e2e WHAT=publish.
+// Package publish tests the scripts of the GitHub Actions release workflow. It uses an OCI registry on localhost and a fake of GitHub's gh CLI.
+// Run it with "make e2e WHAT=publish".
 package publish

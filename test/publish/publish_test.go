@@ -92,7 +92,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// startRegistry starts a registry that requires the workflow's login, and returns its address.
+// startRegistry starts an OCI registry that requires the test's user and token, and returns its address.
 func startRegistry(t *testing.T) string {
 	t.Helper()
 	if os.Getenv("DOCKER_REGISTRY") == "" {
@@ -166,8 +166,8 @@ func TestWorkflowScriptsPublishATaggedRelease(t *testing.T) {
 	c.wantFailure("echo >>dist/release.yaml; hack/publish.sh release", "was changed")
 }
 
-// checkTagsAndAddresses tests how "publish.sh check" validates the git tag and derives the registry addresses. That command contacts
-// no host. Afterwards, the release's commit is checked out.
+// checkTagsAndAddresses tests how "publish.sh check" validates the git tag and derives the registry addresses. That command makes no network requests.
+// This function also commits version 1.2.3, and leaves that commit checked out for the rest of the test.
 func (c checkout) checkTagsAndAddresses() {
 	const check = "hack/publish.sh check"
 	c.wantFailure(check, "is not a release")

@@ -16,7 +16,7 @@ const (
 	lanes = 10
 )
 
-// A batch is a number of runs that are created at the same time.
+// A batch is a group of runs that are created at the same time.
 type batch struct {
 	name      string // the prefix of the namespace and run names
 	runs      int
@@ -39,7 +39,7 @@ func (b batch) resource() string {
 
 func (b batch) runName(i int) string { return fmt.Sprintf("%s-%05d", b.name, i) }
 
-// template returns the JSON of one run of the batch, with NAME as a placeholder for its name. Every task uses the spec from recordedTaskRun.
+// template returns the JSON of one run of the batch, with NAME as a placeholder for its name. Every task uses the taskSpec in testdata/taskrun.json.
 func (b batch) template() (string, error) {
 	var recorded struct {
 		Spec map[string]any `json:"spec"`

@@ -70,7 +70,7 @@ func TestVerificationFailsUnlessEveryRunSucceeded(t *testing.T) {
 			if r.URL.Query().Get("continue") == next {
 				next, items = "", secondPage
 			}
-			_, _ = fmt.Fprintf(w, `{"metadata": {"continue": %q}, "items": [%s]}`, next, items) // if the write fails, the client under test gets an error too
+			_, _ = fmt.Fprintf(w, `{"metadata": {"continue": %q}, "items": [%s]}`, next, items) // an error here also reaches the client under test
 		})
 		if got := fmt.Sprint(s.verify(t.Context(), batch{runs: 2}, []string{"ci"})); got != want {
 			t.Errorf("with the second run %q: got %s, want %s", secondPage, got, want)
@@ -109,8 +109,8 @@ func TestGeneratedPipelineHasParallelTaskChains(t *testing.T) {
 	}
 }
 
-// Every document in kwok.yaml must parse, and a succeeded pod must report the result and start time that the
-// controller reads.
+// kwok.yaml defines the pod statuses that the simulated nodes report. All its YAML documents must parse. The termination message of a succeeded pod
+// must contain the task result and the start time that the controller reads.
 func TestKwokPodsReportTerminationMessagesThatTheControllerCanParse(t *testing.T) {
 	raw, err := os.ReadFile("kwok.yaml")
 	if err != nil {

@@ -72,7 +72,7 @@ func (s benchEnv) clear(ctx context.Context, names []string) error {
 	})
 }
 
-// countSucceeded returns how many runs or pods the namespaces have, and how many of those have succeeded.
+// countSucceeded counts the runs or pods in the given namespaces. It returns the number that have succeeded, and the total.
 func countSucceeded(ctx context.Context, client rest.Interface, resource string, where []string) (succeeded, all int, err error) {
 	type object struct {
 		Status struct {

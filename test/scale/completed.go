@@ -15,7 +15,7 @@ import (
 // and how soon a new run starts after a restart of the controller or of the API server.
 func (s benchEnv) amongCompleted(ctx context.Context, n int) (benchmark.Sample, error) {
 	where := spread(completed)
-	c, err := s.startShipped(ctx, completed) // the controller serves the conversion webhook, which the API server needs during fill
+	c, err := s.startShipped(ctx, completed) // during s.fill, the API server calls this controller's conversion webhook
 	if err != nil {
 		return nil, err
 	}
@@ -104,8 +104,8 @@ func (s benchEnv) awaitReconciled(ctx context.Context, c *controller, n int) err
 // measureIdle measures the controller's memory after the cached objects have been compressed and the freed memory returned to the OS.
 func (s benchEnv) measureIdle(ctx context.Context, c *controller, m benchmark.Sample) error {
 	const (
-		// quiet is how long the RSS must stay stable (no drop of over 1 MiB) before the controller counts as idle. It is longer
-		// than the cache compression interval.
+		// quiet is how long the controller's RSS must go without a drop of over 1 MiB before the controller counts as idle. It is longer than
+		// the interval at which the controller compresses cached objects.
 		quiet = 70 * time.Second
 		// scrapeInterval is long, because each scrape allocates memory in the controller.
 		scrapeInterval = 15 * time.Second
@@ -130,7 +130,7 @@ func (s benchEnv) measureIdle(ctx context.Context, c *controller, m benchmark.Sa
 	})
 }
 
-// cachedObjects returns the number of TaskRuns and pods in a tier of the cache.
+// cachedObjects returns the number of cached TaskRuns and pods in a tier: "packed" (compressed) or "plain" (uncompressed).
 func cachedObjects(m testcluster.Metrics, tier string) int {
 	const objects = "informer_store_objects"
 	return int(m.Sum(objects, "resource", "taskruns", "tier", tier) + m.Sum(objects, "resource", "pods", "tier", tier))

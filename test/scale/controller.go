@@ -26,8 +26,8 @@ type controller struct {
 	exited chan struct{} // closed when the process has exited
 }
 
-// start runs the controller as a local process. Outside a pod it needs an explicit entrypoint image, which kwok nodes never pull.
-// Its webhook is disabled, because no Service routes to it. The caller's flags override these defaults.
+// start runs the controller as a local process. Outside a pod, the controller needs --entrypoint-image, although kwok's simulated nodes never
+// pull that image. The webhook is disabled, because no Service routes to it. The caller's flags override these defaults.
 func (s benchEnv) start(ctx context.Context, logName string, flags ...string) (*controller, error) {
 	port, err := freePort(ctx)
 	if err != nil {
@@ -105,7 +105,7 @@ func (c *controller) stop(signal os.Signal) {
 	<-c.exited
 }
 
-// get returns the body of one of the controller's endpoints, or an error unless the status is 200.
+// get requests a path, such as /readyz, from the controller and returns the response body. Any status other than 200 is an error.
 func (c *controller) get(ctx context.Context, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url+path, nil)
 	if err != nil {
@@ -156,7 +156,7 @@ func (c *controller) until(ctx context.Context, what string, done func() (bool, 
 	})
 }
 
-// untilMetrics is like until for a condition on the controller's metrics.
+// untilMetrics is like [controller.until], but scrapes the controller's metrics on each poll and passes them to done.
 func (c *controller) untilMetrics(ctx context.Context, what string, done func(testcluster.Metrics) (bool, error)) error {
 	return c.until(ctx, what, func() (bool, error) {
 		m, err := c.scrape(ctx)

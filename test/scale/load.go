@@ -17,12 +17,12 @@ import (
 const (
 	apiRequests  = "rest_client_requests_total"
 	webhookCalls = "controller_runtime_webhook_requests_total"
-	// stalled is how long the benchmark waits for the next run to complete before it fails.
+	// stalled is the time after which the benchmark fails if no further TaskRun has completed.
 	stalled = 2 * time.Minute
 )
 
-// load creates a batch of runs at once, and measures throughput until the last one completes. The measured CPU time also
-// covers the Event writes and webhook conversions that continue after that.
+// load creates a batch of runs at once, and measures throughput until the last one completes. It measures CPU time for longer, to include the
+// Kubernetes Events and conversion webhook calls that follow the last run.
 func (s benchEnv) load(ctx context.Context, b batch) (benchmark.Sample, error) {
 	where := spread(b.name)
 	if err := s.createNamespaces(ctx, where); err != nil {
@@ -103,8 +103,8 @@ func (s benchEnv) awaitCompleted(ctx context.Context, c *controller, b batch) er
 		if done >= b.taskRuns() && (!b.pipelines || int(m.Sum("tekton_pipelines_controller_pipelinerun_total")) >= b.runs) {
 			return true, nil
 		}
-		// Scraping metrics costs the controller more than executing a run, so scrape rarely: pause for 4 ms per remaining TaskRun.
-		// The pause can outlast the batch and distort the measured rate only if more than 250 TaskRuns complete per second.
+		// One metrics scrape costs the controller more than one run does, so scrape rarely: sleep for 4 ms per remaining TaskRun.
+		// Up to 250 TaskRuns per second (one per 4 ms), the sleep ends before the last TaskRun completes, so it does not distort the measured rate.
 		return false, testcluster.Sleep(ctx, min(5*time.Second, time.Duration(b.taskRuns()-done)*4*time.Millisecond))
 	})
 }

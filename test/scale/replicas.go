@@ -36,7 +36,7 @@ func (s benchEnv) startReplicas(ctx context.Context, n int) (all replicas, err e
 		if err != nil {
 			return all, fmt.Errorf("ServiceAccount %s: %w", account(i), err)
 		}
-		// Cache compression is off, so that cache sizes are comparable.
+		// --pack-after=0 turns off the compression of cached objects, so that cache sizes are comparable.
 		c, err := s.start(ctx, account(i), "--kubeconfig="+kubeconfig, "--pod-name=", fmt.Sprintf("--shards=%d", mostReplicas), "--pack-after=0")
 		if err != nil {
 			return all, err

@@ -12,7 +12,8 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// A restart is a way to replace the controller. The successor is either a new process or a standby whose caches have synced.
+// A restart describes one way to replace the controller. If standby is true, the replacement starts and syncs its caches before the old controller
+// gets the signal. Otherwise it starts afterwards.
 type restart struct {
 	name    string
 	signal  syscall.Signal
@@ -39,7 +40,7 @@ func (s benchEnv) restartController(ctx context.Context, old *controller, r rest
 	start := time.Now()
 	_ = old.cmd.Process.Signal(r.signal)
 	defer func() { <-old.exited }()
-	// Give the old controller time to handle the signal before creating the run. After SIGTERM it starts no more runs, even though it has not exited yet.
+	// Wait for the old controller to handle the signal, so that it does not start the new run. Once it has handled SIGTERM, it starts no more runs.
 	if err := testcluster.Sleep(ctx, testcluster.PollInterval); err != nil {
 		return old, 0, err
 	}

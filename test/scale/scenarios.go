@@ -12,14 +12,14 @@ import (
 // These constants name the scenarios, which -only selects. Each is a column of the results table.
 const (
 	few       = "taskruns-few"
-	floor     = "floor"    // creates pods without a controller; its rounds alternate with those of taskruns-few
-	baseline  = "baseline" // like taskruns-few, but with the controller binary that -baseline names
+	floor     = "floor"    // creates pods without a controller, for comparison; measured in turn with taskruns-few
+	baseline  = "baseline" // like taskruns-few, but runs the controller binary given by the flag -baseline
 	many      = "taskruns-many"
 	pipelines = "pipelineruns"
 	completed = "completed"
 )
 
-// workloads returns all scenarios in the order in which they run. Scenarios that are compared with each other share a Workload, so their rounds alternate.
+// workloads returns all scenarios in the order in which they run. Scenarios that are compared with each other share a Workload, which measures them in turn.
 // The "completed" scenario is last, because it leaves its runs in the cluster.
 func (s benchEnv) workloads() []benchmark.Workload {
 	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)

@@ -19,7 +19,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// seed writes n completed runs and their pods directly to etcd, which saves four API writes per run. The pods are bound to a node without a kubelet.
+// seed writes n completed runs and their pods directly to etcd, which avoids four API writes per run. The pods are bound to a node that has no kubelet.
 // After every 1,000 runs, seed calls catchUp to wait for the API server to process them.
 func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(context.Context) error) error {
 	original := newCopier()

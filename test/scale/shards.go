@@ -105,8 +105,8 @@ func (b *shardingBenchmark) measure(ctx context.Context, n int) error {
 	return nil
 }
 
-// killOne kills a replica while runs are in flight. The other replicas must complete its runs, and each namespace
-// may change owner at most once.
+// killOne kills a replica while runs are in flight. It checks that the other replicas complete all runs, and that no namespace moves
+// between replicas more than once.
 func (b *shardingBenchmark) killOne(ctx context.Context, victim *controller) error {
 	killed := make(chan time.Time, 1)
 	var took time.Duration
@@ -143,7 +143,7 @@ func (b *shardingBenchmark) killOne(ctx context.Context, victim *controller) err
 	return nil
 }
 
-// runEverywhere creates one TaskRun in each namespace, waits until all have succeeded, and calls the callback. It then
+// runEverywhere creates one TaskRun in each namespace, waits until all have succeeded, and calls the function succeeded. It then
 // deletes the runs, so that every measurement starts with the same objects.
 func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, succeeded func() error) (err error) {
 	runs := batch{name: fmt.Sprintf("%s-%d", prefix, time.Now().Unix()), runs: len(b.where)}
@@ -171,7 +171,7 @@ func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, su
 	return succeeded()
 }
 
-// ownersDuring calls do, and returns the replicas that wrote to each namespace during the call, according to the audit log.
+// ownersDuring calls the function do. It returns the replicas that wrote to each namespace during that call, according to the API server's audit log.
 func ownersDuring(ctx context.Context, auditLog string, do func() error) (audit.Owners, error) {
 	tail, err := audit.FromNow(auditLog)
 	if err != nil {

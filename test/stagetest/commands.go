@@ -10,7 +10,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// A verb implements one script command. The text that it returns is printed after the informer pipeline's own output.
+// A verb implements one command of a test script. The text that it returns is printed after the lines that the informers and the work queue print.
 type verb func(context.Context, transcript.Command) (string, error)
 
 // verbs returns the commands that scripts can use.
@@ -120,7 +120,7 @@ func (w *World) doShow(_ context.Context, c transcript.Command) (string, error) 
 	}
 }
 
-// stripped describes what the informer's transform removed from each object that is pending in the FIFO.
+// stripped reports how many bytes the informer's transform removed and kept, for each object that is pending in the FIFO.
 func stripped(of *informer) string {
 	var out strings.Builder
 	for _, e := range of.fifo.Waiting(1000) {
@@ -133,7 +133,7 @@ func stripped(of *informer) string {
 	return out.String()
 }
 
-// found runs an index query: owner=taskrun/a, first-owner=taskrun/a or app=web.
+// found returns the keys that a cache index finds. The command gives the query: owner=taskrun/a, first-owner=taskrun/a or app=web.
 func (w *World) found(of *informer, c transcript.Command) (string, error) {
 	if label := c.Value("app"); label != "" {
 		return keys(of.byLabel.Keys(label)), nil

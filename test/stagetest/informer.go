@@ -122,7 +122,7 @@ func (w *World) start(ctx context.Context, r resource, selector, via string, res
 	return nil
 }
 
-// handle sets an informer's event handler, filtered by the named predicate. An empty name disables filtering.
+// handle sets an informer's event handler. The argument via names the predicate that filters the events. If it is empty, all events pass.
 func (w *World) handle(r resource, c *informer, via string) error {
 	lets, known := predicates()[via]
 	if !known {
@@ -183,8 +183,8 @@ func (w *World) printPending(name string, c *informer, of func(types.NamespacedN
 	}
 }
 
-// note records the reflector's state and resourceVersion. Callers must print the reflector's output before they call note, because
-// World.CaughtUp treats the output as complete once the state is recorded.
+// note records the reflector's state and resourceVersion. Print any lines about the change before calling note, because
+// World.CaughtUp can return true as soon as the state is recorded.
 func (w *World) note(c *informer, state reflector.State) {
 	version := c.source.Status().ResourceVersion
 	w.mu.Lock()

@@ -87,8 +87,8 @@ func (w *World) remove(r resource, name string) error {
 	return err
 }
 
-// set creates or updates an object. The arguments spec=, status=, app= and owners=(taskrun/a, taskrun/b) set its
-// spec, status, label and owners. An empty app= removes the labels. The status is written in a separate request.
+// set creates or updates an object. The command's options spec=, status=, app= and owners=(taskrun/a, taskrun/b) set the object's
+// spec, status, "app" label and owners. An empty app= removes all labels. The status is written in a separate request.
 func (w *World) set(r resource, name string, c transcript.Command) (o *apiserver.Object, err error) {
 	change, status, err := w.changes(r, c)
 	if err != nil {
@@ -141,7 +141,7 @@ func (w *World) changes(r resource, c transcript.Command) (change, status tree, 
 			merged(change, tree{"metadata": tree{"labels": nil}})
 		case a.Key == "app":
 			merged(change, tree{"metadata": tree{"labels": tree{"app": a.Value}}})
-		case a.Key == "applied": // as kubectl apply does
+		case a.Key == "applied": // adds the annotation that kubectl apply adds
 			merged(change, tree{"metadata": tree{"annotations": tree{corev1.LastAppliedConfigAnnotation: `{"kind":"` + r.kind + `"}`}}})
 		case a.Key == "owners":
 			owners, err := w.references(a.Value)

@@ -30,7 +30,7 @@ func (w *World) take(ctx context.Context) (name string, err error) {
 	return key.Name, nil
 }
 
-// finish marks a key done, and requeues it according to the reconcile result in the command.
+// finish marks a key done in the work queue. It requeues the key if the command has the argument "error", "requeue" or "after=DURATION".
 func (w *World) finish(name string, c transcript.Command) error {
 	key := nameOf(name)
 	switch after := c.Value("after"); {
@@ -90,8 +90,8 @@ func describeGetError(err error) (string, error) {
 	return "", err
 }
 
-// doReconcile simulates one reconcile. It gets a key, checks that the cache has observed the key's last write
-// (unless no-gate is set), and reads the object from the cache.
+// doReconcile simulates one reconcile: it takes a key from the work queue and reads the object from the cache. If the cache has not yet seen
+// the reconciler's last write for that key, it requeues the key instead. The argument "no-gate" skips that check.
 func (w *World) doReconcile(ctx context.Context, c transcript.Command) (string, error) {
 	name, err := w.take(ctx)
 	if err != nil {
@@ -137,7 +137,7 @@ func (w *World) doAdd(_ context.Context, c transcript.Command) (string, error) {
 	return "", nil
 }
 
-// doWrite simulates a reconciler's write, whose response arrives before its watch event reaches the cache.
+// doWrite simulates a write by a reconciler. It records the write's resourceVersion, which the cache must reach before the key's next reconcile.
 func (w *World) doWrite(_ context.Context, c transcript.Command) (string, error) {
 	kind, name, _ := strings.Cut(c.Word(0), "/")
 	r, err := byKind(kind)

@@ -92,7 +92,7 @@ func (w *World) Run(ctx context.Context) error {
 	return errors.Join(err, w.parts.Wait())
 }
 
-// Start runs the simulated API server and informers until the test ends. It returns the function that executes a test script's commands against them.
+// Start runs the fake API server and the informers until the test ends. It returns a function that executes one command of a test script.
 func (w *World) Start(t *testing.T) transcript.Player {
 	t.Helper()
 	over := make(chan error)
@@ -105,8 +105,8 @@ func (w *World) Start(t *testing.T) transcript.Player {
 	return func(c transcript.Command) (string, error) { return w.Do(t.Context(), c) }
 }
 
-// Unavailable reports whether the fake API server is down. An interactive caller should not wait for user input during an outage,
-// because the reflectors keep retrying in real time.
+// Unavailable reports whether the fake API server is down. While it is down, an interactive program such as examples/tour should not pause
+// for user input, because the reflectors keep retrying during the pause.
 func (w *World) Unavailable() bool { return w.down }
 
 // printf adds a line to the current command's output.

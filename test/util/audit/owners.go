@@ -14,7 +14,7 @@ func (r Request) IsWrite() bool {
 // Owners maps each namespace to the controller replicas that wrote to it, in order of time. Consecutive writes by one replica count as one entry.
 type Owners map[string][]string
 
-// OwnersOf derives from audited write requests which replicas owned each namespace. The callback returns the name of the replica that sent a request.
+// OwnersOf returns the replicas that owned each namespace, given the write requests in an audit log. The function replica names the sender of a request.
 func OwnersOf(writes []Request, replica func(Request) string) Owners {
 	owners := Owners{}
 	for _, r := range slices.SortedStableFunc(slices.Values(writes), func(a, b Request) int { return a.Received.Compare(b.Received) }) {
@@ -38,8 +38,10 @@ func (o Owners) Moves() (n int) {
 	return n
 }
 
-// Problems describes each given namespace that changed owner more than maxMoves times. It also reports a namespace that returned to an earlier owner,
-// because that means two replicas owned it at once. A namespace without writes is a problem too, so that an incomplete log cannot pass.
+// Problems returns a message for each of the given namespaces that:
+//   - changed owner more than maxMoves times,
+//   - returned to an earlier owner, which means that two replicas owned it at once, or
+//   - has no writes, which may mean that the audit log is incomplete.
 func (o Owners) Problems(namespaces []string, maxMoves int) (problems []string) {
 	for _, ns := range namespaces {
 		switch turns := o[ns]; {

@@ -12,7 +12,7 @@ func TestOwnersShowMovesAndTwoReplicasWritingInOneNamespace(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		writes   []Request
-		problems [3]int // the expected number of problems if 0, 1 or 2 moves are allowed
+		problems [3]int // the expected number of problems when maxMoves is 0, 1 and 2
 		moves    int
 		replicas []string
 	}{

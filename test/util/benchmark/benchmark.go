@@ -1,7 +1,7 @@
-// Package benchmark is the harness of the programs in bench, test/latency and test/scale.
+// Package benchmark is the shared harness of the benchmark programs in the directories bench, test/latency and test/scale.
 //
 // A [Workload] measures several implementations ("sides") in turn, and returns [Results]. A program arranges the medians and ratios in
-// a [Table], and prints with [Verdicts] whether its performance targets were met. [Options.Save] stores the results, and writes the
+// a [Table], and calls [Verdicts] to show whether its performance targets were met. [Options.Save] stores the results, and writes the
 // program's [Section] of bench/README.md.
 package benchmark
 
@@ -22,10 +22,10 @@ import (
 	"time"
 )
 
-// PublishedRounds is the minimum number of rounds that a benchmark must run for its results to be published.
+// PublishedRounds is the default for -rounds, and the minimum that -write-docs accepts. A round measures each [Side] once.
 const PublishedRounds = 5
 
-// Main calls run with the program's arguments and a context that a signal cancels. It exits with status 1 on error.
+// Main calls the function run with the program's arguments and a context that is cancelled on SIGINT or SIGTERM. It exits with status 1 on error.
 func Main(run func(ctx context.Context, args []string) error) {
 	log.SetFlags(log.Ltime)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -87,14 +87,14 @@ type Side struct {
 // A Workload is one job that several sides do.
 type Workload struct {
 	Name    string
-	Cluster string // the kind of cluster; set only by benchmarks that store separate results per kind
+	Cluster string // the type of cluster that is measured; set only by benchmarks that store separate results for each type
 	Sides   []Side
 	Rounds  int
-	// Mirrored reverses the order in which the Sides are measured in every second round.
+	// Mirrored makes every other round measure the Sides in reverse order: A B, B A, A B.
 	Mirrored bool
 }
 
-// Run measures each Side once per round and returns a result for each. Interleaving the Sides lets changes in the machine's speed affect them equally.
+// Run measures each Side once per round, and returns one Result per Side. The Sides take turns, so that changes in the machine's speed affect all equally.
 func (w Workload) Run(ctx context.Context) (Results, error) {
 	results := make(Results, len(w.Sides))
 	for i, side := range w.Sides {

@@ -19,14 +19,15 @@ type Section struct {
 	Render func(stored Results, current string) string
 }
 
-// Markers returns the comments that start and end the section.
+// Markers returns the HTML comments that mark the start and end of the section in the Markdown page.
 func (s Section) Markers() (begin, end string) {
 	return "<!-- written by `make bench WHAT=" + s.Variant + "`, do not edit -->\n\n", "<!-- end of the " + s.Variant + " results -->"
 }
 
 // Save merges results into o.ResultsFile, and updates the section in o.Page if that is set. It does nothing without o.ResultsFile.
 //
-// New results for a workload replace the stored results of all its sides, so that the two values of a ratio always come from the same run.
+// New results for a Workload replace all stored results of that Workload, even for a Side that was not measured again. A ratio between two Sides
+// therefore never mixes old and new measurements.
 func (o Options) Save(measured Results, section Section) error {
 	if o.ResultsFile == "" || len(measured) == 0 {
 		return nil

@@ -1,4 +1,4 @@
-// Package filetest builds and inspects the streams and directories that the tests of internal/files need.
+// Package filetest builds archives and inspects directories for the tests of the packages under internal/files.
 package filetest
 
 import (
@@ -26,13 +26,14 @@ func Must(tb testing.TB, err error) {
 	}
 }
 
-// Stream returns a stream with the given entries, which are separated by semicolons. They need not be valid. Each is one of:
+// Stream returns a zstd-compressed tar archive with the given entries, which are separated by semicolons. Unsafe names such as "../file" are allowed.
+// Each entry is one of:
 //
 //	NAME            an empty file with the mode 4777
 //	NAME/           a directory with the mode 555
 //	NAME -> TARGET  a symlink
 //	NAME = TARGET   a hard link
-//	-NAME           a deletion, as a layer records it
+//	-NAME           a record that NAME was deleted, in the format of package layers
 func Stream(tb testing.TB, entries string) []byte {
 	tb.Helper()
 	var raw bytes.Buffer
@@ -48,7 +49,7 @@ func Stream(tb testing.TB, entries string) []byte {
 		} else if name, ok := strings.CutPrefix(entry, "-"); ok {
 			header.Name, header.PAXRecords = name, map[string]string{"MILLRACE.change": "deleted"}
 		}
-		_ = archive.WriteHeader(header) // a fuzzer also finds names that tar cannot encode
+		_ = archive.WriteHeader(header) // skip an entry that tar cannot encode; fuzz tests generate such names
 	}
 	_ = archive.Close()
 	compressor, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest))

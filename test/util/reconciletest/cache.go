@@ -18,7 +18,7 @@ type cache struct {
 	scanner *wire.Scanner
 }
 
-// NewCache returns a cache for the objects of one kind. Each later write reaches the cache immediately, unless the test has paused the caches.
+// NewCache returns a cache for the objects of one kind. From then on, each write to the API server reaches the cache at once, unless the caches are paused.
 func (c *Cluster) NewCache(kind string, facets ...wire.Facet) *indexer.Indexer {
 	c.caches[kind] = cache{indexer.New(kind), wire.NewScanner(facets...)}
 	return c.caches[kind].store
@@ -83,7 +83,7 @@ func (c *Cluster) doCache(command transcript.Command) error {
 // A Gate is a fake reconcile.Gate that never delays a reconcile. It only records which runs may be stale in the cache.
 type Gate map[types.NamespacedName]bool
 
-// Wrote does nothing. The real Gate would delay the next reconcile until the cache has the write, but tests need to reconcile with stale caches.
+// Wrote does nothing, so that tests can reconcile with stale caches. The real Gate delays the next reconcile until the cache has seen the reconciler's write.
 func (Gate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
 
 // Doubt marks a run's cached state as untrusted.

@@ -54,7 +54,8 @@ func checkFields(kind, document string) error {
 	return yaml.UnmarshalStrict([]byte(document), reflect.New(t).Interface())
 }
 
-// checkPath returns an error if type t has no field at the given path. It accepts any path into a string or into a type with a custom JSON decoder.
+// checkPath returns an error if type t has no field at the given path. Once the path reaches a string or a type with a custom JSON decoder, the rest
+// of the path is not checked.
 func checkPath(t reflect.Type, path []string) error {
 	switch kind := t.Kind(); {
 	case len(path) == 0, kind == reflect.String, reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()):

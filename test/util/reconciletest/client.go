@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 )
 
-// TektonClient returns a REST client for one version of the tekton.dev API group. The client calls server directly, without a socket.
+// TektonClient returns a REST client for one version of the tekton.dev API group. The client passes requests to server.RoundTrip, and opens no socket.
 func TektonClient(server http.RoundTripper, version string) *rest.RESTClient {
 	config := restConfig(server)
 	config.APIPath, config.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: version}

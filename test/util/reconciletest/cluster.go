@@ -28,7 +28,8 @@ type Handler struct {
 	Run        func(transcript.Command) error
 	Options    []string // the keys that the command accepts as key=value
 	TakesInput bool
-	// InputIsCommand allows input lines that start with a command name. By default such a line is an error, because it suggests a missing "----" separator.
+	// InputIsCommand allows a line of this command's input to start with the name of a command. By default that is an error, because it suggests
+	// that the script lacks a "----" line between two commands.
 	InputIsCommand bool
 	Reconciles     bool // the command calls the reconciler, so injected faults change its output
 }
@@ -54,7 +55,7 @@ type Cluster struct {
 	heldEvents []func()
 
 	faults []*fault
-	// afterReconcile is a hook for PlayWithFaults.
+	// afterReconcile, if set, is called with the error of each reconcile. PlayWithFaults sets it.
 	afterReconcile func(error)
 
 	shown  []string // the topics that the current command selected with show=TOPIC
@@ -62,7 +63,7 @@ type Cluster struct {
 }
 
 // New returns an empty Cluster. The Cluster calls newReconciler before the first reconcile, and after each restart.
-// kind is the kind that the reconciler handles. The caller must create a cache for that kind with NewCache.
+// The argument kind is the Kubernetes kind that the reconciler handles. The caller must create a cache for that kind with NewCache.
 func New(tb testing.TB, kind string, newReconciler func() Reconciler) *Cluster {
 	tb.Helper()
 	c := &Cluster{tb: tb, Kind: kind, newReconciler: newReconciler, Gate: Gate{}, runs: map[string]bool{}, caches: map[string]cache{}}
@@ -87,7 +88,7 @@ func Key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: Namespace, Name: name}
 }
 
-// Play runs a command and returns its output. It is a transcript.Player.
+// Play runs one command of a test script and returns its output. It has the signature of a transcript.Player.
 func (c *Cluster) Play(command transcript.Command) (string, error) {
 	if err := c.checkCommand(command); err != nil {
 		return "", err

@@ -1,11 +1,11 @@
-// Package reconciletest plays transcripts against a reconciler, with its real API client and an in-memory API server.
-// Package transcript describes the format. This page lists the commands that every reconciler has, and the file
-// commands_test.go beside a reconciler lists those that it adds.
+// Package reconciletest runs test scripts ("transcripts") against a reconciler, with its real API client and an in-memory API server.
+// Package transcript describes the script format. This page lists the commands that all scripts can use. The file commands_test.go
+// in a reconciler's package lists the extra commands for that reconciler.
 //
 // KIND is a kind in lower case, such as taskrun. Every object is in the namespace "default".
 //
-// In apply, patch and get, a field that the kind does not have is an error, and so is a value of the wrong type.
-// To use one on purpose, end the command with the word "unchecked".
+// In the commands apply, patch and get, an unknown field is an error, and so is a value of the wrong type.
+// To skip these checks, end the command with the word "unchecked".
 //
 // # Acting as a user or another controller
 //
@@ -19,9 +19,9 @@
 //	reconcile [NAME] [once] [show=(TOPIC,...)]
 //
 // This reconciles every run, or the named one, until the reconciler has nothing new to do. With "once", it reconciles
-// once and prints when the reconciler wants to be called again. It prints writes to objects other than the run, failed
-// requests, and each run's new condition, with its message if the run has ended. The topic "requests" adds all other
-// requests, and the topic "events" adds Kubernetes events.
+// once and prints when the reconciler wants to be called again. The output lists failed requests and writes to objects other
+// than the run. It also shows each run's new condition, with the message if the run has completed. The option show=requests adds
+// all other requests, and show=events adds Kubernetes Events.
 //
 // # Looking at objects
 //
@@ -34,15 +34,15 @@
 // # Injecting faults
 //
 //	fail next|every VERB KIND [NAME] error=ERROR [skip=N]
-//	                      Fails requests, as "reconcile show=requests" prints them, after letting N of them pass.
-//	                      The input, if any, is the error's message.
+//	                      Fails the next or every matching request, after letting N of them pass. Write VERB KIND NAME as
+//	                      "reconcile show=requests" prints it. The input, if any, is the error's message.
 //	fail none             Stops failing requests.
 //	restart               Replaces the reconciler, which loses its memory. The caches stay as they are.
 //	cache pause           Holds back watch events, so that the caches become stale.
 //	cache forget KIND NAME
 //	                      Pauses the caches, and removes an object from them as if they had never seen it.
 //	cache resume          Lets the caches catch up.
-//	cache distrust        Tells the reconciler that its caches may be stale, as a write with an unknown outcome does.
+//	cache distrust        Tells the reconciler that its caches may be stale, as happens after a write whose outcome is unknown.
 //
 // ERROR is one of already-exists, bad-request, conflict, forbidden, internal, invalid, overloaded, quota, unauthorized,
 // lost-request, lost-response (the server executes the request) and garbled (the response cannot be decoded).

@@ -29,7 +29,8 @@ type fault struct {
 	onFail  func() // optional
 }
 
-// err returns the error to inject for a request, and whether the fault's name is known. For "garbled", the error is nil, because only the body is bad.
+// err returns the error to inject for a request, and whether f.name is a known error name. For "garbled" it returns nil, because that fault
+// only corrupts the response body.
 func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive // the error is the value
 	switch f.name {
 	case "already-exists":
@@ -100,9 +101,11 @@ func (c *Cluster) respondOrFail(r *Request) ([]byte, error) {
 	return c.Respond(r)
 }
 
-// PlayWithFaults checks that no single failed API request changes the outcome of the test scripts that match a glob pattern. It replays each case once
-// per request and per error in errorNames, with and without a reconciler restart after the failure. The caches are paused from the failure until that
-// reconcile returns. Commands that call the reconciler may change their output, but all other commands must print their recorded output.
+// PlayWithFaults checks that no single failed API request changes the outcome of the test scripts that match a glob pattern.
+//
+// It replays each test case many times, and fails one request in each replay. It tries every request with every error in errorNames, both with and
+// without restarting the reconciler after a failed reconcile. The caches are paused from the failed request to the end of that reconcile.
+// Commands that call the reconciler may print different output. All other commands must print the output that the script expects.
 func PlayWithFaults(t *testing.T, pattern string, start func(*testing.T) *Cluster, errorNames ...string) {
 	t.Helper()
 	for _, file := range transcript.Read(t, pattern) {

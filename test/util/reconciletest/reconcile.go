@@ -13,7 +13,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// maxRounds limits how often Settle reconciles, so that a reconciler that never settles fails the test instead of hanging it.
+// maxRounds limits how many times Settle reconciles each run, so that a reconciler that never settles fails the test instead of hanging it.
 const maxRounds = 100
 
 func (c *Cluster) doReconcile(command transcript.Command) error {
@@ -70,7 +70,8 @@ func (c *Cluster) Settle(names ...string) error {
 	return fmt.Errorf("the reconciler has not settled after %d rounds; the last one did: %q", maxRounds, previous)
 }
 
-// reconcileRound reconciles each named run, or every run, once. It returns the requests and retries that this caused.
+// reconcileRound reconciles each named run once, or every run if names is empty. It returns a description of each API request, and "requeue" for each
+// reconcile that failed or set Requeue.
 func (c *Cluster) reconcileRound(names []string, printResult bool) (round []string) {
 	if len(names) == 0 {
 		names = slices.Sorted(maps.Keys(c.runs))
@@ -116,8 +117,8 @@ func describeResult(result reconcile.Result, err error) string {
 	}
 }
 
-// reportRequest prints an API request. It prints three kinds of request only with the option show=requests: reads, patches
-// of the run's own metadata or status, and repeated failures.
+// reportRequest prints an API request. Unless the command has the option show=requests, it omits reads, patches of a run's
+// metadata or status, and failures that it has already printed.
 func (c *Cluster) reportRequest(r *Request) {
 	line := r.String()
 	if c.Detail != nil {
