@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// referenceFacet evaluates a field path on a decoded object and joins the values with commas. It is the reference
-// for the values that package wire extracts.
+// referenceFacet returns the values at a field path of a decoded object, joined with commas. Package wire must extract
+// the same values (a facet) without decoding the object.
 func referenceFacet(fields map[string]any, path string) string {
 	return strings.Join(evalPath(fields, steps(path)), ", ")
 }

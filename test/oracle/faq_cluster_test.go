@@ -32,7 +32,7 @@ type faqCluster struct {
 	verdict  func(apiserver.Request) apiserver.Verdict
 }
 
-// startCluster runs a server in the test's synctest bubble. The server and the returned context end with the test.
+// startCluster runs a simulated API server on the fake clock of testing/synctest. When the test ends, the context is cancelled and the server stops.
 func startCluster(t *testing.T, config apiserver.Config) (context.Context, *faqCluster) {
 	t.Helper()
 	c := &faqCluster{verdict: apiserver.NoFaults{}.Request}

@@ -13,10 +13,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// coverage counts how often the test scenarios hit each allowed difference from client-go, and each kind of server response.
+// coverage counts what the test scripts have triggered: each allowed difference from client-go, and each kind of server response.
 type coverage struct {
 	used      map[exception]int
-	responses map[string]map[string]int // response counts, keyed by informer
+	responses map[string]map[string]int // keyed by informer ("client-go" or "ours"), then by kind of response
 	failed    bool
 }
 
@@ -37,8 +37,8 @@ func add[K comparable](sum, counts map[K]int) {
 	}
 }
 
-// runScript runs a scenario against the Millrace and client-go informers, and compares them whenever both have had time to
-// recover. It returns the first mismatch, or "".
+// runScript runs a script against Millrace's informer and client-go's. It compares them after each settle step, which gives
+// both time to recover from faults. It returns the first mismatch, or "".
 func runScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -104,8 +104,8 @@ func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 	return mismatch
 }
 
-// dropRejected removes an object from both cache snapshots if the snapshots disagree on it after an injected decoding or transform failure.
-// Such a difference is expected, because Millrace refetches the object and client-go does not.
+// dropRejected handles objects that the test made fail to decode or transform. If the two snapshots disagree on such an object, it is removed from both.
+// The difference is expected, because Millrace refetches the object and client-go does not.
 func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
 	for key := range b.ours.rejected {
 		if diff("", theirs.Objects[key], ours.Objects[key]) != "" {
@@ -209,7 +209,7 @@ func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *
 	t.Errorf("%s\nScript:\n%v", mismatch, s)
 }
 
-// checkSeeds runs the script of each seed from 0 to seeds-1. Together, the scripts must trigger every kind of server response.
+// checkSeeds generates and checks one script per seed, starting at seed 0. Together, the scripts must trigger every kind of server response.
 func checkSeeds(t *testing.T, seeds uint64, generate func(seed uint64) script, compare func(*informerPair) string) {
 	t.Helper()
 	r := newCoverage()
@@ -223,8 +223,8 @@ func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
 	checkSeeds(t, isolatedFaultSeeds, isolatedFaults, (*informerPair).cachesAndEvents)
 }
 
-// requireAllResponses checks the coverage of the random scenarios. Together they must trigger every kind of server response.
-// They must also make Millrace refetch an object, compress one and decompress one.
+// requireAllResponses checks that the random scripts, taken together, triggered every kind of server response.
+// It also checks that Millrace refetched, compressed and decompressed at least one object.
 func (r *coverage) requireAllResponses(t *testing.T) {
 	t.Helper()
 	if !requireFullCoverage {

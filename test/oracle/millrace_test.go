@@ -27,7 +27,7 @@ import (
 // packAfter is short enough that every cached object is compressed during a one-second pause in the script.
 const packAfter = 400 * time.Millisecond
 
-// startMillrace starts an API server and a Millrace informer pipeline that watches it.
+// startMillrace starts a simulated API server and a Millrace informer (reflector, FIFO and indexer) that watches it.
 func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	t.Helper()
 	s := &side{server: serve(t, sc.server), eventRecorder: newEventRecorder()}
@@ -150,7 +150,7 @@ func texts(keys []types.NamespacedName) []string {
 	return all
 }
 
-// decodeFields decodes o into a Pod for typed resources and into a map otherwise, and returns its fields.
+// decodeFields returns the fields of o as a map. If r.typed is set, it decodes o into a Pod first.
 func (r resource) decodeFields(t *testing.T, o *wire.Object) map[string]any {
 	t.Helper()
 	if r.typed {

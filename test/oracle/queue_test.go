@@ -55,7 +55,7 @@ func newQueues() *queues {
 	}
 }
 
-// do applies the operation to Millrace's queue and to client-go's. It then advances the clock slightly so that no two deadlines are equal.
+// do applies the operation to Millrace's queue and to client-go's. It then advances the clock slightly, so that no two delays expire at the same time.
 func (q *queues) do(t *testing.T, o op) (mismatch string) {
 	t.Helper()
 	switch o.Do {
@@ -166,7 +166,7 @@ func perform(t *testing.T, ops []op, skipped map[queueException]int) (mismatch s
 var queueKeys = []string{"a", "b", "c", "d"}
 
 // drainOps lists the operations that empty both queues: wait for all delays to expire, shut down, and get the remaining keys.
-// Running them lets the test compare the order of those keys too.
+// The test runs these operations to check that both queues return the remaining keys in the same order.
 var drainOps = slices.Concat(
 	[]op{{Do: "wait", Delay: 2 * time.Second}}, forEachKey("Get"), forEachKey("Done"),
 	[]op{{Do: "wait", Delay: 2 * time.Second}, {Do: "ShutDown"}}, forEachKey("Get"), forEachKey("Done"), forEachKey("Get"),

@@ -86,7 +86,7 @@ func (r resource) requireExactReplay(t *testing.T, want []*wire.Object) {
 	})
 }
 
-// requireExactPage stores the objects of a recorded list page, and checks that the server's first page matches it byte for byte.
+// requireExactPage stores the objects of a recorded list page in the simulated API server. Listing them must reproduce that page byte for byte.
 func (r resource) requireExactPage(t *testing.T, want []byte) {
 	t.Helper()
 	var page corev1.PodList // for TaskRuns, only the metadata is decoded
@@ -108,9 +108,9 @@ func (r resource) requireExactPage(t *testing.T, want []byte) {
 		if page.RemainingItemCount != nil {
 			remaining = *page.RemainingItemCount
 		} else {
-			request.Param("labelSelector", "!absent") // with a selector, a server omits remainingItemCount
+			request.Param("labelSelector", "!absent") // the recorded page has no remainingItemCount; a selector makes the server omit it too
 		}
-		// The objects of later pages give the first page its continue token, and the last of them gives it its resourceVersion.
+		// Add filler objects so that the response has a continue token. The last filler sets the server's resourceVersion to that of the recorded page.
 		for i := range remaining - 1 {
 			s.model.Apply(r.Resource + "/zz/" + strconv.FormatInt(i, 10))
 		}

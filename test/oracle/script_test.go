@@ -23,7 +23,7 @@ type extras struct {
 	Facets bool // extract selected fields from raw objects without decoding them
 }
 
-// serverConfig sets a server's resource and features.
+// serverConfig says which resource a test server serves, and which API features it supports.
 type serverConfig struct {
 	behaviour
 
@@ -51,7 +51,7 @@ const (
 	put      verb = "put"      // create or update an object
 	remove   verb = "remove"   // delete an object if it exists
 	recreate verb = "recreate" // delete an object and create it again with a new UID
-	corrupt  verb = "corrupt"  // write an object, and send a malformed watch event for it once
+	corrupt  verb = "corrupt"  // write an object, and corrupt the first watch event for that write
 	reject   verb = "reject"   // write an object, and make the informer's transform fail on it once
 	replay   verb = "replay"   // apply the next changes from the recording
 	bookmark verb = "bookmark" // send a bookmark on all watches
@@ -131,7 +131,7 @@ func newGenerator(seed uint64) *generator {
 	return a
 }
 
-// syntheticGenerator starts a script that uses generated objects.
+// syntheticGenerator returns a generator for a script that uses random objects instead of recorded ones.
 func syntheticGenerator(seed uint64) *generator {
 	a := newGenerator(seed)
 	a.server.Resource = []func() resource{arbitraryJSON, arbitraryJSON, pods, podsInJSON}[a.IntN(4)]()
@@ -142,7 +142,7 @@ func syntheticGenerator(seed uint64) *generator {
 	return a
 }
 
-// replayGenerator starts a script that replays recorded traffic.
+// replayGenerator returns a generator for a script that replays recorded traffic.
 func replayGenerator(seed uint64, r resource) *generator {
 	a := newGenerator(seed)
 	a.server.Resource = r
@@ -253,8 +253,8 @@ func (a *generator) fault() {
 	}
 }
 
-// holdOverRelist appends steps that block the event handlers, change an object, and then delete that object while the server is down.
-// The steps then force a relist, and unblock the handlers only after the relist is complete.
+// holdOverRelist appends steps that force a relist while the event handlers are blocked.
+// One object is written after the handlers block, and is then deleted while the server is down.
 func (a *generator) holdOverRelist() {
 	waits := a.name()
 	a.add(hold)

@@ -40,7 +40,7 @@ type server struct {
 	compacted uint64 // the history is compacted up to this resourceVersion
 	watches   int    // number of open watches
 
-	unsent    map[types.NamespacedName]string // the resourceVersion of each object's last change; removed once it is sent as a watch event
+	unsent    map[types.NamespacedName]string // the resourceVersion of each object's last change, until a watch has sent that change
 	rejected  map[types.NamespacedName]string // each object's last resourceVersion, if the test made that version fail to decode or transform
 	toCorrupt map[string]bool                 // resourceVersions to corrupt in their first watch event
 	toReject  map[string]bool                 // resourceVersions that the transform rejects once
@@ -189,7 +189,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	case "410 on a watch":
 		testserver.WriteError(w, apierrors.NewResourceExpired("too old resource version"))
 		return
-	case "a list": // Drop the resourceVersion to get the latest state in pages. A list from the watch cache would not be paginated.
+	case "a list": // Remove the resourceVersion so that the list is paginated. With one, the list could come from the watch cache, which does not paginate.
 		query := r.URL.Query()
 		query.Del("resourceVersion")
 		query.Del("resourceVersionMatch")
@@ -208,8 +208,8 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	s.model.Model.ServeHTTP(w, r)
 }
 
-// answerJSONList serves the model's list page with its keys in a real server's order, which the model does not keep.
-// A real server sorts the keys of a custom resource's page, so the items come before the kind and the metadata.
+// answerJSONList gets a list page from the simulated API server, and sends it with the JSON fields in a real server's order.
+// For a custom resource that order is alphabetical, so "items" comes before "kind" and "metadata".
 func (s *server) answerJSONList(w http.ResponseWriter, r *http.Request) {
 	var page any = &struct {
 		APIVersion string          `json:"apiVersion"`
@@ -225,7 +225,7 @@ func (s *server) answerJSONList(w http.ResponseWriter, r *http.Request) {
 	maps.Copy(w.Header(), response.Header())
 	w.WriteHeader(response.Code)
 	if response.Code != http.StatusOK {
-		_, _ = response.Body.WriteTo(w) // the client reports an incomplete response
+		_, _ = response.Body.WriteTo(w) // ignore a write error: the client would report the incomplete response
 		return
 	}
 	if err := errors.Join(json.Unmarshal(response.Body.Bytes(), page), json.NewEncoder(w).Encode(page)); err != nil {
@@ -246,7 +246,7 @@ func (s *server) classify(r *http.Request) (response string) {
 		response = "a watch-list"
 	case query.Has("watch") && uint64(number(query.Get("resourceVersion"))) < s.compacted:
 		response = "410 on a watch"
-		if s.compacted%2 == 0 { // Clients must handle both forms: the HTTP status, and the model's 200 with an ERROR event.
+		if s.compacted%2 == 0 { // Test both forms of a 410: as the HTTP status, and as an ERROR event in a 200 response.
 			response = "410 as the first event"
 		}
 	case query.Has("watch"):
@@ -285,7 +285,7 @@ func (s *server) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	defer s.mu.Unlock()
 	if e.Initial && e.Type == "BOOKMARK" && s.early {
 		s.responses["no end of a watch-list"]++
-		// client-go retries a truncated list at once. Wait 2 ms per object before closing the stream, so that a large list is not decoded hundreds of times.
+		// client-go retries a truncated list at once, and would decode a large one hundreds of times. To slow it down, wait 2 ms per object before closing.
 		verdict.End, verdict.Delay = apiserver.Close, time.Duration(e.N)*2*time.Millisecond
 	}
 	if e.Initial || e.Type == "BOOKMARK" {

@@ -10,18 +10,18 @@ import (
 	"time"
 )
 
-// BatchEnv names the environment variable that gives a worker process its file. The file holds a Batch, which the worker replaces with the summaries.
+// BatchEnv names the environment variable that passes a file path to a worker process. The worker reads a Batch from the file, and writes its results there.
 const BatchEnv = "SIMULATION_BATCH"
 
 // A Batch is the work of one worker process. client-go draws from the global random source, so plans that run in parallel need separate processes.
 type Batch struct {
 	Plans   []Plan
-	Compare bool          // also compare the outcomes of each single-fault plan with a fault-free simulation
+	Compare bool          // if a plan injects a single fault, also compare its outcomes with those of a fault-free simulation
 	Until   string        // if set, stop after the first plan that violates this invariant
 	Timeout time.Duration // if set, the worker prints its stacks and fails after this time
 }
 
-// Run runs the batch in a single-threaded worker process. binary is the test binary of the module's root package, and root is that package's directory.
+// Run runs the batch in a single-threaded worker process. Pass the test binary of the module's root package as binary, and that package's directory as root.
 //
 //nolint:musttag // both processes use the same Go types
 func (b Batch) Run(ctx context.Context, binary, root string, env ...string) (results []Summary, err error) {

@@ -28,7 +28,7 @@ type exception struct {
 // notStarted is the outcome of a pipeline task that correctly got no TaskRun, because another task failed first.
 const notStarted = "not begun"
 
-// covers reports whether exception x allows a run to have the outcome got, when its outcome without faults is want.
+// covers reports whether exception x allows the difference between a run's outcome with a fault (got) and without faults (want).
 func (x exception) covers(workload string, want, got outcome) bool {
 	pods, attempts := cmp.Compare(got.Pods, want.Pods), cmp.Compare(got.Attempts, want.Attempts)
 	return x.workload == workload && x.reason == got.Reason && got.Claims == want.Claims &&

@@ -21,7 +21,7 @@ type disruption struct {
 	// trigger, if set, selects the API call that starts the disruption. The delay field is the longest time between that call and the start.
 	trigger func(apiserver.Exchange) bool
 	delay   time.Duration
-	// begin starts the disruption. It returns a function that ends the disruption, or nil.
+	// begin starts the disruption. It returns a function that ends the disruption, or nil if there is nothing to end.
 	begin   func(episode) (end func())
 	counted bool // if true, the fault statistics count the disruption once; otherwise they count each affected request
 }
@@ -174,7 +174,7 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 		f.ownerOf(pod).disturb(e.kind)
 		f.disturbNext(run, owner.UID, e.kind)
 	})
-	e.listen(func(x apiserver.Exchange) { // the damaged pod can block the pod name of a later run with the same name, so allow that run to fail too
+	e.listen(func(x apiserver.Exchange) { // a later run with the same name may find its pod name taken by the damaged pod, so allow that run to fail too
 		if runCreated(x) && x.Key == run {
 			e.facts.runs[x.After.GetUID()].disturb(e.kind)
 		}
@@ -183,8 +183,8 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 	return err == nil
 }
 
-// damageClaim modifies a PVC that a run still owns, and reports whether it did. collected is true if the change makes the garbage collector delete the PVC. The
-// run is allowed an unexpected outcome only if collected is true.
+// damageClaim modifies a PVC that a run still owns, and reports whether it did. Set collected if the change makes the garbage collector delete the PVC.
+// Only then may the run have an unexpected outcome.
 func (e episode) damageClaim(collected bool, change func(*corev1.PersistentVolumeClaim)) bool {
 	claim, ok := e.Server.Object("persistentvolumeclaims", e.trigger.Key)
 	if !ok || metav1.GetControllerOf(claim) == nil {
@@ -214,7 +214,8 @@ func (e episode) counts(matches func(apiserver.Exchange) bool) (over func()) {
 	})
 }
 
-// backUp backs up the API server's store. The returned function restores the backup, unless that would undo a lasting write or another restore.
+// backUp backs up the API server's store. The returned function restores the backup, unless that would undo another restore or a write
+// that must be kept (see isLastingWrite).
 func (e episode) backUp() (restore func()) {
 	const bump = 1_000_000 // without a revision bump, clients cannot detect the restore
 	backup := e.Server.Backup()
@@ -234,7 +235,8 @@ func (e episode) backUp() (restore func()) {
 	}
 }
 
-// isLastingWrite reports whether a restore must not undo the API call: the invariants rely on it, or its simulated client would never repeat it.
+// isLastingWrite reports whether an API call is a write that an etcd restore must not undo. Either the invariant checks rely on
+// such a write, or the simulated client that sent it would never send it again.
 func isLastingWrite(e apiserver.Exchange) bool {
 	return e.Committed() && (work(e.Request) || slices.Contains([]string{"tasks", "serviceaccounts", "resolutionrequests"}, e.Resource))
 }
@@ -314,7 +316,7 @@ func skewServerClock(ahead time.Duration) func(episode) func() {
 
 func both(a, b func()) func() { return func() { a(); b() } }
 
-// disrupt schedules the random disruptions of the fault injection period.
+// disrupt schedules random disruptions throughout the fault injection period.
 func (w *World) disrupt() {
 	for _, d := range disruptions() {
 		for at := disruptionInterval / 2; at < w.workload.Duration; at += disruptionInterval {

@@ -170,7 +170,7 @@ func undecodable(r *Resource, is *schema.GroupVersionKind, err error, raw []byte
 	return apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized (must be of type %s): %v (%s)", r.Kind, err, summary))
 }
 
-// matchPath checks the object's name and namespace against the URL, and defaults the namespace. A create needs no name.
+// matchPath checks that the object's name and namespace match the URL, and fills in a missing namespace. For a create, it does not check the name.
 func (b *body) matchPath(a call) *apierrors.StatusError {
 	ns := b.GetNamespace()
 	switch name := b.GetName(); {

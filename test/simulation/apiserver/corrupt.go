@@ -34,7 +34,7 @@ const (
 	manyManagers = 10_000
 )
 
-// corrupted encodes an object for this watch with the given corruption.
+// corrupted encodes an object in this watch's format, JSON or protobuf, and corrupts it in the given way.
 func (f *watcher) corrupted(o *Object, how Corruption) []byte {
 	switch {
 	case how == Intact:
@@ -201,7 +201,7 @@ func bodyOf(o *Object) []byte {
 	return must(m.Marshal())
 }
 
-// envelope wraps a protobuf message in the Kubernetes envelope.
+// envelope wraps a protobuf message as Kubernetes does: in a runtime.Unknown, after the prefix "k8s\x00".
 func envelope(about metav1.TypeMeta, body []byte) []byte {
 	u := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: about.APIVersion, Kind: about.Kind}, Raw: body}
 	return append([]byte("k8s\x00"), must(u.Marshal())...)

@@ -223,7 +223,7 @@ func tooLarge(asked, version uint64) *apierrors.StatusError {
 	return err
 }
 
-// encoded encodes the page in the negotiated form.
+// encoded encodes the page as the client requested: in JSON or protobuf, with whole objects or only their metadata.
 func (p page) encoded(a call) []byte {
 	switch {
 	case a.form.partial:

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// parse extracts the verb, resource and name from a request, or returns nil for an unknown resource. The name for a
-// create is read later, from the body.
+// parse extracts the verb, resource and object name from a request, or returns nil for an unknown resource. A create request
+// has the name in its body, which is read later.
 func (s *Server) parse(r *http.Request, a call) *call {
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {

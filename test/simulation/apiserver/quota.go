@@ -11,7 +11,7 @@ import (
 type quotaKey struct{ namespace, resource string }
 
 // SetQuota limits the number of objects of a resource in a namespace, like a ResourceQuota.
-// Unlike in a real cluster, quota is freed immediately, and a failed create uses no quota.
+// There are two differences from a real cluster: quota is freed immediately, and a failed create uses no quota.
 func (s *Server) SetQuota(namespace, resource string, limit int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -40,8 +40,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// ServeHTTP serves a request that arrived through another HTTP server, and attributes it to the link's actor. It works without [Server.Run], and
-// bypasses the link's partitions and stalls.
+// ServeHTTP serves a request that arrived through another HTTP server, as if this link's client had sent it. It works without [Server.Run].
+// Partitions and stalls of the link do not affect the request.
 func (l *Link) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l.server.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), linkKey{}, l)))
 }
@@ -127,7 +127,7 @@ func (s *Server) decodeRequest(r *http.Request, a *call) *apierrors.StatusError 
 	return nil
 }
 
-// dispatch executes a request and injects its faults at each phase.
+// dispatch executes a request, and injects any faults that are planned for it.
 func (s *Server) dispatch(w http.ResponseWriter, r *http.Request, a call) {
 	s.injectAt(BeforeActing, r, a)
 	if a.verdict.Reject != nil {
@@ -214,8 +214,7 @@ func (s *Server) get(w http.ResponseWriter, r *http.Request, a call) {
 	s.reply(w, r, a, o, refused)
 }
 
-// asInternalError turns the error for an unparsable resourceVersion into the 500 that a real server returns for get and
-// watch.
+// asInternalError converts an "invalid resource version" error to status 500, which is what a real server returns for a get or watch request.
 func asInternalError(refused *apierrors.StatusError) *apierrors.StatusError {
 	return status(http.StatusInternalServerError, "", strings.TrimPrefix(refused.ErrStatus.Message, "invalid resource version: "))
 }
@@ -254,7 +253,7 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, a call) {
 	respond(w, a, out, *unknown, refused)
 }
 
-// toWrite parses an HTTP request into a write operation. For a patch, the list of unknown fields stays empty until the patch is applied.
+// toWrite parses an HTTP request into a write operation. It also returns the object's unknown fields; for a patch, that list is filled when it is applied.
 func (s *Server) toWrite(r *http.Request, a call) (act write, unknown *[]string, refused *apierrors.StatusError) {
 	act = write{
 		Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost(),

@@ -37,7 +37,7 @@ type watcher struct {
 	began   uint64
 	marks   bool                          // allowWatchBookmarks is set
 	broken  *apierrors.StatusError        // if set, sent as the only event
-	skipped map[types.NamespacedName]bool // objects whose ADDED event an injected fault dropped
+	skipped map[types.NamespacedName]bool // objects whose ADDED event was dropped by an injected fault
 
 	bookmarkNow atomic.Bool // set by SendBookmarks
 
@@ -181,8 +181,8 @@ func (f *watcher) deadlines() *deadlines {
 	}
 }
 
-// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence. If a periodic bookmark is due
-// together with the last bookmark before the timeout, only one is sent. pause is the interval between periodic bookmarks.
+// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence. If the periodic
+// and the final bookmark are both due, only one is sent. The argument pause is the interval between periodic bookmarks.
 func (a *deadlines) take(now time.Time, pause time.Duration) (over, bookmark bool) {
 	if !now.Before(a.over) {
 		return true, false
@@ -346,7 +346,7 @@ func (f *watcher) sendBookmark(version uint64, initialEventsEnd bool) bool {
 	return f.sendEvent(Event{Type: "BOOKMARK", Object: newObject(f.resource, u, version), Initial: initialEventsEnd})
 }
 
-// endBy ends the watch in the given way. For CloseMidEvent, it first sends half of the pending event's bytes.
+// endBy ends the watch in the given way. The argument due is the next event, encoded; CloseMidEvent sends half of it before closing.
 func (f *watcher) endBy(how WatchEnd, due []byte) {
 	switch how {
 	case Expire:
@@ -364,7 +364,7 @@ func (f *watcher) endBy(how WatchEnd, due []byte) {
 
 func (f *watcher) encoded(o *Object) []byte { return f.form.encoded(f.inRequestedVersion(o)) }
 
-// framed returns the wire encoding of a watch event.
+// framed returns the bytes that the watch sends for one event.
 func (f *watcher) framed(kind string, object []byte) []byte {
 	if !f.form.binary {
 		return fmt.Appendf(nil, `{"type":%q,"object":%s}`+"\n", kind, bytes.TrimSpace(object))

@@ -84,7 +84,7 @@ type writePlan struct {
 	responseOnly bool
 }
 
-// commitPlanLocked commits a write. It returns the response object and the stored object, which is nil after a removal.
+// commitPlanLocked commits a write. It returns the object to send to the client, and the object now in the store (nil if it was removed).
 func (s *Server) commitPlanLocked(w write, before *Object, do writePlan) (answer, after *Object) {
 	last := before
 	if do.after != nil && do.after != before && !do.responseOnly {
@@ -133,7 +133,7 @@ func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePla
 	return planUpdate(w, before, changed)
 }
 
-// checkConflict rejects a write with a stale or missing resourceVersion, and an update with a different UID.
+// checkConflict rejects a write whose resourceVersion is stale, or is required but missing. It also rejects an update whose UID is not the stored object's.
 func checkConflict(w write, before *Object, changed *unstructured.Unstructured) *apierrors.StatusError {
 	group := w.resource.GroupResource()
 	if uid := changed.GetUID(); w.Verb == "update" && uid != "" && uid != before.GetUID() {
@@ -167,7 +167,7 @@ func keyInStore(w write) string {
 	return prefix + w.Resource + "/" + w.Key.String()
 }
 
-// planCreateLocked defaults and validates a new object.
+// planCreateLocked applies defaults to a new object and validates it.
 func (s *Server) planCreateLocked(w write) (*Object, *apierrors.StatusError) {
 	r := w.resource
 	u := w.object
@@ -415,7 +415,7 @@ func content(u *unstructured.Unstructured) map[string]any {
 }
 
 // validateUpdate rejects invalid changes. A real server validates the metadata of a custom resource three times and
-// reports duplicate errors, so the model does too.
+// reports duplicate errors. This server reports the same duplicates.
 func validateUpdate(w write, before *Object, u *unstructured.Unstructured) *apierrors.StatusError {
 	if w.trusted {
 		return nil

@@ -18,7 +18,7 @@ type mask struct {
 	names     map[string]string // placeholders for UIDs and generated names
 	versions  []uint64          // sorted resourceVersions of objects
 	generated []*regexp.Regexp  // patterns for names made from generateName
-	own       map[string]bool   // numbers that appear in requests, which are not masked
+	own       map[string]bool   // numbers that the script's requests contain; these numbers get no placeholder
 }
 
 var generateName = regexp.MustCompile(`generateName: ([^,}]+)`)

@@ -27,8 +27,8 @@ type Server struct {
 	Pause func(context.Context) error
 }
 
-// exchangeTimeout limits how long one request is retried. The garbage collector discovers new CRDs only every 30 s,
-// and a slow machine takes longer.
+// exchangeTimeout limits how long one request is retried. It is long because a script may wait for the Kubernetes garbage collector,
+// which discovers new CRDs only every 30 s, or later on a slow machine.
 const exchangeTimeout = 5 * time.Minute
 
 // Run sends the script's requests and returns the masked responses in order. The namespace must exist.
@@ -133,7 +133,7 @@ func (p *runner) absolute(path string) string {
 
 var reference = regexp.MustCompile(`\$\{([^}]+)\}`)
 
-// expand substitutes ${NS} and references to named responses, such as ${made.metadata.uid} or ${list.items.0}.
+// expand replaces ${NS} with the namespace, and a reference such as ${made.metadata.uid} with that field of the earlier response named "made".
 func (p *runner) expand(text string) (string, error) {
 	var failed error
 	return reference.ReplaceAllStringFunc(text, func(ref string) string {

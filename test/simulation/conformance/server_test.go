@@ -51,7 +51,7 @@ func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 	fmt.Printf("exchanges=%d equal=%d\n", exchanges.Load(), equal.Load())
 }
 
-// runScript runs a script, and compares or records the responses.
+// runScript runs a script and compares the responses with the recorded ones. When golden files are being updated, it records the responses instead.
 func runScript(t *testing.T, server realServer, script *conformance.Script) (exchanges, equal int, err error) {
 	t.Helper()
 	name := strings.TrimSuffix(script.Name, ".txt")
