@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// restarts stops a control plane component during a run and starts it again. The controller may lose its Lease and exit.
+// restarts returns a scenario that stops a control plane component during a run and then starts it again. The controller may lose its Lease and exit.
 func restarts(component string, signal syscall.Signal) func(*testEnv) {
 	return func(s *testEnv) {
 		s.allowedExits = manyExits
@@ -52,8 +52,8 @@ func crdDeleted(s *testEnv) {
 	})
 }
 
-// stopComponent signals a control plane component and waits for it to exit. It sends SIGKILL after ten seconds, because
-// the API server waits up to a minute for open watches after SIGTERM.
+// stopComponent signals a control plane component and waits for it to exit. If the component still runs after ten seconds, stopComponent
+// sends SIGKILL. After SIGTERM, the API server would otherwise wait up to a minute for open watches.
 func (s *testEnv) stopComponent(component string, signal syscall.Signal) {
 	s.t.Helper()
 	pid, err := s.cluster.Process(component)

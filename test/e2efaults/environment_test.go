@@ -82,7 +82,7 @@ func (s *testEnv) copyRBAC() {
 	s.createObjects(rename.Replace(string(shipped)))
 }
 
-// account returns the name of this scenario's copy of the controller's ServiceAccount. The copy of the ClusterRole for runs has the same name.
+// account returns the name of the controller's ServiceAccount in this scenario. The ClusterRole that lets it reconcile runs has the same name.
 func (s *testEnv) account() string { return s.ns + "-controller" }
 
 // createObjects creates the objects of a manifest, and deletes them when the scenario ends.
@@ -128,7 +128,7 @@ func (s *testEnv) eventually(what string, done func() bool) {
 	testcluster.Eventually(s.t, waitLimit, what, done)
 }
 
-// awaitStatusCode waits until a request sent after the given time gets an HTTP status.
+// awaitStatusCode waits until the controller gets a response with the given HTTP status code, to a request that it sent after the given time.
 func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	s.t.Helper()
 	s.eventually(fmt.Sprint("the API server to respond with ", code), func() bool {
@@ -136,7 +136,7 @@ func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	})
 }
 
-// awaitWatch waits until the controller has opened a new watch of a resource. The deadline is from plus limit.
+// awaitWatch waits until the controller has opened a watch of a resource after the given time. It fails the scenario at from.Add(limit).
 func (s *testEnv) awaitWatch(resource string, from time.Time, limit time.Duration) {
 	s.t.Helper()
 	testcluster.Eventually(s.t, time.Until(from.Add(limit)), "a new watch of "+resource, func() bool {

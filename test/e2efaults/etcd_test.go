@@ -15,8 +15,8 @@ import (
 	"millrace/crds"
 )
 
-// compacted compacts etcd while the controller is disconnected, so that the controller's watches fail with 410 Gone. It also
-// restarts the API server, which could otherwise resume the watches from its watch cache.
+// compacted is a scenario that compacts etcd while the controller is disconnected, so that the controller's watches fail with 410 Gone.
+// It also restarts the API server, which could otherwise resume the watches from its watch cache.
 func compacted(s *testEnv) {
 	s.startWithoutLease()
 	s.createRunning("deleted", sleeps(600))
@@ -41,7 +41,7 @@ func compacted(s *testEnv) {
 	}
 }
 
-// restored restores an etcd backup while the controller is running. Runs created after the backup must disappear from the
+// restored is a scenario that restores an etcd backup while the controller is running. Runs created after the backup must disappear from the
 // controller's cache. Runs that the restore reverted from completed to running must complete again.
 func restored(s *testEnv) {
 	s.startWithoutLease()
@@ -80,8 +80,8 @@ func (s *testEnv) backUpEtcd() {
 	s.restartComponents()
 }
 
-// restoreEtcd replaces etcd's data with the backup, and then raises etcd's revision above its value before the restore. Raising the revision
-// needs a running cluster, so the Kubernetes components are restarted again afterwards to drop their stale resourceVersions.
+// restoreEtcd replaces etcd's data with the backup, and then raises etcd's revision above its value before the restore. The cluster must be
+// running for that second step, so the Kubernetes components see the backup's old resourceVersions. A final restart makes them forget those.
 func (s *testEnv) restoreEtcd() {
 	latest := s.etcdRevision()
 	s.killComponents("kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd")

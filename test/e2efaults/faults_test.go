@@ -55,7 +55,7 @@ func TestFaultsDoNotLoseOrDuplicateRuns(t *testing.T) {
 	recording.Go(func() { pods.run(t.Context()) })
 	t.Cleanup(recording.Wait)
 
-	// These scenarios run alone, because go test starts the parallel subtests only after the sequential ones have finished.
+	// Each exclusive scenario has the cluster to itself, because go test starts the parallel subtests only after the sequential ones have finished.
 	for _, sc := range exclusiveScenarios {
 		t.Run(sc.name, func(t *testing.T) { sc.test(t, cluster, pods) })
 	}

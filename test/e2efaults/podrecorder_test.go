@@ -14,8 +14,8 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// A podRecorder watches the API server directly and records every pod that was created. The fault proxy's request log cannot replace
-// it, because the proxy may never see the response to a create request.
+// A podRecorder watches the API server directly and records every pod that was created. The fault proxy's request log is not enough to
+// count pods, because the proxy may never see the response to a create request.
 type podRecorder struct {
 	core typedcorev1.CoreV1Interface
 
@@ -27,8 +27,8 @@ func newPodRecorder(core typedcorev1.CoreV1Interface) *podRecorder {
 	return &podRecorder{core: core, pods: map[types.NamespacedName]map[types.UID]bool{}}
 }
 
-// run lists and watches pods until ctx is cancelled. Watches resume from the last resourceVersion, so a pod is
-// missed only if its whole lifetime falls in compacted history.
+// run lists and watches pods until ctx is cancelled. Watches resume from the last resourceVersion. So a pod is missed only if it is
+// created and deleted between two watches, and etcd compacts both events before the second watch starts.
 func (w *podRecorder) run(ctx context.Context) {
 	version := ""
 	for ctx.Err() == nil {

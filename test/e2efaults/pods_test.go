@@ -60,8 +60,8 @@ func namespaceTerminating(s *testEnv) {
 	})
 }
 
-// runsDeletedWhileStarting deletes runs at various points while they start. Their pods must be deleted too, including
-// those that were being created at that moment.
+// runsDeletedWhileStarting deletes runs shortly after creating them, each after a different delay. Their pods must be deleted too,
+// even if the controller was creating the pod when its run was deleted.
 func runsDeletedWhileStarting(s *testEnv) {
 	const runs = 8
 	s.start()

@@ -29,8 +29,8 @@ func sigtermAtWrite(s *testEnv) {
 	s.succeeds("a")
 }
 
-// leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT, the old leader's in-flight
-// reconciles race with the timer that detects the lost Lease. The old leader must not write anything.
+// leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT, the old leader may resume its
+// reconciles before it notices that it has lost the Lease. Even so, it must not write anything.
 func leaderSuspended(s *testEnv) {
 	s.allowedExits = 1
 	s.start()

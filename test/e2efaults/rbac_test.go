@@ -70,7 +70,7 @@ func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restore func())
 	return func() { setRules(shipped) }
 }
 
-// withoutVerbs removes verbs from one resource. It splits the rules by resource, so that other resources keep those verbs.
+// withoutVerbs returns the RBAC rules without the given verbs for one resource. A rule for several resources is split, so that the others keep the verbs.
 func withoutVerbs(rules []rbacv1.PolicyRule, resource string, verbs []string) (remaining []rbacv1.PolicyRule) {
 	for _, rule := range rules {
 		for _, name := range rule.Resources {
@@ -104,8 +104,8 @@ func tokenRotated(s *testEnv) {
 	s.awaitWatch(crds.ResourceTaskRuns, from, waitLimit)
 }
 
-// tokenRevoked revokes the controller's token and replaces it only later. In between, the controller loses its
-// Lease and cannot start.
+// tokenRevoked revokes the controller's token, and provides a new one only after a delay. During the delay, the controller loses its
+// Lease, exits, and fails to start again.
 func tokenRevoked(s *testEnv) {
 	s.allowedExits = manyExits
 	revoke := s.useRevocableToken()

@@ -98,7 +98,7 @@ current-context: c
 	return r
 }
 
-// writeToken writes a new ServiceAccount token to the replica's token file, optionally bound to an object.
+// writeToken writes a new ServiceAccount token to the replica's token file. If boundTo is not nil, deleting that object revokes the token.
 func (s *testEnv) writeToken(r *replica, boundTo *authenticationv1.BoundObjectReference) {
 	s.t.Helper()
 	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{BoundObjectRef: boundTo}}

@@ -13,7 +13,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// quick is a TaskRun spec that succeeds at once.
+// quick is the spec of a TaskRun that succeeds at once.
 const quick = `taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`
 
 // sleeps returns a TaskRun spec whose step sleeps for the given number of seconds. Use at least 15 seconds if the test injects a
@@ -61,7 +61,7 @@ func (s *testEnv) listRuns(ns string) ([]testcluster.Run, error) {
 	return testcluster.List[testcluster.Run](s.ctx, s.cluster.Tekton, ns, crds.ResourceTaskRuns)
 }
 
-// until waits for a TaskRun to satisfy a condition. It fails if the run completes without doing so.
+// until waits for is(taskRun) to return true. It fails the scenario if the TaskRun completes before that.
 func (s *testEnv) until(name, what string, is func(crds.TaskRun) bool) {
 	s.t.Helper()
 	s.eventually("run "+name+" to be "+what, func() bool {

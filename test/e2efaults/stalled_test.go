@@ -21,9 +21,9 @@ func metricsUnread(s *testEnv) {
 	s.must(err)
 }
 
-// scrapeOvertakesStalledClient reports whether one client was stalled, and still connected, both before and after a scrape.
-// If stalled clients blocked the scrape, it would complete only after the controller had dropped that client, which is the oldest.
-// A busy machine can spoil one attempt, but a controller that blocks fails them all.
+// scrapeOvertakesStalledClient stalls one client, opens more connections that read nothing, and then scrapes /metrics. It reports whether
+// the first client is still stalled and connected afterwards. If so, the scrape did not have to wait for the controller to drop that client.
+// On a busy machine the result can be false by chance, so the caller retries. If stalled clients block scrapes, it is always false.
 func (s *testEnv) scrapeOvertakesStalledClient() bool {
 	conn, err := net.Dial("tcp", s.address)
 	s.must(err)
@@ -65,9 +65,9 @@ type stallingClient struct {
 	dropped bool   // the server has closed the connection
 }
 
-// stalled tries to send more, and reports whether the connection is open but accepts nothing.
+// stalled tries to send more request bytes. It returns true if the connection is still open, but no byte could be sent for a second.
 func (c *stallingClient) stalled() bool {
-	if len(c.unsent) == 0 { // The padding makes each request that the server reads free a noticeable part of the buffers.
+	if len(c.unsent) == 0 { // Pad the request, so that the server frees a noticeable amount of buffer space whenever it reads one.
 		c.unsent = []byte("GET /metrics HTTP/1.1\r\nHost: x\r\nPadding: " + strings.Repeat("x", 12<<10) + "\r\n\r\n")
 	}
 	_ = c.conn.SetWriteDeadline(time.Now().Add(time.Second)) // if this fails, so does Write

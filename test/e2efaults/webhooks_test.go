@@ -25,8 +25,8 @@ func webhookRejectsPods(s *testEnv) {
 	s.checkRejectedPod(403, "not on a Friday", webhook.allow)
 }
 
-// webhookRejectsStatuses rejects status updates during a run. The step keeps running, and the controller must
-// record its result once updates are allowed again.
+// webhookRejectsStatuses rejects status updates during a run. The run's step keeps running, and the controller must
+// record the step's outcome once updates are allowed again.
 func webhookRejectsStatuses(s *testEnv) {
 	webhook := s.startWebhook(statusUpdates)
 	s.start()
@@ -94,7 +94,7 @@ func webhookCertificateExpired(s *testEnv) {
 	s.checkRejectedPod(500, "certificate has expired", func() { webhook.present(webhook.ca, time.Hour) })
 }
 
-// webhookCAUnknown gives the webhook a certificate from a CA that is not in its configuration's caBundle.
+// webhookCAUnknown gives the webhook a certificate from a CA that the API server does not trust, because the CA is not in the caBundle.
 func webhookCAUnknown(s *testEnv) {
 	webhook := s.startWebhook(podCreates)
 	unknown, err := faultproxy.NewCA()

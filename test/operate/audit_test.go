@@ -65,8 +65,8 @@ func (w *auditRecorder) record(r audit.Request) {
 	}
 }
 
-// creations counts the successful create requests in a namespace, by object name. A request can go unanswered when the controller is
-// killed. An object that has only unanswered requests counts as created once.
+// creations counts the successful create requests in a namespace, by object name. If the controller is killed during a request, the log
+// does not show whether the request succeeded. An object that has only such requests counts as created once.
 func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,7 +100,8 @@ func (w *auditRecorder) writersOf(ns, run string) (users []string) {
 	return slices.Compact(users)
 }
 
-// next returns a new leader's first Lease renewal and first write after the given time. It considers only pods that the predicate accepts.
+// next finds the first Lease renewal after the given time by an eligible pod, which is the new leader. It also finds that pod's first write
+// after the renewal. The last result is false until the audit log contains both requests.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -124,7 +125,7 @@ func first(of []audit.Request, after time.Time, eligible func(pod string) bool) 
 	return found, is
 }
 
-// checkOnlyLeaderWrote fails the test if a replica wrote for a run while another replica held the Lease.
+// checkOnlyLeaderWrote fails the test if a replica wrote to an object in a test namespace while another replica held the Lease.
 func (w *auditRecorder) checkOnlyLeaderWrote(t *testing.T) {
 	t.Helper()
 	w.mu.Lock()
@@ -136,7 +137,7 @@ func (w *auditRecorder) checkOnlyLeaderWrote(t *testing.T) {
 	logf("writes for runs: %d by the leader, %d by other replicas, %d before a leader was seen; %d failovers", l.held, len(l.others), l.before, max(l.led-1, 0))
 }
 
-// ownersSince returns the replicas that have written in each namespace since the given time.
+// ownersSince returns, for each namespace, the replicas that have written to it since the given time. A replica that writes counts as an owner.
 func (w *auditRecorder) ownersSince(from time.Time) audit.Owners {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -144,7 +145,7 @@ func (w *auditRecorder) ownersSince(from time.Time) audit.Owners {
 	return audit.OwnersOf(slices.DeleteFunc(slices.Clone(w.writes), before), func(r audit.Request) string { return r.Pod })
 }
 
-// proxiedSince returns the targets of the pods/proxy requests since the given time, in order, as http:POD:PORT.
+// proxiedSince returns the targets of the pods/proxy requests since the given time, in order. Each target has the form http:POD:PORT.
 func (w *auditRecorder) proxiedSince(from time.Time) (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -12,14 +12,15 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// standIn is a script that installs a fake Tekton. The fake has Tekton's Deployment names and RBAC for its ServiceAccount, but reconciles nothing.
+// standIn is a script that installs a fake Tekton, which reconciles nothing. Its Deployments have the names of Tekton's Deployments.
+// The script also makes Tekton's ServiceAccount a cluster administrator.
 const standIn = `kubectl apply -k ../../crds
 kubectl wait --for=condition=Established crds --all
 kubectl create namespace tekton-pipelines
 kubectl create clusterrolebinding tekton --clusterrole=cluster-admin --serviceaccount=tekton-pipelines:tekton-pipelines-controller
 for name in pipelines events; do kubectl -n tekton-pipelines create deployment tekton-$name-controller --image=busybox -- sleep 9999; done`
 
-// besideTest tests Millrace when it is installed alongside Tekton. It sends Tekton's requests by impersonating Tekton's ServiceAccount.
+// besideTest tests Millrace when it is installed alongside Tekton. To send a request as Tekton, the test impersonates Tekton's ServiceAccount.
 type besideTest struct{ *migration }
 
 func (b besideTest) create(ns, flags, text string) commandResult {
@@ -60,8 +61,8 @@ func (b besideTest) untouched(ns, name string) {
 	}
 }
 
-// awaitEngine waits until admission labels the namespace's new runs with the given engine, which selects the controller that runs
-// them. The wait is needed because the API server picks up changes to policies, webhooks and namespaces asynchronously.
+// awaitEngine waits until new runs in the namespace get the given value for the millrace.dev/engine label. That label decides whether Millrace
+// or Tekton reconciles a run. The wait is needed because the API server picks up changes to policies, webhooks and namespaces asynchronously.
 func (b besideTest) awaitEngine(ns, engine string) {
 	b.t.Helper()
 	testcluster.Eventually(b.t, patience, "new runs in "+ns+" to get the engine "+engine, func() bool {
@@ -124,7 +125,8 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	}
 }
 
-// checkTektonsWrites checks which of Tekton's writes admission allows. It impersonates Tekton and dry-runs writes for both Millrace's runs and Tekton's.
+// checkTektonsWrites sends dry-run writes as Tekton's ServiceAccount. Admission must reject those that concern a run that Millrace
+// reconciles, and allow those that concern Tekton's own runs.
 func (b besideTest) checkTektonsWrites() {
 	b.t.Helper()
 	const as = "--dry-run=server --as=" + tekton

@@ -26,7 +26,7 @@ func (r docRunner) in(dir, tag string) docRunner {
 	return r
 }
 
-// take returns the next unused code block under a heading of a docs page, and marks the block as used. Only blocks that start with prefix match.
+// take returns the next unused code block that is under the given heading of a docs page and starts with prefix. It marks the block as used.
 func (r docRunner) take(page, heading, prefix string) string {
 	r.t.Helper()
 	i := slices.IndexFunc(*r.left, func(b block) bool {

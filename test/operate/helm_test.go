@@ -18,7 +18,8 @@ import (
 
 const helmPage = "docs/operate/helm.md"
 
-// heldRun is a PipelineRun with two tasks, which append their names to a file on the node. The first task then blocks until the test creates NAME.go.
+// heldRun is a PipelineRun with two tasks, which append their TaskRun names to a file on the node. The first task then blocks until the
+// test creates an empty signal file, NAME.go.
 const heldRun = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -145,7 +146,7 @@ func (h *helmTest) leaveFullMode() {
 
 func (h *helmTest) besideTekton() {
 	const section, kubectl = "Beside Tekton", "kubectl -n openshift-pipelines "
-	// Remove conversion from the CRDs, because the stand-in for Tekton has no conversion webhook.
+	// Remove spec.conversion from the CRDs, because the fake Tekton has no conversion webhook.
 	h.new.run("kubectl apply -f .build/manifests/crds.yaml\nkubectl create namespace NAMESPACE\n" +
 		"kubectl label crds --all --overwrite app.kubernetes.io/part-of=tekton-pipelines\n" +
 		`kubectl patch crd {task,pipeline}{,run}s.tekton.dev --type=merge -p '{"spec":{"conversion":null}}'`)
@@ -225,7 +226,8 @@ func (h *helmTest) finish(run string) {
 	h.checkCRDsKept()
 }
 
-// checkWebhooks waits until conversion and defaulting work, which shows that each caBundle is valid and that the settings apply.
+// checkWebhooks waits until a new v1beta1 TaskRun gets the given default timeout. That shows that the API server trusts the conversion and
+// defaulting webhooks, and that the configured default timeout is in effect.
 func (h *helmTest) checkWebhooks(timeout string) {
 	h.t.Helper()
 	testcluster.Eventually(h.t, time.Minute, "a v1beta1 run to get the timeout "+timeout, func() bool {
@@ -239,7 +241,7 @@ func (h *helmTest) dryRun(version, jsonPath string) commandResult {
 	return shell(h.t, h.new.dir, "kubectl -n team create --dry-run=server -o jsonpath='"+jsonPath+"' -f - <<<'"+run+"'")
 }
 
-// checkReleaseSize fails well before the chart outgrows the Secret in which Helm stores it.
+// checkReleaseSize checks that the Helm release is well below the size limit of a Secret, because Helm stores each release in a Secret.
 func (h *helmTest) checkReleaseSize() {
 	data, err := base64.StdEncoding.DecodeString(sh(h.t, h.new.dir, "kubectl -n tekton-pipelines get secret -l owner=helm -o jsonpath={..data.release}"))
 	must(h.t, err)
@@ -260,7 +262,8 @@ func (h *helmTest) checkCRDsKept() {
 	}
 }
 
-// protect checks that a Helm command fails because objects lack helm.sh/resource-policy=keep. It then runs the kubectl fix that the error suggests.
+// protect checks that a Helm command fails because objects lack the annotation helm.sh/resource-policy=keep. It then runs the kubectl
+// command from the error message, which adds the annotation.
 func (h *helmTest) protect(line string) {
 	h.t.Helper()
 	h.new.run(regexp.MustCompile(`kubectl .*=keep`).FindString(h.wantFailure(line, "Protect them")))

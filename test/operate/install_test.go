@@ -27,9 +27,9 @@ type installTest struct {
 	t   *testing.T
 	c   *cluster
 	new docRunner // runs commands in a copy of this checkout
-	// old runs commands in the checkouts of earlier releases, oldest first.
+	// old has one runner for the checkout of each earlier release, oldest first.
 	old []docRunner
-	// before lists the objects that the cluster had before the first install.
+	// before is the list of objects that the cluster had before the first install.
 	before []string
 }
 
@@ -73,7 +73,7 @@ func newInstallTest(t *testing.T) *installTest {
 }
 
 // registry starts an image registry for the documented push commands and returns its address. Nothing pulls from this registry,
-// because the test cluster redirects all pulls to its own.
+// because the test cluster redirects all pulls to a separate registry of its own.
 func (p *installTest) registry() string {
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	p.t.Cleanup(server.Close)
@@ -88,13 +88,13 @@ func (p *installTest) image(r docRunner) {
 	p.load(r)
 }
 
-// load copies a checkout's built image into the devcluster's registry.
+// load copies a checkout's built image into the registry that the test cluster pulls from.
 func (p *installTest) load(r docRunner) {
 	p.t.Helper()
 	sh(p.t, r.dir, r.expand(os.Getenv("LOAD_IMAGE")+" .build/image REGISTRY/millrace:TAG"))
 }
 
-// runDemo runs the README's demo commands for an existing cluster.
+// runDemo runs the README's demo, in the variant that uses an existing cluster.
 func (p *installTest) runDemo() {
 	p.t.Helper()
 	logf("the README: try it")
@@ -107,7 +107,7 @@ func (p *installTest) runDemo() {
 	p.checkNoLeftovers("after make demo")
 }
 
-// checkPushed checks that the image is in the test registry.
+// checkPushed checks that Millrace's image was pushed to the registry that p.registry started.
 func (p *installTest) checkPushed() {
 	p.t.Helper()
 	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodHead, p.new.expand("http://REGISTRY/v2/millrace/manifests/TAG"), nil)
@@ -133,6 +133,7 @@ func (p *installTest) installAndUninstall() {
 }
 
 // checkInstalled checks that the installation is ready, and that applying it again changes nothing.
+// The argument what tells kubectl where the manifests are, for example "-k ../mine".
 func (p *installTest) checkInstalled(what string, replicas int) {
 	p.t.Helper()
 	sh(p.t, p.new.dir, "kubectl -n tekton-pipelines rollout status deployment/millrace-controller --timeout=180s")
@@ -179,7 +180,7 @@ func (p *installTest) writeKustomization(r docRunner, text string) {
 	require.WriteFile(p.t, filepath.Join(r.dir, "..", "mine", "kustomization.yaml"), r.expand(text)+"\n")
 }
 
-// upgradeFromEachRelease installs each older version in turn, and upgrades it with runs in flight.
+// upgradeFromEachRelease installs each older release in turn, and upgrades it to this checkout's version while runs are in flight.
 func (p *installTest) upgradeFromEachRelease() {
 	p.t.Helper()
 	kustomization := p.new.take(installPage, "Install", "apiVersion:")

@@ -41,8 +41,8 @@ func leadersOf(renewals, writes []audit.Request) (l leaders) {
 	return l
 }
 
-// problems returns a message for each write by a replica that was not the leader. An audit log without any write by a
-// leader is also a problem, so that an empty log cannot pass.
+// problems returns a message for each write by a replica that was not the leader. It also returns a message if the audit log has no write
+// by a leader, so that an empty log cannot pass.
 func (l leaders) problems() []string {
 	wrong := slices.Clone(l.others)
 	if l.led == 0 || l.held == 0 {

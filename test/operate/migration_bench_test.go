@@ -13,8 +13,8 @@ import (
 	"millrace/crds"
 )
 
-// BenchmarkTektonCPU measures how much CPU an installed Tekton still uses while Millrace runs the pipelines. It reports the ratio to
-// the CPU time that Tekton uses to run the same pipelines itself, for tasks of 1 s and of 30 s.
+// BenchmarkTektonCPU measures how much CPU time an installed Tekton still uses while Millrace runs the pipelines. It reports that time as a
+// fraction of what Tekton uses when it runs the same pipelines itself. It measures once with tasks of 1 s, and once with tasks of 30 s.
 func BenchmarkTektonCPU(b *testing.B) {
 	for _, seconds := range []int{1, 30} {
 		b.Run(fmt.Sprint(seconds, "s"), func(b *testing.B) {

@@ -23,7 +23,8 @@ const (
 	returnSection, removeSection                    = "Return to Tekton", "Remove Millrace"
 )
 
-// templatesWithPVC returns runs whose tasks pass a value through a PVC. The migration tests need this because Tekton and Millrace name PVCs differently.
+// templatesWithPVC returns templates for runs whose tasks pass a value through a PVC. Tekton and Millrace name PVCs differently, so the
+// migration tests must check that a run keeps its files when it moves from one controller to the other.
 func templatesWithPVC() templates {
 	const claim = "  workspaces: [{name: files, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}]\n"
 	task := strings.NewReplacer(
@@ -75,8 +76,8 @@ func (m *migration) follow(section string) {
 	m.run(m.take(migrationPage, section, "kubectl"))
 }
 
-// expect waits for the next PipelineRun in each test namespace to complete. It checks that only the given controller wrote to a
-// child TaskRun of that PipelineRun. If signed is set, it also waits for Tekton Chains to sign both runs.
+// expect waits for the next PipelineRun in each test namespace to complete. It checks that only engines[i] wrote to the second TaskRun of the
+// PipelineRun in namespace i. If signed is true, it also waits for Tekton Chains to sign the PipelineRun and that TaskRun.
 func (m *migration) expect(signed bool, engines ...string) {
 	m.t.Helper()
 	names := make([]string, len(m.teams))
@@ -100,8 +101,8 @@ func (m *migration) expect(signed bool, engines ...string) {
 	}
 }
 
-// The test runs steps 1 to 3 of docs/operate/migration.md against a real Tekton installation, and then reverses them. If Tekton
-// Chains is installed, Chains must sign the runs of steps 1 and 2.
+// The test follows steps 1 to 3 of docs/operate/migration.md against a real Tekton installation, and then undoes them. If Tekton
+// Chains is installed, it must sign the runs that Millrace completes after step 1 and after step 2.
 func TestEachMigrationStepAndItsReversalLoseNoRun(t *testing.T) {
 	m := newMigration(t)
 	sh(t, m.dir, `cp "$TEKTON" ../back/tekton-release.yaml`)
@@ -156,7 +157,7 @@ func (m *migration) checkOneWriterAtATime(w *workload) {
 func (w *workload) nextPipelineRun() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	next := len(w.all) + 2 // skip one run, which the workload may be creating right now
+	next := len(w.all) + 2 // not +1, because the workload may be creating that run right now
 	return fmt.Sprintf("p-%d", next+(w.pipelineEvery-next%w.pipelineEvery)%w.pipelineEvery)
 }
 

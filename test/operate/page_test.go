@@ -96,7 +96,7 @@ func TestInstallDocSectionsEachContainCommands(t *testing.T) {
 	}
 }
 
-// The docs must show the same install and uninstall commands as the release's README, because only the README's commands are tested against a release.
+// The docs must show the same install and uninstall commands as the README that ships with a release, because the release test runs only the README's.
 func TestReleaseReadmeAndManualShowTheSameInstallAndUninstallCommands(t *testing.T) {
 	for _, c := range []struct{ page, heading, releaseHeading string }{
 		{installPage, "From a release", "Install"},

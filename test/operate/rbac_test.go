@@ -4,8 +4,8 @@ package operate
 
 import "strings"
 
-// checkUserRoles checks that the built-in edit role lets a user run an example in one namespace, that the view
-// role lets a user watch it, and that neither role allows more.
+// checkUserRoles binds Kubernetes' built-in edit and view roles to two users in one namespace. The editor must be able to run an example
+// TaskRun there, and the viewer to watch it. Other actions, such as a write by the viewer, must be forbidden.
 func (p *installTest) checkUserRoles() {
 	p.t.Helper()
 	sh(p.t, p.new.dir, `kubectl create namespace try

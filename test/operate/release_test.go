@@ -60,7 +60,7 @@ func (p *installTest) buildRelease(variables string) string {
 	return dir
 }
 
-// installRelease runs the install commands, and checks that every installed component reports the given version.
+// installRelease runs the install commands, and checks that the image, the CLI and the pipelines-info ConfigMap report the given version.
 func (p *installTest) installRelease(commands, version string) {
 	p.t.Helper()
 	layout := p.t.TempDir()

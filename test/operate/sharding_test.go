@@ -107,8 +107,8 @@ func (c *shardingTest) rollOut(kustomization, apply string, replicas int) {
 	})
 }
 
-// checkOwnership checks a resharding that started at the given time. No replica may write in a namespace after another
-// replica has taken it over, and after the resharding each namespace must have exactly one writer.
+// checkOwnership checks which replicas wrote during and after a resharding that started at the given time. A replica must not write in a
+// namespace once another replica has taken that namespace over. After the resharding, each namespace must have exactly one writer.
 func (c *shardingTest) checkOwnership(from time.Time) {
 	c.t.Helper()
 	over := time.Now()
@@ -144,7 +144,7 @@ func (c *shardingTest) awaitNewRuns() {
 	})
 }
 
-// checkLeaseListing checks that the documented command shows each replica with its hash range.
+// checkLeaseListing runs the documented command that lists the shard Leases. The output must show each replica with its range of namespace hashes.
 func (c *shardingTest) checkLeaseListing(command string) {
 	c.t.Helper()
 	logf("$ %s", strings.Join(strings.Fields(strings.ReplaceAll(command, "\\\n", "")), " "))
@@ -172,7 +172,7 @@ func (c *shardingTest) checkWhyQueriesOwner() {
 		}
 		var proxied []string
 		testcluster.Eventually(c.t, 10*time.Second, "the pods/proxy request in the audit log", func() bool {
-			proxied = slices.Compact(c.audited.proxiedSince(from)) // the command queries the same replica once per kind of run
+			proxied = slices.Compact(c.audited.proxiedSince(from)) // drop duplicates, because the command sends one request per kind of run
 			return len(proxied) > 0
 		})
 		if want := []string{"http:" + c.worker[w.ns][0] + ":6060"}; !slices.Equal(proxied, want) {
@@ -208,7 +208,7 @@ func (c *cluster) replicas(t *testing.T) []corev1.Pod {
 	return pods.Items
 }
 
-// shardsAssigned reports whether the given number of replicas each own a shard, and together cover the whole hash space.
+// shardsAssigned reports whether there are exactly that many replicas, each replica owns a shard, and the shards together cover all namespaces.
 func (c *cluster) shardsAssigned(t *testing.T, replicas int) bool {
 	t.Helper()
 	pods, all := c.replicas(t), 0.0

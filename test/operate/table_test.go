@@ -12,7 +12,7 @@ import (
 // A failover holds timings that are measured from the moment the leader was stopped.
 type failover struct {
 	how   string
-	bound time.Duration // the time limit for the first write; 0 means none
+	bound time.Duration // the time limit for the next leader's first write; 0 means no limit
 	lease time.Duration // time until the next leader acquired the Lease
 	write time.Duration // time until the next leader's first write for a run
 }

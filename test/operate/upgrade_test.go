@@ -16,7 +16,7 @@ import (
 const (
 	// firstRelease is the oldest release's commit. It lacks concurrency groups and reruns, and lets a Task default override a pipeline param.
 	firstRelease = "383e0e7"
-	// secondRelease is the second release's commit. It lacks parallelism limits, and accepts some YAML that the third release rejects.
+	// secondRelease is the commit of Millrace's second release. That release lacks parallelism limits, and accepts some YAML that the third rejects.
 	secondRelease = "a227d94"
 	// heldNamespace contains the runs that the test keeps blocked or queued until the upgrade is complete.
 	heldNamespace = "held"
@@ -103,8 +103,8 @@ func (p *installTest) holdQueuedRun() (check func()) {
 	}
 }
 
-// holdRerun reruns a failed PipelineRun with the older release's CLI, and blocks the rerun midway. The returned function unblocks
-// the rerun, and checks that it uses the result of the original build task instead of building again.
+// holdRerun reruns a failed PipelineRun with the older release's CLI, and blocks the rerun midway. The returned function unblocks the
+// rerun. It checks that the rerun reuses the result of the task "build" from the failed PipelineRun, instead of running that task again.
 func (p *installTest) holdRerun(old docRunner) (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-rerun.yaml")

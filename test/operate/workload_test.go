@@ -91,8 +91,8 @@ func newWorkloadOf(t *testing.T, c *cluster, ns string, want int, texts template
 	return w
 }
 
-// begin runs each workload in a goroutine. The returned function stops creating runs, and waits until the existing
-// ones have completed and been deleted.
+// begin runs each workload in a goroutine. The returned function tells the workloads to stop creating runs, and waits until the existing
+// runs have completed and been deleted.
 func begin(t *testing.T, all ...*workload) (end func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -193,7 +193,7 @@ type observedRun struct {
 	Status   json.RawMessage
 }
 
-// checkRuns lists and checks the namespace's runs and pods, and returns how many exist.
+// checkRuns lists and checks the namespace's runs and pods. It returns the number of runs plus the number of pods.
 func (w *workload) checkRuns(ctx context.Context) (there int, err error) {
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
 		runs, err := testcluster.List[observedRun](ctx, w.c.Tekton, w.ns, resource)
@@ -270,7 +270,7 @@ func (w *workload) see(resource string, run observedRun) error {
 	return nil
 }
 
-// clear deletes the completed runs whose retention time has passed.
+// clear deletes the runs that completed long enough ago (see the constant keep).
 func (w *workload) clear(ctx context.Context) error {
 	for {
 		w.mu.Lock()

@@ -56,7 +56,7 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// clientGoInformer returns a typed informer for typed resources, and a dynamic informer otherwise.
+// clientGoInformer returns a client-go Pod informer if the resource under test has a Go type, and a dynamic informer otherwise.
 func (s *side) clientGoInformer(t *testing.T, resync time.Duration) cache.SharedIndexInformer {
 	t.Helper()
 	r := s.Resource

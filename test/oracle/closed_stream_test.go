@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// When a streaming list closes before its final bookmark, client-go retries without delay. Millrace falls back to
+// If the server closes a streaming list (WatchList) before the final bookmark, client-go retries without delay. Millrace falls back to
 // one paginated list and does not try streaming again for half an hour.
 func TestTruncatedWatchListCausesHotLoopOnlyInClientGo(t *testing.T) {
 	for _, of := range []resource{arbitraryJSON(), pods()} {
@@ -44,8 +44,8 @@ func (s *server) requestsIn(d time.Duration) (n int) {
 	return n
 }
 
-// client-go never syncs if every streaming list is truncated, so this test compares Millrace's cache with the
-// server instead.
+// If the server closes every streaming list early, client-go's cache never syncs. So this test compares Millrace's cache with the
+// server's objects, not with client-go's cache.
 func TestCacheMatchesServerWhenEveryWatchListIsTruncated(t *testing.T) {
 	for seed := range uint64(30) {
 		s := continuousFaults(seed)

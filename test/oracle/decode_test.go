@@ -60,7 +60,7 @@ func checkDecoded[T any](t *testing.T, versions ...*wire.Object) (updates int) {
 	return updates
 }
 
-// recordedVersions returns the versions of each recorded object, in order.
+// recordedVersions reads a file of recorded watch events. It returns one slice per object, with that object's versions in order.
 func recordedVersions(tb testing.TB, format wire.Format, file string) (objects [][]*wire.Object) {
 	tb.Helper()
 	var uid types.UID
@@ -97,7 +97,7 @@ func TestEveryRecordedUpdateIsDecodedPartiallyAndCorrectly(t *testing.T) {
 	}
 }
 
-// edgeCases returns documents on which JSON decoders tend to differ.
+// edgeCases returns JSON documents that different decoders tend to decode differently.
 func edgeCases() []string {
 	return []string{
 		`{}`, `{"spec":null,"status":{"steps":null,"startTime":null}}`, `{"spec":{"params":[]},"metadata":{"labels":{}}}`,

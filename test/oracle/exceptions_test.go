@@ -18,12 +18,12 @@ const (
 	// short-lived objects and the final state of deleted objects. If an object was created and then updated, that informer reports only an add.
 	differentRelistTimes exception = "one informer watched a change that the other listed"
 
-	// While the consumer is busy, Millrace merges an object's pending deltas. If the object is deleted several
-	// times, Millrace reports the first deletion and counts the rest. client-go queues every event.
+	// While the event handler is busy, Millrace merges the changes that are queued for one object. If the object is deleted, recreated and deleted
+	// again, Millrace reports only the first deletion, with a count of the merged changes. client-go delivers every event.
 	mergedWhileWaiting exception = "pending deltas are merged"
 
-	// If the transform fails, client-go drops the event. If an object's metadata is malformed, client-go's dynamic informer caches the object anyway,
-	// and its typed informer relists. After either failure, Millrace keeps the previous version and refetches only that object.
+	// If the informer's transform function fails, client-go drops the event. If an object's metadata is malformed, client-go's dynamic informer
+	// caches the object anyway, and its typed informer relists. In both cases, Millrace keeps the previous version and refetches only that object.
 	rejectedIsRefetched exception = "a rejected object is refetched"
 
 	// client-go clears kind and apiVersion when it decodes into a Go type. Millrace keeps both fields.
@@ -55,7 +55,7 @@ func matchException(ours, theirs handlerEvent, watched delivery) (exception, boo
 // observedDeletion reports whether the event is a deletion with a known final state.
 func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isListEquivalentOf reports whether t is the event that an informer would emit after missing the watch event "seen" and then relisting.
+// isListEquivalentOf reports whether an informer would emit t if it missed the given watch event and then found the change by relisting.
 func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
 	case seen.observedDeletion():
