@@ -25,7 +25,7 @@ func noWritesWhenIdle(c checker) {
 
 // reconcilesAreBounded checks invariant I6b: without faults, the total number of reconciles, including resyncs, stays within a budget. The budget is 20 for
 // each TaskRun attempt, ResolutionRequest, nested PipelineRun and PipelineRun in a concurrency group. Extra watch events add to the budget: four per sidecar
-// restart, four per prestarted pod, and two per status update that records stopped sidecars.
+// restart, four per prestarted pod (one created before its TaskRun), and two per status update that records stopped sidecars.
 func reconcilesAreBounded(c checker) {
 	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	budget, restarted := 0, false
@@ -76,8 +76,8 @@ func shutdownIsClean(c checker) {
 	})
 }
 
-// silentWatchIsDropped checks that a client closes a watch that has sent nothing for 90 s (fault 5 in README.md). A healthy watch gets a bookmark
-// every minute.
+// silentWatchIsDropped checks that the controller closes a watch on which it has received nothing for 90 s (fault 5 in README.md). A healthy watch gets a
+// bookmark every minute.
 func silentWatchIsDropped(c checker) {
 	const maxDelay = 95 * time.Second
 	c.onEnd(func() {
@@ -89,7 +89,7 @@ func silentWatchIsDropped(c checker) {
 	})
 }
 
-// A retriedRequest identifies the requests that count as retries of each other.
+// A retriedRequest is a key for grouping requests. Requests with the same key count as retries of each other.
 type retriedRequest struct {
 	actor, resource, detail string
 	key                     types.NamespacedName
@@ -108,8 +108,8 @@ func (c checker) limitRejections() func(apiserver.Exchange, retriedRequest) {
 	}
 }
 
-// backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. Lists are counted per label
-// selector, because each run's lists back off separately. backsOff also limits the connection attempts during an API server outage.
+// backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. Each label selector counts
+// separately, because list requests for different runs back off independently. backsOff also limits the connection attempts during an API server outage.
 func backsOff(c checker) {
 	rejected := c.limitRejections()
 	c.onExchange(func(e apiserver.Exchange) {
@@ -150,8 +150,8 @@ func retriesAreRateLimited(c checker) {
 	})
 }
 
-// secretsAreNotDisclosed checks invariant I12: a test secret never appears in Events, conditions, labels, logs or metrics. It may appear in a run's
-// spec, resolved spec and results.
+// secretsAreNotDisclosed checks invariant I12: the secret test value (the constant canary) never appears in Events, conditions, labels, logs or metrics. It may
+// appear in a run's spec, resolved spec and results.
 func secretsAreNotDisclosed(c checker) {
 	c.on(func(e apiserver.Exchange) bool { return e.Committed() && e.After != nil && isController(e.Actor) }, func(e apiserver.Exchange) {
 		var conditions crds.Conditions

@@ -9,8 +9,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// reusedOnce checks invariant I19: a rerun reuses the original run's PVC, and does not repeat a task that already succeeded unless the rerun's status
-// says that the task is repeated.
+// reusedOnce checks invariant I19: a rerun reuses the original run's PVC and succeeded tasks. It may run a succeeded task again only if it says so in its
+// status.
 func reusedOnce(c checker) {
 	reusable := map[*Run]map[workKey]bool{} // for each rerun, the tasks and matrix combinations that succeeded in the original run
 	c.onPipelineRunUpdate(func(p *Run, _, after *crds.PipelineRun) {
@@ -44,8 +44,8 @@ func (r *Run) announcesRepeatOf(task string) bool {
 	return slices.Contains(repeats, repeat{task})
 }
 
-// succeededWork returns the tasks and matrix combinations that succeeded in the source PipelineRuns, or that those runs themselves reused. Tasks whose TaskRuns
-// have been deleted are included.
+// succeededWork returns the tasks and matrix combinations that a rerun of the given PipelineRuns can reuse: those that succeeded in these runs, and those that
+// these runs reused from earlier ones. A task counts even if its TaskRun has been deleted.
 func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workKey]bool {
 	all := map[workKey]bool{}
 	for _, p := range sources {

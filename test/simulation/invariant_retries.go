@@ -114,7 +114,7 @@ func retriesAfterBackoff(c checker) {
 	})
 }
 
-// backoffStartedBy returns the backoff that the write of a TaskRun starts, or nil.
+// backoffStartedBy returns the retry backoff that begins with the TaskRun update e, or nil if e does not begin one.
 func (f *Facts) backoffStartedBy(e apiserver.Exchange, run *Run) *backoff {
 	if e.Before == nil || run.expect.Controls == nil || run.expect.Controls.Retry.Backoff == 0 {
 		return nil

@@ -15,7 +15,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// runsComplete checks invariant I2: every run completes soon after the faults stop. For a nested PipelineRun, only the parent's duration is checked.
+// runsComplete checks invariant I2: every run completes soon after the faults stop. A nested PipelineRun must complete, but only its parent is timed.
 func runsComplete(c checker) {
 	c.onEnd(func() {
 		for _, run := range slices.Concat(c.TaskRuns, c.PipelineRuns) {
@@ -91,7 +91,7 @@ func conditionOf(attempt crds.TaskRunStatus) crds.Condition {
 	return c
 }
 
-// checkAttempt checks that an update of one attempt preserves its start time and its terminated steps.
+// checkAttempt compares two statuses of the same TaskRun attempt. It checks that the start time and the terminated steps have not changed.
 func (c checker) checkAttempt(run *Run, before, after crds.TaskRunStatus) {
 	// A run that waits for quota resets its startTime, so that the wait does not count towards its timeout.
 	if conditionOf(after).Reason == string(crds.TaskRunReasonExceededResourceQuota) && len(before.Steps) == 0 {
@@ -135,8 +135,8 @@ func pipelineRunStatusMonotonic(c checker) {
 	})
 }
 
-// timestampsAreConsistent checks invariant I4b: lastTransitionTime changes only with the condition's status, results appear only at completion, and
-// no timeout fires early.
+// timestampsAreConsistent checks invariant I4b for TaskRuns: lastTransitionTime changes only when the condition's status changes, results appear only at
+// completion, and no timeout fires early.
 func timestampsAreConsistent(c checker) {
 	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
 		was, is := before.Succeeded(), after.Succeeded()
@@ -162,7 +162,7 @@ func completedRunIsFinal(c checker) {
 	})
 }
 
-// onlySidecarsStopped reports whether the update of a run only records that the sidecars of a TaskRun terminated.
+// onlySidecarsStopped reports whether e is a TaskRun update whose only status change is that sidecars have terminated.
 func onlySidecarsStopped(e apiserver.Exchange) bool {
 	if e.Resource != "taskruns" {
 		return false
@@ -181,7 +181,7 @@ func onlySidecarsStopped(e apiserver.Exchange) bool {
 	return stopped && reflect.DeepEqual(before, after)
 }
 
-// completedTaskRunGetsNothing checks part of invariant I5: a process that has seen a TaskRun complete creates no pod or PVC for it.
+// completedTaskRunGetsNothing checks part of invariant I5: once a controller process knows that a TaskRun has completed, it creates no pod or PVC for that run.
 func completedTaskRunGetsNothing(c checker) {
 	known := map[observation]time.Time{} // when each controller process learned of each completion
 	learn := func(o observation, at time.Time) {
@@ -235,7 +235,7 @@ func sameTaskRunOutcomes(c checker) {
 	})
 }
 
-// samePipelineRunOutcomes checks part of invariant I16: childReferences lists every child run that the controller could have observed, and a
+// samePipelineRunOutcomes checks two parts of invariant I16. First, childReferences lists every child run that the controller could have observed. Second, a
 // PipelineRun has its expected outcome unless a fault or user action legitimately changed it.
 func samePipelineRunOutcomes(c checker) {
 	c.onEnd(func() {
@@ -257,7 +257,7 @@ func samePipelineRunOutcomes(c checker) {
 	})
 }
 
-// hasExpectedOutcome reports whether the run has completed and still exists, and the workload predicts its outcome.
+// hasExpectedOutcome reports whether the run's outcome can be checked. The run must have completed, must still exist, and must have an expected reason.
 func (r *Run) hasExpectedOutcome() bool {
 	return !r.Deleted && !r.Completed.IsZero() && r.expect.Reason != ""
 }

@@ -27,12 +27,12 @@ const (
 	afterFailover  = "successor: fail a; successor: create c; successor: set p children=a,c end=9 is=Failed"
 
 	failedFast = "pipeline fail-fast; create a; create b; fail a; cancel b a; fail b; "
-	// allButMatrix runs the tasks that do not depend on the matrix, and only one of the two matrix combinations.
+	// allButMatrix runs the tasks that do not depend on the matrix task. It also runs the first of the two matrix combinations.
 	allButMatrix = "pipeline plain; run a; run b; run ignored; run t-matrix-0; "
 )
 
-// scripts holds the test scripts of each invariant. Where a script has {x|y}, x satisfies the invariant and y violates it.
-// script_test.go defines the commands.
+// scripts holds the test scripts of each invariant. A script with {x|y} has two variants: the one with x satisfies the invariant, and the one with y violates
+// it. script_test.go defines the commands.
 var scripts = map[string][]string{
 	"I1": {
 		withPod + "{|pod a -again}",
@@ -59,7 +59,8 @@ var scripts = map[string][]string{
 		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
 		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
 		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
-		// The controller may recreate a child run if the create response was lost and the child was deleted before its watch event arrived.
+		// The controller may recreate a child run that it never saw: the response to the create request was lost, and the child was deleted before any watch
+		// event for it arrived.
 		afterA + "unanswered: create b; {|show b}; delete b; create b",
 		afterA + "unanswered: create b; {|succeed b}; delete b; create b",
 		// Reading the PipelineRun does not tell the controller that a child exists. Only a successful list of the children does.
@@ -121,7 +122,7 @@ var scripts = map[string][]string{
 	"I10": {
 		"exist 1 taskruns; scrape queue={1|2}",
 		"exist 1 pipelineruns; scrape pipeline-queue={1|2}",
-		// The key of a long-deleted run may stay in a work queue only while the leader is waiting for an informer's initial list.
+		// A work queue may keep the key of a run that was deleted long ago, but only while the leader is waiting for an informer's initial list.
 		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=1 first-lists={0|1}",
 		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading={1|0} first-lists=0",
 	},
@@ -142,7 +143,8 @@ var scripts = map[string][]string{
 		afterBoth + "{set p children=a,b|}; " + succeeds,
 		afterBoth + "set p children=a,b; {" + succeeds + "|" + fails + "}",
 		afterBoth + "set p children=a,b; set p end=9 {result=r|} is=Succeeded",
-		// childReferences may either omit or list child b, if b's create response was lost and b was deleted before the controller saw it.
+		// Suppose that the response to the create request for child b is lost, and b is deleted before the controller sees it. Then childReferences may either
+		// omit or list b.
 		afterA + "{unanswered:|} create b; delete b; set p children=a; " + fails,
 		afterA + "unanswered: create b; {|set p is=Running}; delete b; set p children={a,b|a}; " + fails,
 		afterA + "unanswered: create b; {|successor: list-children 200}; delete b; set p children=a; " + fails,
@@ -156,13 +158,15 @@ var scripts = map[string][]string{
 		beforeFailover + "successor: fail a; {successor: create c|}; successor: set p children={a,c|a} end=9 is=Failed",
 		"pipeline failing; set p tasks=a,b finally=c {|ignoring-first}; create a; " + afterFailover,
 	},
-	// A queued run may wait for another run to resolve a remote Task only if the other run is older and could join the same concurrency group.
+	// A queued run may have to wait while another run resolves its remote Task. This is allowed only if the other run is older and could join the same
+	// concurrency group.
 	"I18": {
 		queued + "clock {-1m|1m}; taskrun r; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
 		queued + "clock -1m; taskrun r {ours|another}; set r is=ResolvingTaskRef; set r is=Running; " + dequeued,
 		queued + "clock -1m; taskrun r; set r is=ResolvingTaskRef; label r {millrace.dev/queue|team}; " + dequeued,
 	},
-	// An ignored ConfigMap protects runs unless a restore has erased it.
+	// When the global cleanup policy overrides a namespace's ConfigMap, the controller must warn before it deletes runs in that namespace. No warning is needed
+	// if restoring a backup has erased the ConfigMap.
 	"I20b": {"{back-up; ignored-policy|ignored-policy; back-up}; restore; prune"},
 	"I21": {
 		prestarted + "succeed a; create b; {adopt b|}; step b",

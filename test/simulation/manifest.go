@@ -25,7 +25,8 @@ type manifest struct {
 // A template builds the manifest of one kind of run. It gets the run's random durations from its draw argument.
 type template func(draw) manifest
 
-// A draw returns a random duration between low and high. The result depends only on the seed, the run's name and what, a label for the duration's purpose.
+// A draw returns a random duration between low and high. The argument what labels the duration's purpose. The result depends only on the seed, the run's name
+// and that label.
 type draw func(low, high time.Duration, what string) time.Duration
 
 // taskRun returns a TaskRun with an embedded Task.
@@ -45,7 +46,7 @@ func (m manifest) resource() string {
 	return "pipelineruns"
 }
 
-// object returns the run to create.
+// object builds the TaskRun or PipelineRun object to send to the API server.
 func (m manifest) object(ns, name string) any {
 	meta := metav1.ObjectMeta{
 		Namespace: ns, Name: name, Labels: m.labels, Finalizers: m.finalizers,
@@ -117,7 +118,7 @@ func (m manifest) withSharedVolume() manifest {
 // A taskBuilder is a pipeline task under construction.
 type taskBuilder struct{ crds.PipelineTask }
 
-// pipelineTask returns a task with one step and one result, r. words are the step's instructions, such as "sleep=5s"; see package kubelet.
+// pipelineTask returns a task with one step and one result, "r". The argument words says what the step does, such as "sleep=5s"; see package kubelet.
 func pipelineTask(name string, words ...string) taskBuilder {
 	spec := crds.TaskSpec{Steps: []crds.Step{stepOf("only", words...)}, Results: []crds.TaskResult{{Name: "r"}}}
 	return taskBuilder{crds.PipelineTask{Name: name, TaskSpec: &crds.EmbeddedTask{TaskSpec: spec}}}
@@ -175,7 +176,8 @@ func scriptStep(script string) crds.Step {
 	return crds.Step{Name: "script", Image: "registry.example.com/busybox", Script: "#!/bin/sh\n" + script + "\n"}
 }
 
-// countsAttempts is the argument that passes the retry count to a simulated step. A step that also has "until=N" stops failing when the count reaches N.
+// countsAttempts is the step argument that passes the retry count to a simulated step. If a failing step also has the argument "until=N", it stops failing when
+// the count reaches N.
 const countsAttempts = "attempt=$(context.task.retry-count)"
 
 func sleeping(d time.Duration) string { return "sleep=" + d.Round(time.Millisecond).String() }
@@ -184,7 +186,7 @@ func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Durati
 
 func isArray(reference string) bool { return strings.HasSuffix(reference, "[*])") }
 
-// params turns pairs of a name and a value into string params.
+// params builds string params from alternating names and values.
 func params(pairs ...string) (all crds.Params) {
 	for i := 0; i < len(pairs); i += 2 {
 		all = append(all, crds.Param{Name: pairs[i], Value: crds.NewString(pairs[i+1])})

@@ -29,7 +29,7 @@ func (m metrics) value(series string) float64 {
 	return -1
 }
 
-// of returns the value of a metric whose only label is the resource, or -1.
+// of returns the value of the series name{resource="..."}, or -1 if the series is missing.
 func (m metrics) of(name, resource string) float64 {
 	return m.value(name + `{resource="` + resource + `"}`)
 }
@@ -67,7 +67,7 @@ func (m metrics) leading() float64 {
 
 var cacheSeries = regexp.MustCompile(`informer_store_objects\{resource="([a-z]+)",tier="plain"\}`)
 
-// resources returns the resources that the process has a cache for.
+// resources returns the API resources, such as pods, for which the controller process has an informer cache.
 func (m metrics) resources() (all []string) {
 	for _, match := range cacheSeries.FindAllStringSubmatch(string(m), -1) {
 		all = append(all, match[1])

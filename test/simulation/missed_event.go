@@ -26,8 +26,9 @@ func newWithholder(p Plan, note func(string, ...any)) *withholder {
 	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see numbers each committed change, and may resume the stalled watch. The watch normally resumes when the change MissedEvent.Until is delivered. If that
-// change belongs to the stalled watch itself, it can never be delivered, so see resumes the watch when the change is committed.
+// see is called for each API request. It gives each committed change a sequence number, and may resume the stalled watch. The watch normally resumes when the
+// controller receives the change that MissedEvent.Until names. If that change would arrive on the stalled watch itself, the controller cannot receive it. In
+// that case, the watch resumes as soon as the change is committed.
 func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -37,7 +38,7 @@ func (b *withholder) see(e apiserver.Exchange) {
 	}
 }
 
-// seeEvent returns the object change that a watch event carries, and resumes the stalled watch if the stall was waiting for this change.
+// seeEvent returns the Change that a watch event carries. It resumes the stalled watch if the event delivers MissedEvent.Until to MissedEvent.Actor.
 func (b *withholder) seeEvent(e apiserver.Event) Change {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -64,8 +65,8 @@ func (b *withholder) resumeLocked() {
 	}
 }
 
-// hides blocks on the watch event that Plan.MissedEvent selects, until the stalled watch resumes. Its verdict tells the server to skip the versions of that
-// object that became outdated during the stall. due is false for unaffected events.
+// hides decides whether to withhold a watch event. For the event that Plan.MissedEvent selects, it blocks until the stalled watch resumes. The verdict v tells
+// the server to skip that event, and the events for any changes to the same object during the stall. For all other events, the result due is false.
 func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {

@@ -8,8 +8,8 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// A monitor records each event of a simulation in Facts, and then calls the callbacks that the invariants have registered for the event. It is not safe for
-// concurrent use.
+// A monitor records in Facts everything that happens in a simulation, such as API requests and watch events. It then calls the callbacks that the invariants
+// have registered. It is not safe for concurrent use.
 type monitor struct {
 	*Facts
 
@@ -63,24 +63,25 @@ func (m *monitor) finish() {
 	}
 }
 
-// onExchange calls do for every API request.
+// onExchange registers a callback for every API request.
 func (m *monitor) onExchange(do func(apiserver.Exchange)) {
 	m.exchangeHooks = append(m.exchangeHooks, do)
 }
 
-// onEvent calls do for every watch event that reaches a controller process intact.
+// onEvent registers a callback for every watch event that reaches a controller process intact.
 func (m *monitor) onEvent(do func(apiserver.Event)) { m.eventHooks = append(m.eventHooks, do) }
 
-// onStep calls do when a step's command starts.
+// onStep registers a callback for the start of each step's command.
 func (m *monitor) onStep(do func(kubelet.StepStart, *Pod)) { m.stepHooks = append(m.stepHooks, do) }
 
-// onRestore calls do when the store has been restored from a backup. No API request reports the writes that a restore undoes.
+// onRestore registers a callback that runs after the API server's storage is restored from a backup. A restore undoes writes without any API request, so
+// onExchange does not show it.
 func (m *monitor) onRestore(do func(apiserver.Backup)) { m.restoreHooks = append(m.restoreHooks, do) }
 
-// onEnd calls do when the simulation is over.
+// onEnd registers a callback for the end of the simulation.
 func (m *monitor) onEnd(do func()) { m.endHooks = append(m.endHooks, do) }
 
-// on calls do for the API requests that match.
+// on registers a callback for the API requests that satisfy a predicate.
 func (m *monitor) on(matches func(apiserver.Exchange) bool, do func(apiserver.Exchange)) {
 	m.onExchange(func(e apiserver.Exchange) {
 		if matches(e) {
@@ -89,17 +90,17 @@ func (m *monitor) on(matches func(apiserver.Exchange) bool, do func(apiserver.Ex
 	})
 }
 
-// onWrite calls do when any client has created or updated an object of the resource.
+// onWrite registers a callback that runs after any client creates or updates an object of the resource.
 func (m *monitor) onWrite(resource string, do func(apiserver.Exchange)) {
 	m.on(func(e apiserver.Exchange) bool { return e.Resource == resource && e.Committed() && e.After != nil }, do)
 }
 
-// onRunUpdate calls do when the controller has updated a TaskRun or PipelineRun.
+// onRunUpdate registers a callback that runs after the controller updates a TaskRun or PipelineRun.
 func (m *monitor) onRunUpdate(do func(e apiserver.Exchange, run *Run)) {
 	m.on(runUpdated, func(e apiserver.Exchange) { do(e, m.runs[e.After.GetUID()]) })
 }
 
-// onTaskRunUpdate calls do when the controller has updated a TaskRun. before is the previous version.
+// onTaskRunUpdate registers a callback that runs after the controller updates a TaskRun. The callback gets the old and new versions.
 func (m *monitor) onTaskRunUpdate(do func(e apiserver.Exchange, run *Run, before, after *crds.TaskRun)) {
 	m.onRunUpdate(func(e apiserver.Exchange, run *Run) {
 		if e.Resource == "taskruns" {
@@ -108,7 +109,7 @@ func (m *monitor) onTaskRunUpdate(do func(e apiserver.Exchange, run *Run, before
 	})
 }
 
-// onPipelineRunUpdate calls do when the controller has updated a PipelineRun. before is the previous version.
+// onPipelineRunUpdate registers a callback that runs after the controller updates a PipelineRun. The callback gets the old and new versions.
 func (m *monitor) onPipelineRunUpdate(do func(p *Run, before, after *crds.PipelineRun)) {
 	m.onRunUpdate(func(e apiserver.Exchange, p *Run) {
 		if e.Resource == "pipelineruns" {
@@ -117,7 +118,7 @@ func (m *monitor) onPipelineRunUpdate(do func(p *Run, before, after *crds.Pipeli
 	})
 }
 
-// onPipelineRunCompleted calls do when the controller has completed a PipelineRun.
+// onPipelineRunCompleted registers a callback that runs after the controller marks a PipelineRun as completed.
 func (m *monitor) onPipelineRunCompleted(do func(p *Run)) {
 	m.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
 		if !before.IsDone() && after.IsDone() {
@@ -126,7 +127,7 @@ func (m *monitor) onPipelineRunCompleted(do func(p *Run)) {
 	})
 }
 
-// onChildCreated calls do when a child run of any kind is created. p is the parent PipelineRun.
+// onChildCreated registers a callback that runs after a child run of any kind is created. The argument p is the parent PipelineRun.
 func (m *monitor) onChildCreated(do func(e apiserver.Exchange, p, child *Run)) {
 	m.on(anyRunCreated, func(e apiserver.Exchange) {
 		if child := m.runs[e.After.GetUID()]; child.parent != nil {
@@ -135,7 +136,7 @@ func (m *monitor) onChildCreated(do func(e apiserver.Exchange, p, child *Run)) {
 	})
 }
 
-// onPodCreated calls do when a TaskRun's pod is created, or when a TaskRun adopts a pod that was created ahead of it.
+// onPodCreated registers a callback that runs after a TaskRun's pod is created, or after a TaskRun adopts a pod that was created in advance.
 func (m *monitor) onPodCreated(do func(e apiserver.Exchange, run *Run, pod *Pod)) {
 	m.on(givesPodToRun, func(e apiserver.Exchange) {
 		if pod := m.podsByUID[e.After.GetUID()]; pod.run != nil {

@@ -20,7 +20,7 @@ type Plan struct {
 	Chaos float64
 	// Registry makes the workload's runs pass their workspaces through a registry.
 	Registry bool
-	// Only, if not nil, restricts the plan to the named faults and user actions. Shrink uses it to minimize a plan.
+	// Only lists the faults and user actions that may happen. If it is nil, all of them may. The function Shrink uses it to minimize a plan.
 	Only map[string]bool
 
 	// At most one of these is set, to inject a single fault at a fixed point instead of random faults.

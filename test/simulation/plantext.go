@@ -52,7 +52,7 @@ func (p Plan) String() string {
 
 func quoted(s string) string { return strings.ReplaceAll(strconv.Quote(s), "'", `\u0027`) }
 
-// phaseNames returns the plan syntax for each phase at which a controller process can crash.
+// phaseNames maps each phase of an API request at which the controller can crash to that phase's name in a plan's text form.
 func phaseNames() map[apiserver.Phase]string {
 	return map[apiserver.Phase]string{
 		apiserver.BeforeActing: "unsent", apiserver.BeforeResponse: "unanswered", apiserver.AfterResponse: "answered",

@@ -106,7 +106,7 @@ func exitStatus(err error) string {
 	return fmt.Sprintf("with the error %q", err)
 }
 
-// scheduleRestart starts the pod's next process after a delay, as a kubelet would.
+// scheduleRestart starts a new controller process in the same pod after a delay, as a kubelet would.
 func (w *World) scheduleRestart(p *process) {
 	if w.alive[p.pod] == p {
 		delete(w.alive, p.pod)

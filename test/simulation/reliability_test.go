@@ -29,7 +29,7 @@ func faultRows(t *testing.T) map[int][]string {
 	return rows
 }
 
-// These are the indexes of two columns of the fault table in README.md, as faultRows returns it.
+// In a row that faultRows returns, these columns list the simulated faults and the end-to-end scenarios.
 const simulatedColumn, realColumn = 1, 2
 
 // checkColumn checks that a column of the fault table lists each wanted name once, and no other name.

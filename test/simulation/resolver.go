@@ -21,8 +21,8 @@ const (
 	resolutionFailed = `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"ResolutionFailed","message":"no such file"}]}}`
 )
 
-// resolves fakes a remote resolver. It handles each ResolutionRequest that matches ref's resolver name and first param. The answer callback returns how long to
-// wait, and the status patch to apply then.
+// resolves fakes a remote resolver. It handles each ResolutionRequest that names ref.Resolver and has a param with the value of ref.Params[0]. The callback
+// returns a delay, and the status patch to apply after that delay.
 func (w *World) resolves(ref crds.ResolverRef, answer func(*crds.ResolutionRequest) (time.Duration, string)) {
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource != "resolutionrequests" || !created(e) {
@@ -58,8 +58,8 @@ func encoded(definition any) string {
 	return base64.StdEncoding.EncodeToString([]byte(text(definition)))
 }
 
-// fetched returns the status patch that resolves a file of the simulated git repository. task.yaml holds a Task, and any other path holds a
-// Pipeline that uses that Task.
+// fetched returns the status patch with which the fake git resolver answers a request for the given path. The file task.yaml holds a Task, and any other file
+// holds a Pipeline that uses that Task.
 func fetched(path string) string {
 	m := pipelineRun(remoteTask("by-git", gitResolver)).withResult("r", "$(tasks.by-git.results.r)")
 	if path == "task.yaml" {

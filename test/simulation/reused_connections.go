@@ -12,8 +12,8 @@ import (
 	"millrace/test/simulation/schedule"
 )
 
-// reusedConnections imitates how net/http handles a connection that breaks before the response: it silently retries a
-// GET on a reused connection, and returns the error on a new one.
+// reusedConnections imitates how net/http handles a connection that breaks before the response. If the connection was reused, net/http silently retries a GET.
+// If the connection was new, it returns the error.
 //
 // Real connection reuse depends on goroutine scheduling. The simulation therefore sets DisableKeepAlives, which turns
 // off net/http's retries, and uses the random seed to decide which connections to treat as reused.

@@ -22,7 +22,7 @@ func (t *failingTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, t.err
 }
 
-// About half of the failed GETs must be retried, and the seed must determine which. Writes, and requests that fail to dial, must never be retried.
+// About half of the failed GETs must be retried, and the seed must determine which. Write requests and dial errors must never be retried.
 func TestFailedGetOnReusedConnectionIsRetried(t *testing.T) {
 	const requests = 200
 	sent := func(method string, err error) (each [requests]int) {

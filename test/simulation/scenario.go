@@ -23,7 +23,7 @@ func Scenarios() []Workload {
 		refusal("LimitRange", limitRange(), 90*time.Second, failsAndSaysWhy("maximum cpu", time.Minute)),
 		refusal("webhook", webhookDenied(), 90*time.Second, failsAndSaysWhy("denied the request", time.Minute)),
 		refusal("webhook away", webhookUnavailable(), time.Minute, waitsAndSaysWhy("failed calling webhook")),
-		// The pod is rejected for only 45 s, because a run fails if its ServiceAccount is missing for a minute.
+		// Reject the pod for only 45 s. The run would fail if its ServiceAccount were missing for a minute.
 		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")),
 		refusal("namespace", namespaceTerminating("blue"), time.Minute, failsAndSaysWhy("being terminated", 0)),
 		{Name: FloodScenario, Duration: soon + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
@@ -38,7 +38,7 @@ func Scenarios() []Workload {
 	}
 }
 
-// refusal returns a scenario with one run, whose pod is rejected for the given time (fault 17 in README.md).
+// refusal returns a scenario with one run. The API server rejects that run's pod with err for the given duration (fault 17 in README.md).
 func refusal(name string, err *apierrors.StatusError, lasts time.Duration, check func(checker)) Workload {
 	return Workload{Name: "refused: " + name, Duration: 2 * time.Minute, check: check, Users: func(w *World) {
 		w.creates(soon, "blue", "a", oneStep)
@@ -46,7 +46,7 @@ func refusal(name string, err *apierrors.StatusError, lasts time.Duration, check
 	}}
 }
 
-// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod.
+// waitsAndSaysWhy checks that a run whose pod is rejected keeps waiting, and that its condition's message contains the given text.
 func waitsAndSaysWhy(why string) func(checker) {
 	return func(c checker) {
 		c.onPodCreated(func(_ apiserver.Exchange, run *Run, _ *Pod) {
@@ -57,8 +57,8 @@ func waitsAndSaysWhy(why string) func(checker) {
 	}
 }
 
-// failsAndSaysWhy checks that a run whose pod is persistently rejected fails with the rejection in its message, at most ten seconds after the grace
-// period ends.
+// failsAndSaysWhy checks that a run whose pod keeps being rejected fails with the given text in its message. The run must keep trying for the duration grace,
+// and then fail within ten seconds.
 func failsAndSaysWhy(why string, grace time.Duration) func(checker) {
 	return func(c checker) {
 		c.onEnd(func() {
@@ -151,8 +151,8 @@ func missingReferences(w *World) {
 	w.submits(soon, "blue", "action", taskRun(crds.Step{Name: "only", Ref: &crds.Ref{Name: "nobody's"}}).expecting(unresolved))
 }
 
-// settingBecomesInvalid sets an invalid default timeout, and expects runs to keep the last valid value. It then deletes the ConfigMap, and expects
-// runs to get Tekton's default.
+// settingBecomesInvalid changes the default timeout from a valid to an invalid value, and expects a new run to get the last valid value. It then deletes the
+// settings ConfigMap, and expects a new run to get Tekton's default.
 func settingBecomesInvalid(w *World) {
 	w.setsDefaults(soon, "1")
 	w.setsDefaults(soon+10*time.Second, "1 minute")
@@ -170,7 +170,7 @@ func invalidSettingAtStartup(w *World) {
 	w.setsDefaults(fixedAt, "5")
 }
 
-// reportsInvalidSetting checks that an Event on the ConfigMap names the invalid key and value, and that no pod is created before the given time.
+// reportsInvalidSetting checks that an Event on the settings ConfigMap names the invalid key and value, and that no pod is created before the given time.
 func reportsInvalidSetting(wrong string, until time.Duration) func(checker) {
 	return func(c checker) {
 		reported := false
@@ -207,7 +207,7 @@ func oneHangs(w *World) {
 	w.createsSteadily("free-", 40, 14*time.Second)
 }
 
-// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24 in README.md).
+// othersAreNotDelayed checks that other runs are not delayed while the API requests for one run hang (fault 24 in README.md).
 func othersAreNotDelayed(c checker) {
 	c.onEnd(func() {
 		if c.Faults[hangs] < 5 {
@@ -235,7 +235,7 @@ func childComesLate(w *World) {
 	})
 }
 
-// lateChildIsStopped checks that a TaskRun created after its PipelineRun completed is stopped within a minute.
+// lateChildIsStopped checks a TaskRun that is created after its PipelineRun has completed. The TaskRun must be stopped within a minute.
 func lateChildIsStopped(c checker) {
 	c.onEnd(func() {
 		late := filtered(c.TaskRuns, func(run *Run) bool { return run.late })
@@ -266,8 +266,8 @@ func stallsPodHandlers(w *World) {
 }
 
 // progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created promptly,
-// because the TaskRun informer still works. Runs may complete at most a minute late: if a worker's own pod write has not reached the cache after 30 s, the
-// worker reads the pod from the API server.
+// because the TaskRun informer still works. Runs may complete at most a minute late, because a worker does not wait forever for the cache. If a pod that the
+// worker wrote has not reached the cache after 30 s, the worker reads the pod from the API server.
 func progressesWithoutPodEvents(c checker) {
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
 		if took := e.At.Sub(run.created); took > 5*time.Second {

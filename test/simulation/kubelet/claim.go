@@ -82,8 +82,8 @@ func (k *Kubelet) provisionLocked(key types.NamespacedName, c *claim) {
 	})
 }
 
-// claimsBound reports whether all PVCs of a pod are bound. It marks the pod Unschedulable if a PVC is missing or unbound.
-// For an unbound WaitForFirstConsumer PVC, it starts provisioning instead.
+// claimsBound reports whether all PVCs of a pod are bound. It marks the pod Unschedulable if a PVC is missing or unbound. The exception is an unbound
+// WaitForFirstConsumer PVC, for which it starts provisioning a volume.
 func (k *Kubelet) claimsBound(m *podState) bool {
 	k.mu.Lock()
 	var why string

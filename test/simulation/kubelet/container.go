@@ -19,7 +19,7 @@ type container struct {
 
 	commandStarted bool              // the entrypoint has started the step's command
 	began          metav1.Time       // when the command started
-	results        map[string]string // the step's own results
+	results        map[string]string // the step-level results, which later steps can use
 
 	// The remaining fields apply to sidecars.
 	started  bool // it has started at least once, so later containers may start

@@ -145,7 +145,7 @@ func deleteFor(reason, message string) func(*Kubelet, *podState) {
 	}
 }
 
-// oomKillStep kills the running step together with its entrypoint, so the next step is never signalled.
+// oomKillStep kills the running step together with its entrypoint. The next step is therefore never told that it can start.
 func (k *Kubelet) oomKillStep(m *podState) {
 	for _, c := range m.main {
 		if c.commandStarted && c.running != nil && !m.over() {
@@ -210,7 +210,7 @@ func (k *Kubelet) evict(m *podState) {
 	k.fail(m, "Evicted", "The node was low on resource: memory.")
 }
 
-// failPull fails the image pull of the first step, and runs the callback after a random delay.
+// failPull fails the image pull of the first step. After a random delay between low and high, it passes that step's container to the callback.
 func (k *Kubelet) failPull(m *podState, why string, low, high time.Duration, then func(*container)) {
 	c := m.main[0]
 	if m.over() || !c.waiting() || c.waitReason != nil {
@@ -237,7 +237,7 @@ func (k *Kubelet) failInit(m *podState, code int32, reason string) {
 	}
 }
 
-// firstOf reports whether the pod is an original, as opposed to a recreated pod with the same name.
+// firstOf reports whether the pod is the first one to have its name, and not a recreated pod.
 func (k *Kubelet) firstOf(m *podState) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -250,7 +250,8 @@ func (k *Kubelet) delete(m *podState) {
 	_, _ = user.Delete("pods", m.key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &m.uid}})
 }
 
-// addCondition updates only status.conditions. It is used when no kubelet reports on the pod: before scheduling, or while the node is down.
+// addCondition writes m.conditions to the pod's status, and changes no other field. It is for times when no kubelet updates the status: before scheduling, or
+// while the node is down.
 func (k *Kubelet) addCondition(m *podState) {
 	conditions := slices.Clone(m.conditions)
 	k.changeStatus(m, func(s *corev1.PodStatus) { s.Conditions = conditions })

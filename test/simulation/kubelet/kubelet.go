@@ -32,7 +32,7 @@ type Config struct {
 type Files interface {
 	// Transfer runs a container that pulls or pushes workspaces, and returns its termination message.
 	Transfer(pod types.UID, c corev1.Container) (message string, ok bool)
-	// Step runs when a step's command starts. The step fails if it returns false.
+	// Step is called when a step's command starts. Returning false fails the step.
 	Step(s StepStart) (ok bool)
 }
 
@@ -78,8 +78,8 @@ func New(cfg Config) *Kubelet {
 	return k
 }
 
-// podState is the actual state of a simulated pod, which the pod status shows only after a delay. Once the pod is scheduled,
-// only the simulation's event loop accesses this state.
+// podState is the actual state of a simulated pod. The pod's status in the API server lags behind it. Once the pod is scheduled, only the simulation's event
+// loop accesses this state.
 type podState struct {
 	key  types.NamespacedName
 	uid  types.UID
@@ -99,7 +99,7 @@ type podState struct {
 	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
 	killing  bool
-	saving   bool          // the pod is being stopped, but the container that pushes its workspaces runs on during the grace period
+	saving   bool          // the pod is being stopped, but its workspace-push container keeps running during the grace period
 	stopping bool          // the steps have finished, and the sidecars have received SIGTERM
 	lost     bool          // the node is down, so nothing runs or is reported
 	clock    time.Duration // offset of the node's clock

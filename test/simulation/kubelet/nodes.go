@@ -32,7 +32,7 @@ func IsNodeFault(kind string) bool {
 	return slices.Contains([]string{NodeLost, NodeDeleted, NodeRebooted, NodePartitioned}, kind)
 }
 
-// nodeFor picks a pod's node: a newly registered one if the pod's fault affects the whole node, and otherwise the shared one.
+// nodeFor picks a pod's node. If the fault to inject affects a whole node, the pod gets a new node of its own. All other pods share one node.
 func (k *Kubelet) nodeFor(m *podState, fault PodFault) string {
 	if !IsNodeFault(fault.Kind) {
 		return sharedNode

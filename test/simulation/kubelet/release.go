@@ -21,7 +21,7 @@ func awaitsRelease(c corev1.Container) bool {
 	return len(c.Command) == 4 && c.Command[0] == entrypointPath && c.Command[1] == "await"
 }
 
-// projectLateValues makes the annotation with the final step arguments visible in the downward API volume, after the kubelet's sync delay.
+// projectLateValues makes the late-values annotation (the steps' final arguments) visible in the downward API volume, after the kubelet's sync delay.
 func (k *Kubelet) projectLateValues(m *podState, values string) {
 	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *podState) {
 		m.release(values)
@@ -29,7 +29,7 @@ func (k *Kubelet) projectLateValues(m *podState, values string) {
 	})
 }
 
-// release passes the final arguments to steps whose pod was created before its inputs were known. An empty string leaves the steps waiting.
+// release gives the waiting steps their final arguments. The argument values is the pod's late-values annotation. If it is empty, the steps keep waiting.
 func (m *podState) release(values string) {
 	for _, c := range m.main {
 		if c.step.held && values != "" {

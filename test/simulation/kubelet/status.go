@@ -9,7 +9,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// report schedules a status update, which will include all changes up to the time it is sent.
+// report schedules an update of the pod's status. The update includes all changes made before it is sent.
 func (k *Kubelet) report(m *podState) {
 	if m.reported {
 		return

@@ -34,7 +34,7 @@ type step struct {
 	timeout  time.Duration
 	words    []string // the command, its arguments and the words of the script
 	env      map[string]string
-	marker   string  // a reference to an earlier step's result has the form $(MARKER=...)
+	marker   string  // the entrypoint's -marker flag; $(<marker>=CONTAINER/NAME) refers to an earlier step's result
 	program  program // the simulated behaviour; parsed again after step results are substituted
 	maxBytes int
 
@@ -326,7 +326,7 @@ func (c *container) saveResults(o outcome) {
 	}
 }
 
-// endStep terminates a step's container and signals the next step.
+// endStep terminates a step's container, and tells the next step whether this one succeeded.
 func (k *Kubelet) endStep(m *podState, i int, exit int32, reason string, o outcome) {
 	c := m.main[i]
 	if m.over() || c.running == nil {

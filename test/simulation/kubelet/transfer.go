@@ -20,8 +20,8 @@ const (
 	PushIsSlow    = "pushes slowly"
 )
 
-// TransferError is the termination message of a failed workspace pull or push, unless the pod is being stopped. Conflict is the termination message of a pull
-// that finds two versions of a file but succeeds because of -allow_conflicts.
+// TransferError is the termination message of a failed workspace pull or push. (A push that fails while its pod is being stopped has a different message.)
+// Conflict is the termination message of a pull that finds two versions of a file but succeeds because of -allow_conflicts.
 const TransferError, Conflict = "the registry refuses the transfer", "parallel tasks changed a path differently"
 
 // A slow transfer takes between slowFrom and slowTo, so it may outlast the pod's termination grace period.
@@ -32,8 +32,8 @@ func registryFault(kind string) faultType {
 	return faultType{kind, 0.03, time.Millisecond, pushes, func(_ *Kubelet, m *podState) { m.registryFault = kind }}
 }
 
-// Authors maps each workspace that the pod pulls from a registry to the names of the pods that wrote its files. The names come from the workspace's digest: in
-// the simulation, a digest is a list of pod names joined by "+".
+// Authors returns, for each workspace that the pod pulls from a registry, the names of the pods that wrote the workspace's files. It reads the names from the
+// workspace's digest. A simulated digest is not a hash, but a list of pod names joined by "+".
 func Authors(pod corev1.PodSpec) map[string][]string {
 	authors := map[string][]string{}
 	for _, c := range pod.Containers {
@@ -91,8 +91,8 @@ func (k *Kubelet) pushTime(m *podState) time.Duration {
 	return k.cfg.Seed.Between(10*time.Millisecond, time.Second, "push", m.name)
 }
 
-// awaitPush schedules the exit of the push container once the last step has written its post file. A killed entrypoint writes no post file, so in
-// that case the push container runs until the pod is stopped.
+// awaitPush schedules the exit of the push container once the last step has written its post file, which marks the step as finished. A killed entrypoint writes
+// no post file, so in that case the push container runs until the pod is stopped.
 func (k *Kubelet) awaitPush(m *podState) {
 	push := m.runningPush()
 	lastStep := slices.IndexFunc(m.main, func(c *container) bool { return c.sidecar || c.spec.Name == pushContainer }) - 1
