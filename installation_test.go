@@ -79,8 +79,8 @@ type manifest struct {
 	object   map[string]any
 }
 
-// installManifests returns the Namespace, ConfigMaps, CRDs and webhook configurations that the controller needs
-// from the install manifests. It parses the files only once, because parsing takes longer than most tests.
+// installManifests parses the install manifests, and returns the objects that the controller needs: the Namespace, ConfigMaps, CRDs
+// and webhook configurations. It parses the files only once, because parsing takes longer than most tests.
 var installManifests = sync.OnceValues(func() (manifests []manifest, err error) {
 	resources := map[any]string{
 		"Namespace": "namespaces", "ConfigMap": "configmaps", "CustomResourceDefinition": "customresourcedefinitions",
@@ -225,7 +225,7 @@ func (r *replica) RoundTrip(request *http.Request) (*http.Response, error) {
 	return r.transport.RoundTrip(request)
 }
 
-// sent returns the API requests that the replica has sent so far. It includes only those whose method and URL together contain all the words.
+// sent returns the API requests that the replica has sent so far. It includes only those whose "METHOD URL" string contains every given word.
 func (r *replica) sent(words ...string) (requests []*http.Request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
 
-// The --tracing-endpoint flag also clears the setting read from OTEL_EXPORTER_OTLP_TRACES_ENDPOINT.
-// `millrace config` must name that flag as the source of the cleared setting.
+// Passing --tracing-endpoint clears --tracing-traces-endpoint, which is set here by OTEL_EXPORTER_OTLP_TRACES_ENDPOINT.
+// `millrace config` must then name --tracing-endpoint as the source of the empty value.
 func TestConfigCommandNamesTheFlagThatOverrodeAValue(t *testing.T) {
 	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
 	for want, c := range map[string]struct {

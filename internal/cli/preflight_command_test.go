@@ -11,7 +11,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// clusterWithoutTekton returns the kubeconfig of a server that has nothing but a version.
+// clusterWithoutTekton returns the kubeconfig of an API server that serves /version, and returns 404 for everything else.
 func clusterWithoutTekton(t *testing.T, version string) string {
 	t.Helper()
 	server, kubeconfig := startCluster(t, apiserver.Config{})

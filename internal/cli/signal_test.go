@@ -31,8 +31,8 @@ import (
 	"millrace/workqueue"
 )
 
-// startBlockingCluster starts an API server that holds one TaskRun. A request to create a pod closes reached, and waits until the
-// test closes unblock.
+// startBlockingCluster starts an API server that holds one TaskRun. When a client creates a pod, the server closes the channel reached.
+// It then blocks the request until the test closes the channel unblock.
 func startBlockingCluster(t *testing.T) (kubeconfig string, reached, unblock chan struct{}) {
 	t.Helper()
 	server, kubeconfig := startCluster(t, apiserver.Config{})

@@ -179,7 +179,7 @@ func TestEndToEndTestManifestsPassCRDSchemaValidation(t *testing.T) {
 			if _, ok := servers[kind]; !ok {
 				servers[kind] = newServer(t, kind)
 			}
-			// Server-side apply validates an object before null values are pruned.
+			// Also validate the object as it is written, because server-side apply validates before it prunes null values.
 			errs := schemavalidation.ValidateCustomResource(nil, object, servers[kind].validator)
 			ruleErrs, unknown := servers[kind].create(object)
 			if errs = append(errs, ruleErrs...); len(errs) > 0 || len(unknown) > 0 {

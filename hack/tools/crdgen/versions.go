@@ -8,9 +8,9 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	stored := &spec.Versions[0]
 	switch spec.Names.Kind {
 	case "Task", "TaskRun", "Pipeline":
-		serveBeta(definition, 4) // four schema levels cover the fields of steps and tasks
+		serveBeta(definition, 4) // a depth of 4 reaches the fields of steps and pipeline tasks
 	case "PipelineRun":
-		serveBeta(definition, 2) // more than two schema levels would make this CRD too large
+		serveBeta(definition, 2) // a greater depth would make this CRD too large
 	case "CustomRun":
 		stored.Name = "v1beta1"
 	case "VerificationPolicy":

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// annotationsPage is relative to this package. Its entries are generated from crds/keys.go.
+// annotationsPage is the path of the annotation reference, relative to this package. The page's entries are generated from crds/keys.go.
 const annotationsPage = "../../../docs/reference/annotations.md"
 
 // annotationEntry matches one annotation's entry in annotationsPage. It captures the key, the description, and the kinds listed after "Set on".
 var annotationEntry = regexp.MustCompile("(?s)\n### `(millrace\\.dev/[a-z-]+)`\n\n(This annotation .*?\n- Set on: (.*?))\n- See: ")
 
-// userAnnotations returns the schemas of the annotations that users set, by kind and key.
+// userAnnotations returns a JSON Schema for each annotation that users can set. The result is indexed by kind, and then by annotation key.
 func userAnnotations() (map[string]jsonSchema, error) {
 	page, err := os.ReadFile(annotationsPage)
 	if err != nil {

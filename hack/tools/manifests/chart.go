@@ -57,8 +57,8 @@ func writeChart(dir string, rendered map[string][]byte, version string) error {
 	return nil
 }
 
-// chartObjects groups the chart's objects by file name: "crds", "monitoring", and one name for each variant, MODE[+ha][+pruning].
-// Helm stores the whole chart in a Secret of at most 1 MiB, so the variants omit the CRDs.
+// chartObjects groups the chart's objects by file name. The names are "crds", "monitoring", and one for each install variant, such as "full" or
+// "trial+ha+pruning". The variants omit the CRDs, because Helm stores the whole chart in a Secret of at most 1 MiB.
 func chartObjects(rendered map[string][]byte, version string) (map[string][]object, error) {
 	files := map[string][]object{}
 	var err error
@@ -86,7 +86,7 @@ func chartObjects(rendered map[string][]byte, version string) (map[string][]obje
 	return files, nil
 }
 
-// applyComponents returns a copy of objects with the components ha or pruning applied.
+// applyComponents returns a copy of objects with the given kustomize components applied. Each component is "ha" or "pruning".
 func applyComponents(objects []object, components []string, version string) ([]object, error) {
 	dir, err := os.MkdirTemp("", "chart-")
 	if err != nil {
@@ -111,7 +111,7 @@ func applyComponents(objects []object, components []string, version string) ([]o
 	return parseObjects(text)
 }
 
-// copyAsComponent copies a kustomization and turns it into a Component. It drops the reference to the base, so that the copy fits any install mode.
+// copyAsComponent copies a kustomization and makes the copy a kustomize Component. The copy omits ../../base, so it applies to any install mode.
 func copyAsComponent(to, from string) error {
 	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 		return err

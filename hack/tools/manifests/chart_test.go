@@ -77,8 +77,8 @@ func byName(t *testing.T, streams ...[]byte) map[string]object {
 	return found
 }
 
-// The chart must match the kustomize overlays, with three exceptions. It omits the release's Namespace, adds the settings ConfigMaps,
-// and annotates the objects that an uninstall must keep.
+// The chart must match the kustomize overlays, with three exceptions. It omits the release's Namespace, adds the ConfigMaps feature-flags
+// and config-defaults, and annotates the objects that an uninstall must keep.
 func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	const settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: tekton-pipelines}}"
 	full := fmt.Appendf(nil, settings+"\n---\n"+settings, "feature-flags", "config-defaults")

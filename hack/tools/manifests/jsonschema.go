@@ -13,13 +13,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// crdsDir is relative to this package.
+// crdsDir is the directory of the CRD manifests, relative to this package.
 const crdsDir = "../../../crds"
 
-// combinedSchema names the schema that covers every kind.
+// combinedSchema is the file name of the schema that covers every kind.
 const combinedSchema = "millrace.schema.json"
 
-// A jsonSchema is a JSON Schema of draft 7, which editors support most widely.
+// A jsonSchema is a JSON Schema. It uses draft 7, the version that editors support most widely.
 type jsonSchema = map[string]any
 
 // writeSchemas writes the JSON Schemas for editors into the directory out.
@@ -54,8 +54,8 @@ func editorSchemas() (map[string]jsonSchema, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Every pipelineSpec field reuses the schema of a Pipeline's spec. The CRDs' own schemas for pipelineSpec are incomplete:
-	// they omit the fields of a nested pipeline, and many descriptions in a PipelineRun.
+	// Every pipelineSpec field reuses the schema of a Pipeline's spec, because the CRDs describe pipelineSpec incompletely.
+	// They omit the fields of a nested pipeline, and the PipelineRun CRD also omits many descriptions.
 	pipelineSpec := convert(definitions["Pipeline"].Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], true)
 	shared := jsonSchema{"pipelineSpec": nullable(pipelineSpec)}
 
@@ -105,12 +105,12 @@ func document(title string, schema jsonSchema) jsonSchema {
 	return file
 }
 
-// when returns a JSON Schema if/then rule. If an object's field matches the schema condition, the object must match the schema then.
+// when returns a JSON Schema if/then rule. If an object's field matches the schema `condition`, the whole object must match the schema `then`.
 func when(field string, condition, then jsonSchema) jsonSchema {
 	return jsonSchema{"if": jsonSchema{"type": "object", "required": []string{field}, "properties": jsonSchema{field: condition}}, "then": then}
 }
 
-// kindSchema returns a schema that selects one of a kind's versions by apiVersion.
+// kindSchema returns the schema of one kind. An object's apiVersion selects the version that the object is validated against.
 func kindSchema(definition apiextensionsv1.CustomResourceDefinitionSpec, annotations jsonSchema) jsonSchema {
 	var apiVersions []string
 	var cases []jsonSchema
@@ -127,7 +127,7 @@ func kindSchema(definition apiextensionsv1.CustomResourceDefinitionSpec, annotat
 		}
 		properties := jsonSchema{"apiVersion": jsonSchema{}, "kind": jsonSchema{}, "metadata": objectMeta(annotations), "spec": spec}
 		if status, ok := root.Properties["status"]; ok {
-			properties["status"] = jsonSchema{"description": status.Description} // the API server ignores the status in a file
+			properties["status"] = jsonSchema{"description": status.Description} // the API server ignores the status when a manifest is applied
 		}
 		apiVersion := definition.Group + "/" + version.Name
 		apiVersions = append(apiVersions, apiVersion)
@@ -147,8 +147,8 @@ func pipelineSpecRef(props apiextensionsv1.JSONSchemaProps) jsonSchema {
 	return jsonSchema{"$ref": "#/definitions/pipelineSpec", "description": props.Description}
 }
 
-// convert translates a CRD's schema, without its CEL rules. If strict is set, an object with declared fields rejects other fields.
-// The CRDs preserve such fields only so that the webhook can reject them with a better message.
+// convert translates a CRD's schema to JSON Schema, and drops the CEL rules. If strict is set, an object that declares fields rejects unknown ones.
+// The CRDs preserve unknown fields only so that the webhook can reject them with a better message.
 func convert(props apiextensionsv1.JSONSchemaProps, strict bool) jsonSchema {
 	schema := constraints(props)
 	if props.Items != nil {

@@ -47,7 +47,7 @@ func compileSchemas(t *testing.T) validators {
 	return compiled
 }
 
-// validate validates an object with the combined schema, and checks that the schema of its kind agrees.
+// validate validates an object against the combined schema. It fails the test if the separate schema for the object's kind disagrees.
 func (v validators) validate(t *testing.T, object map[string]any) error {
 	t.Helper()
 	err := v[combinedSchema].Validate(object)

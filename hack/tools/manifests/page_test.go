@@ -92,7 +92,7 @@ func checkNamespaceOverride(t *testing.T, built []byte) {
 	}
 }
 
-// The docs say how many runs fit in 512Mi. That number must follow from the documented formula and the benchmarked object sizes.
+// The docs say how many runs fit in a memory limit of 512Mi. That number must follow from the documented formula and the benchmarked object sizes.
 func TestDocumentedMemorySizingMatchesBenchmarkResults(t *testing.T) {
 	measured, page := read(t, "bench", "README.md"), read(t, "docs", "operate", "scaling.md")
 	size := map[string]float64{}

@@ -178,7 +178,7 @@ func checkObjectsAndLabels(t *testing.T, in overlays) {
 	}
 }
 
-// The other tests rely on this decoder to catch misspelled fields in the manifests.
+// The other tests rely on strict decoding to catch misspelled fields in the manifests.
 func TestManifestDecoderRejectsUnknownField(t *testing.T) {
 	for _, doc := range []string{
 		"apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec: {maxUnavailible: 1}",
@@ -350,7 +350,7 @@ func checkNetworkPolicy(t *testing.T, in overlays) {
 	}
 }
 
-// The millrace-debug ServiceAccount must be bound only to the debug ClusterRole, because its tokens are shared with other components.
+// The millrace-debug ServiceAccount must be bound only to the ClusterRole that reads /debug/*, because `millrace why` users can request its tokens.
 func checkDebugAccount(t *testing.T, in overlays) {
 	t.Helper()
 	const name = "millrace-debug"

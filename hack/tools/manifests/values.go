@@ -8,10 +8,10 @@ import (
 	"regexp"
 )
 
-// interfaceLists is the directory of the files that list the controller's flags and settings. "make lint" checks that the lists are complete.
+// interfaceLists is the directory whose text files list the controller's flags and ConfigMap keys. "make lint" checks that the lists are complete.
 const interfaceLists = "../../../test/util/released/lists"
 
-// writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names of the controller's flags and settings.
+// writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names of the controller's flags and ConfigMap keys.
 func writeValuesSchema(chart string) error {
 	source := filepath.Join(chart, "values.schema.yaml")
 	var schema object

@@ -15,7 +15,7 @@ import (
 	"millrace/test/util/testserver"
 )
 
-// newCluster returns a client whose kubeconfig has the namespace own, and its server, which lists in pages of two objects.
+// newCluster returns a client and its API server. The argument own is the kubeconfig's namespace. The server returns lists in pages of two objects.
 func newCluster(t *testing.T, own string) (*complete.Cluster, *testserver.Server) {
 	t.Helper()
 	server := testserver.Start(t, apiserver.Config{PageCap: 2})

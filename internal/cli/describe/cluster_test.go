@@ -45,7 +45,7 @@ func newCluster(t *testing.T) *cluster {
 	return c
 }
 
-// store replaces the server's objects with the test's, and returns the server's client configuration.
+// store replaces the server's runs and pods with c.objects, and returns a client configuration for the server.
 func (c *cluster) store() *rest.Config {
 	for _, resource := range []string{"pipelineruns", "taskruns", "customruns", "pods"} {
 		for _, stored := range c.Objects(resource) {
@@ -59,7 +59,7 @@ func (c *cluster) store() *rest.Config {
 	return c.Config()
 }
 
-// takeRequests returns the paths of the requests since its previous call, and separately the URLs of the requests for logs.
+// takeRequests returns the requests since its previous call. Object requests are returned as paths, and log requests as paths with their query.
 func (c *cluster) takeRequests() (objects, logs []string) {
 	for _, request := range c.TakeRequests() {
 		_, request, _ = strings.Cut(request, "/namespaces/ci/")

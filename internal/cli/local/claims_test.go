@@ -14,7 +14,8 @@ import (
 
 func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	// Each key lists runs as STATUS[,OPTION], oldest first and ten minutes apart. Run i owns the PVC named i. The value lists the expired PVCs.
+	// Each key lists runs as STATUS[,OPTION], oldest first and ten minutes apart. The first run owns the PVC "0", the second owns "1", and so on.
+	// Each value lists the expired PVCs.
 	for history, want := range map[string]string{
 		"True True":                       "1 0",
 		"Unknown True":                    "1",

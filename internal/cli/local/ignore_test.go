@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// upload returns the files that a directory's upload holds, and its warnings.
+// upload returns the names of the files that an upload of dir would contain, and the warnings from scanning dir.
 func upload(t *testing.T, dir string) (files, warnings string) {
 	t.Helper()
 	tree, all, err := scan(dir)
@@ -75,7 +75,7 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 	}
 }
 
-// wrapGit puts a script in front of git. $git is the real program.
+// wrapGit puts a bash script named git first in PATH. The script can call the real program as $git.
 func wrapGit(t *testing.T, script string) {
 	t.Helper()
 	program, err := exec.LookPath("git")

@@ -21,7 +21,7 @@ import (
 	"millrace/test/util/require"
 )
 
-// shell runs a script in dir. Its function w writes a file, as in "w NAME CONTENT".
+// shell runs a bash script in dir, and returns its output. The script can write a file with "w NAME CONTENT".
 func shell(t *testing.T, dir, script string) string {
 	t.Helper()
 	cmd := exec.Command("bash", "-ec", `umask 022; w() { mkdir -p -- "$(dirname -- "$1")"; printf %s "$2" >"$1"; }; `+script)
@@ -33,7 +33,7 @@ func shell(t *testing.T, dir, script string) string {
 	return string(out)
 }
 
-// A trip simulates one millrace run command on a fake cluster. The command uploads to and downloads from the workspace "source".
+// A trip simulates one `millrace run` command on a fake cluster. The command uploads to and downloads from the workspace "source".
 type trip struct {
 	*Session
 
@@ -42,7 +42,7 @@ type trip struct {
 	workspace string
 }
 
-// newTrip returns a trip that has already uploaded the directory source. If source is "", nothing is uploaded.
+// newTrip returns a trip whose upload has finished. The argument source is the local directory to upload, or "" for no upload.
 func newTrip(t *testing.T, source string, outputs ...string) *trip {
 	t.Helper()
 	tr := planTrip(t, source, outputs...)
@@ -63,7 +63,7 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 		workspace: filepath.Join(f.volumes, "workspace/source"),
 	}
 	must(t, os.MkdirAll(tr.workspace, 0o755))
-	// File timestamps are coarse. Wait until they advance, so that every later edit has a timestamp after the plan's creation.
+	// File timestamps are coarse. Wait until they advance, so that every later edit has a timestamp after plan.created.
 	for tick := filepath.Join(f.volumes, "tick"); ; {
 		must(t, os.WriteFile(tick, []byte{0}, 0o644))
 		if entry, _ := uploads.Stat(tick); entry.ChangedAfter(plan.created) {
@@ -72,7 +72,7 @@ func planTrip(t *testing.T, source string, outputs ...string) *trip {
 	}
 }
 
-// truncate cuts each download off after the given fraction of its bytes. The download's exec call then returns the result of end.
+// truncate cuts each download off after the given fraction of its bytes. The fake exec call then returns the error from end().
 func (tr *trip) truncate(fraction float64, end func() error) {
 	tr.exec = func(ctx context.Context, c container, streams remotecommand.StreamOptions, args ...string) error {
 		var whole bytes.Buffer
@@ -88,8 +88,8 @@ func (tr *trip) truncate(fraction float64, end func() error) {
 
 var backupPath = regexp.MustCompile(`\.millrace-backup/\d{8}-\d{6}-\d+`)
 
-// describeTree lists NAME=CONTENT, NAME->TARGET and each empty directory, with the modes that are not 644. It leaves out
-// the backup's .gitignore, and shortens the directory of a download's copies to B.
+// describeTree lists files as NAME=CONTENT, symlinks as NAME->TARGET, and empty directories as NAME/. A file mode other than 644 follows in parentheses.
+// It leaves out .millrace-backup/.gitignore, and shortens each timestamped directory such as .millrace-backup/20260102-030405-1 to B.
 func describeTree(t *testing.T, dir string) string {
 	t.Helper()
 	tree, err := uploads.Scan(dir, nil)
@@ -124,7 +124,7 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 	leftOut := func(names string) string {
 		return "Left out " + names + ", because a download never writes inside .git or .millrace-backup\n"
 	}
-	// The command is -w source=. --out source:.=. unless a case says otherwise. The source "none" uploads nothing.
+	// By default, a case simulates the flags `-w source=. --out source:.=.`. A case whose source is "none" uploads nothing.
 	for name, c := range map[string]struct{ before, source, outputs, steps, during, want, printed string }{
 		"unchanged files keep local edits": {
 			before: "w edited 1; w deleted 1; w gone/a 1; w retyped/a 1; w touched 1", steps: "w new 2; touch -t 203001010000 touched",

@@ -75,8 +75,8 @@ func TestUploadHonoursGitignore(t *testing.T) {
 	must(t, os.MkdirAll(".git/info", 0o755))
 	must(t, os.WriteFile(".git/info/exclude", []byte("new.go"), 0o644))
 	expect(".", ".gitignore keep.log module/.gitignore module/c.log src/.gitignore src/deep/gen tracked.log")
-	expect("src", ".gitignore deep/gen") // the parent's rules apply
-	expect("dist", "app app.log")        // the user asked for an ignored directory
+	expect("src", ".gitignore deep/gen") // the parent directory's .gitignore applies too
+	expect("dist", "app app.log")        // an ignored directory is uploaded if the user names it
 	must(t, os.Symlink("src", "link"))
 	expect("link", ".gitignore deep/gen")
 }

@@ -16,7 +16,7 @@ import (
 	"millrace/test/util/require"
 )
 
-// An editor changes a tree at random. Each content that it writes is unique.
+// An editor changes a directory tree at random. It never writes the same file content twice.
 type editor struct {
 	*rand.Rand
 
@@ -100,7 +100,7 @@ func TestNoLocalContentIsLost(t *testing.T) {
 	}
 }
 
-// roundTrip simulates one upload, random edits on both sides, and a download. It returns how the download ended.
+// roundTrip simulates an upload, random edits to both the local files and the workspace, and a download. It returns how the download ended.
 func (e *editor) roundTrip() (outcome string) {
 	t := e.t
 	e.edit(".", "local")
@@ -116,7 +116,7 @@ func (e *editor) roundTrip() (outcome string) {
 	e.edit(tr.workspace, "step")
 	e.edit(".", "local")
 	ending := e.IntN(5)
-	// Add a large file, so that the stream has several compressed blocks. Truncating a single block would deliver no files at all.
+	// If the download will be truncated, add a large file so that it has several compressed blocks. A single truncated block delivers no files at all.
 	if ending == 0 {
 		large := make([]byte, 400<<10)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(large)

@@ -18,12 +18,12 @@ import (
 
 const shared, own = "r.example/shared", "r.example/own"
 
-// repositories returns the repositories that the session's requests have named.
+// repositories returns the OCI repositories that appear in the bodies of the session's API requests.
 func (f *fakeCluster) repositories() string {
 	return strings.Join(slices.Compact(regexp.MustCompile(`r\.example/\w+`).FindAllString(strings.Join(f.sent, " "), -1)), " ")
 }
 
-// completeHelperOnStop makes the helper succeed when the session ends its step.
+// completeHelperOnStop makes the helper TaskRun, which copies the files, succeed when the session sends it the "stop" command.
 func completeHelperOnStop(s *Session, f *fakeCluster) {
 	s.exec = func(ctx context.Context, c container, streams remotecommand.StreamOptions, args ...string) error {
 		if args[0] != "stop" {
@@ -129,7 +129,8 @@ func TestDownloadTakesTheRunsLastFilesEvenIfTheyAreIncomplete(t *testing.T) {
 	}
 }
 
-// The run used a volumeClaimTemplate. A download TaskRun with the same template would get a new, empty PVC, and wrongly succeed with no files.
+// The run kept its workspace on a PVC from a volumeClaimTemplate, not in a registry. The download must fail, because a helper TaskRun
+// with the same template would get a new, empty PVC and succeed with no files.
 func TestDownloadFailsIfTheRunChoseAPVCAfterAll(t *testing.T) {
 	s, f, run := newTestSession(t, "source:.=out")
 	f.run = fmt.Sprintf(`{"kind":"PipelineRun","metadata":{"annotations":{%q:%q,%q:"none"}}}`,

@@ -23,20 +23,20 @@ import (
 	"millrace/test/util/require"
 )
 
-// A fakeCluster records a session's requests, and answers with the statuses that a controller would have set. Its pod keeps the
-// workspaces in a directory.
+// A fakeCluster records a Session's API requests, and responds with the statuses that a controller would have set. It also fakes exec calls
+// to the helper pod, which copies the files. A local directory stands in for that pod's volumes.
 type fakeCluster struct {
 	requests     []string
 	sent         []string // the requests' bodies
 	run          string   // the run "r-1", as JSON
 	denied       bool
-	besideTekton bool // Tekton's webhook admits the requests
+	besideTekton bool // simulate Tekton's admission webhook instead of Millrace's
 	helperStatus string
 	volumes      string
 	stderr       strings.Builder
 }
 
-// newFakeSession returns a session for plan, whose helper pod is running.
+// newFakeSession returns a Session for plan, and a fake cluster in which the helper pod is already running.
 func newFakeSession(t *testing.T, plan *Plan) (*Session, *fakeCluster) {
 	t.Helper()
 	f := &fakeCluster{run: "{}", volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
@@ -66,7 +66,7 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	switch {
 	case f.besideTekton && strings.Contains(sent, "/spec/workspaces"): // Tekton rejects a change of a run's workspaces
 		code = http.StatusBadRequest
-	case f.besideTekton && r.URL.Query().Has("dryRun"): // Tekton removes the annotation for Chains from a new run
+	case f.besideTekton && r.URL.Query().Has("dryRun"): // Tekton's webhook removes chains.tekton.dev/signed from a new run
 		body = `{"kind":"TaskRun"}`
 	case request == "POST pipelineruns":
 		body = strings.Replace(sent, `"metadata":{`, `"metadata":{"name":"r-2","uid":"new-uid",`, 1)
@@ -95,7 +95,7 @@ func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand
 	return tree.Write(streams.Stdout, nil)
 }
 
-// newTestSession returns a session that uploads one file, and its run as the server would return it.
+// newTestSession returns a Session that will upload one file, its fake cluster, and the PipelineRun as the API server would return it.
 func newTestSession(t *testing.T, outputs ...string) (*Session, *fakeCluster, *crds.PipelineRun) {
 	t.Helper()
 	inNewDir(t, "src/main.go=package main")
@@ -151,7 +151,7 @@ func TestFailedUploadDeletesTheRunWithoutStartingIt(t *testing.T) {
 			f.helperStatus = `{"conditions":[{"type":"Succeeded","status":"False","message":"no such image"}]}`
 		},
 		"the cluster's controller does not support": func(_ *Session, f *fakeCluster, run *crds.PipelineRun, _ context.CancelFunc) {
-			delete(run.Annotations, crds.AnnotationChainsSigned) // as an older webhook does
+			delete(run.Annotations, crds.AnnotationChainsSigned) // the webhook of an older Millrace release removes this annotation
 			f.run = `{"kind":"PipelineRun","status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}}`
 		},
 	} {

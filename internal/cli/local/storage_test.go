@@ -17,8 +17,8 @@ import (
 	"millrace/test/util/testserver"
 )
 
-// sessionWith returns a session whose cluster has the given objects, each as YAML under its "RESOURCE/NAME". The text
-// "forbidden" denies access to the resource, and an empty text omits the object.
+// sessionWith returns a Session whose cluster has the given objects. Each key is "RESOURCE/NAME", and each value is the object's YAML.
+// The value "forbidden" denies access to the resource, and an empty value omits the object.
 func sessionWith(t *testing.T, objects map[string]string) *Session {
 	t.Helper()
 	server := testserver.Start(t, apiserver.Config{})

@@ -32,7 +32,7 @@ func follow(t *testing.T, server *testserver.Server, want string) {
 	}
 }
 
-// Following logs should only get the run, watch it by name from its resourceVersion, and request each step's log.
+// To follow logs, the client may send only three kinds of request: get the run, watch it by name from its resourceVersion, and get a step's log.
 func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
 	server := testserver.Start(t, apiserver.Config{PodLog: "2026-01-02T03:04:05.000000006Z hello\n"})
 	server.Apply("pods/ci/p")

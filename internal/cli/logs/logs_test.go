@@ -189,7 +189,7 @@ func TestControlCharactersInStepNamesAndStatusMessagesAreEscaped(t *testing.T) {
 	wantLines(t, printed(t, s, Config{}), "[a\\x1b[2K] \x1b[31mred\x1b[0m", `-- TaskRun ci/build has failed: Failed: no\r\n[deploy : push] done\x1b[1A`)
 }
 
-// A user who can write status could make two PipelineRuns list each other as children.
+// A user with permission to update PipelineRun status could make two PipelineRuns list each other as children.
 func TestPrintingLogsFinishesIfPipelineRunsListEachOtherAsChildren(t *testing.T) {
 	s := newFakeCluster()
 	for name, child := range map[string]string{"build": "other", "other": "build"} {

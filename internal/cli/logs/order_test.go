@@ -70,7 +70,7 @@ func TestUnderAParallelismLimitATaskFollowsTheTaskWhoseSlotItTook(t *testing.T) 
 				pipeline.Status.Annotations = map[string]string{limit: "2"}
 				s.change(func() { s.pipelines["build"] = pipeline })
 			}
-			// The log of m-0 lags behind its TaskRun, and m-1 is still running when m-2 starts.
+			// The TaskRun m-0 completes before its log has been read to the end. The TaskRun m-1 is still running when m-2 starts.
 			s.taskRuns["build-m-0"], s.taskRuns["build-m-1"] = run("build-m-0", "s"), run("build-m-1", "s")
 			s.logs["build-m-0-pod/step-s"] = &slowReader{append(make([]string, 20), "done\n")}
 			s.logs["build-m-1-pod/step-s"] = &slowReader{append(make([]string, 50), "done\n")}
@@ -194,7 +194,7 @@ func TestFailedAttemptIsPrintedOnceDuringRetryBackoff(t *testing.T) {
 	})
 }
 
-// tkn gives up on a queued TaskRun after 10 s, so the manual recommends `millrace logs --follow`.
+// The docs recommend `millrace logs --follow` for a queued TaskRun, because tkn stops waiting after 10 seconds.
 func TestFollowWaitsForAQueuedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, queued, final := newFakeCluster(), run("build", "s"), run("build", "s")

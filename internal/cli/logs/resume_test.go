@@ -460,7 +460,7 @@ func TestSidecarsStreamAlongsideSteps(t *testing.T) {
 	})
 }
 
-// The step goroutine refreshes the TaskRun while the sidecar goroutines read it. Run with -race to detect unsafe sharing.
+// The goroutine for step logs refreshes the TaskRun while the goroutines for sidecar logs read it. Run with -race to detect unsafe sharing.
 func TestSidecarAndStepLogStreamsDoNotRace(t *testing.T) {
 	for range 20 {
 		s := newFakeCluster()

@@ -22,8 +22,8 @@ func readYAML(t *testing.T, file string, into any) {
 	require.NoError(t, yaml.Unmarshal(raw, into))
 }
 
-// serve answers GET requests from a file that maps paths to responses or status codes. The model API server would not
-// do, because preflight also reads Deployments, other projects' resources and objects that Millrace's CRDs reject.
+// serve answers GET requests from a file that maps paths to responses or status codes. The simulated API server (test/simulation/apiserver) is
+// not enough here. Preflight also reads Deployments, other projects' resources, and objects that Millrace's CRDs reject.
 func serve(t *testing.T, file string) *rest.Config {
 	t.Helper()
 	var responses map[string]any

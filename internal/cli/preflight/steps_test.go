@@ -72,7 +72,7 @@ func invalidTaskIn(namespace string) string {
 	return listOf("/apis/tekton.dev/v1/tasks", `{kind: Task, metadata: {namespace: `+namespace+`, name: w}, spec: {steps: [{image: a, script: "#!win"}]}}`)
 }
 
-// check runs preflight on a cluster that has the given API responses.
+// check runs the preflight checks against a fake API server. The argument cluster is YAML that maps request paths to responses.
 func check(t *testing.T, cluster string, options Options) *Report {
 	t.Helper()
 	var responses map[string]any

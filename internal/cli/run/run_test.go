@@ -51,7 +51,7 @@ func buildFrom(t *testing.T, source Source, args Arguments) (*Run, error) {
 	options := validation.Options{Alpha: true, ParamEnum: true, CEL: true}
 	switch run := r.Object.(type) {
 	case *crds.PipelineRun:
-		marked := *run // validate as admission does, which ignores variables inside text that is marked as literal
+		marked := *run // like the admission webhook, ignore variables in text that the annotation millrace.dev/literals marks
 		marked.Spec, _ = variables.Unseal(&run.ObjectMeta, run.Spec)
 		errs, _ := validation.PipelineRun(&marked, options)
 		err = errs.ToAggregate()
@@ -257,7 +257,7 @@ func TestExportedRunStartsFresh(t *testing.T) {
   metadata: {generateName: r-, labels: {team: a}, annotations: {millrace.dev/concurrency-group: g}},
   spec: {pipelineRef: {name: p}, params: [{name: a, value: "{{ sender }}"}]}}`)
 
-	// This exported child TaskRun has a param that came from a result. The $(params.b) in its value must stay unexpanded.
+	// This manifest is a PipelineRun's child TaskRun, saved from a cluster. Its param came from a task result, so $(params.b) must stay unexpanded.
 	r = mustBuild(t, object("TaskRun", "r-a", `, uid: u, ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: r, uid: v}],
   labels: {tekton.dev/task: t, tekton.dev/pipeline: p, tekton.dev/pipelineRun: r, tekton.dev/pipelineTask: a, millrace.dev/coschedule: c},
   annotations: {pipeline.tekton.dev/affinity-assistant: x, millrace.dev/literals: '{"/params/a/value":[0,1,10]}'}},

@@ -32,10 +32,10 @@ func withTasks(tasks string) string {
 	return withSpec("Pipeline", "p", `params: [{name: fetch, default: "no"}], workspaces: [{name: source}], tasks: [`+tasks+`]`)
 }
 
-// beforeTest returns a Pipeline in which the task "first", with the given fields, runs before a test of the workspace.
+// beforeTest returns a Pipeline of two tasks. The task "first" has the given fields. The task "test" runs after it and uses the workspace "source".
 func beforeTest(first string) string { return withTasks(`{name: first, ` + first + `}, ` + testTask) }
 
-// inline returns the fields of a task that runs script in the workspace.
+// inline returns the fields of a pipeline task whose embedded taskSpec runs script in the workspace "source".
 func inline(script string) string {
 	return fmt.Sprintf(`workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}],
 		steps: [{name: s, image: i, workingDir: $(workspaces.source.path), script: %q}]}`, script)

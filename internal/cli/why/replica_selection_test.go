@@ -24,7 +24,7 @@ import (
 )
 
 // Guarantee 1: a query goes only to the replica whose shard owns the run's namespace.
-// Two real shard members write the Leases.
+// The Leases are not fixtures: two real shard.Member instances write them.
 func TestWhyCommandQueriesTheReplicaThatOwnsTheRunsNamespace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
@@ -59,7 +59,7 @@ func TestWhyCommandQueriesTheReplicaThatOwnsTheRunsNamespace(t *testing.T) {
 	})
 }
 
-// startShardMember starts a replica's shard member, and renews its Lease until the assignment has settled.
+// startShardMember runs a shard.Member for the named replica. It renews the replica's Lease for 30 seconds, so that the namespace ranges can settle.
 func startShardMember(t *testing.T, leases coordination.LeaseInterface, name string, works func(shard.Range)) {
 	t.Helper()
 	lock := shard.NewLeases(leases, shard.Config{Shards: 2, Identity: name, LeaseDuration: time.Hour})

@@ -78,7 +78,7 @@ func (c *cluster) debugHandler(leader bool) http.Handler {
 	return guard.New(tokens.TokenReviews(), access.SubjectAccessReviews()).Wrap(inspector.Handler())
 }
 
-// addReplica creates or replaces a ready controller pod, whose debug port the server's pod proxy reaches.
+// addReplica creates or replaces a ready controller pod. The API server's pod proxy forwards requests for that pod to the handler debugPort.
 func (c *cluster) addReplica(pod string, debugPort http.Handler) {
 	c.Apply("pods/tekton-pipelines/"+pod, `{metadata: {labels: {app: millrace}}, status: {conditions: [{type: Ready, status: "True"}]}}`)
 	proxy := "/api/v1/namespaces/tekton-pipelines/pods/http:" + pod + ":6060/proxy"

@@ -16,7 +16,7 @@ func TestDocsTablesMatchOptions(t *testing.T) {
 	golden.Compare(t, page, replaceTable(t, text, "settings", settingsTable()))
 }
 
-// replaceTable replaces the text between the HTML comment markers for name with table.
+// replaceTable returns text with table in place of everything between the markers <!-- NAME --> and <!-- end -->.
 func replaceTable(t *testing.T, text, name, table string) string {
 	t.Helper()
 	begin, end := "<!-- "+name+" -->\n", "<!-- end -->"

@@ -21,8 +21,8 @@ import (
 	"millrace/test/util/require"
 )
 
-// fakeAuthServer serves TokenReviews and SubjectAccessReviews. The token "reader" may get /debug/key, "nobody" has no
-// permissions, and "debugger" is valid only for the debug audience.
+// fakeAuthServer serves TokenReviews and SubjectAccessReviews for three tokens. The token "reader" may get /debug/key. The token "nobody" has
+// no permissions. The token "debugger" is valid only for the audience millrace-debug.
 type fakeAuthServer struct {
 	down    bool
 	reviews []string

@@ -28,7 +28,7 @@ func recordReconciles(c *Controller, key types.NamespacedName, times int) {
 	}
 }
 
-// Guarantee 4: the debug history of workqueue keys stays within the memory limit. Both estimated size and real heap use are checked.
+// Guarantee 4: the debug history of workqueue keys stays within the memory limit. The test checks both the estimated size and the real heap use.
 func TestKeyHistoriesStayWithinTheMemoryLimit(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	var before, after runtime.MemStats

@@ -119,8 +119,8 @@ func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 	})
 }
 
-// If the API server hangs, client-go's elector blocks on releasing the Lease before it reports the loss.
-// Work must stop at the renew deadline regardless, or two leaders would overlap.
+// If the API server hangs, client-go's leader elector blocks while it releases the Lease, which delays its report that leadership is lost.
+// The workers must still stop at the renew deadline, or two leaders would overlap.
 func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){
 		"server fails": func(l *lease) { l.down.Store(true) },

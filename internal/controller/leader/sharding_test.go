@@ -594,7 +594,7 @@ func TestUnshardedLeaderAndShardedReplicasNeverReconcileAtOnce(t *testing.T) {
 	}
 }
 
-// faultSeeds returns the given number of random seeds, or only three under -race.
+// faultSeeds returns the seeds 0 to all-1 for the randomized fault tests. Under -race, it returns only three.
 func faultSeeds(all int) (seeds []uint64) {
 	for i := range race.Pick(all, 3) {
 		seeds = append(seeds, uint64(i))
