@@ -62,7 +62,7 @@ func (p *pod) collector(flags ...string) *exec.Cmd {
 	return c
 }
 
-// The results sidecar waits for all steps, including failed ones (rule 17 in doc.go).
+// The results sidecar runs `entrypoint results`. It prints the results once every step has finished, even if a step failed (rule 17 in doc.go).
 func TestResultsSidecarPrintsResultsAfterAllStepsFinish(t *testing.T) {
 	p := newPod(t)
 	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"),

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// withHome adds a step that has git credentials, and sets its HOME to the path home in the fake pod. In that pod, the directory "source"
+// withHome adds a step that has git credentials. The argument home is the step's HOME, relative to the fake pod's directory. There, "source"
 // is a workspace, and "disk" is another volume that outlives the pod.
 func (p *pod) withHome(home, line string, flags ...string) *container {
 	p.t.Helper()

@@ -42,7 +42,7 @@ func TestOnErrorContinueRunsNextStepAndRecordsExitCode(t *testing.T) {
 	equal(t, "what the next step saw", test.stdout.String(), "7")
 }
 
-// The container must exit non-zero, so that an older controller without continueAndFail support still fails the run.
+// A failed step's container must exit non-zero. That way, an older controller that does not know continueAndFail still fails the run.
 func TestOnErrorContinueAndFailRunsLaterStepsAndKeepsTheExitCode(t *testing.T) {
 	p := newPod(t)
 	p.sh("true", "-on_error", "continueAndFail").wantExit(0).wantMessage()
@@ -112,7 +112,7 @@ func TestTimeoutExcludesTimeWaitingForPreviousStep(t *testing.T) {
 	equal(t, "second step", status, 0)
 }
 
-// A step with invalid flags must still write its error file. Otherwise later steps would wait until the run times out.
+// A step with invalid flags must still write its failure marker file ("out.err"). Otherwise later steps would wait until the run times out.
 func TestLaterStepsAreSkippedIfAStepHasInvalidFlags(t *testing.T) {
 	for name, flags := range map[string][]string{
 		"-colour":                        {"-colour", "blue"},

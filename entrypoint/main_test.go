@@ -222,7 +222,7 @@ func (c *container) entries() map[string]string {
 	return byKey
 }
 
-// wantMessage checks that the termination message holds only StartedAt and the given pairs of "type/key" and value.
+// wantMessage checks that the termination message holds only StartedAt and the given entries. An entry is two arguments, such as "3/ExitCode", "7".
 func (c *container) wantMessage(pairs ...string) *container {
 	c.pod.t.Helper()
 	got := c.entries()
@@ -242,7 +242,7 @@ func (c *container) wantMessage(pairs ...string) *container {
 	return c
 }
 
-// wantPromptStart checks that inotify wakes a waiting step immediately, rather than the step waking at its next poll.
+// wantPromptStart checks that a waiting step starts as soon as inotify wakes it, and does not wait for its next poll.
 // The check makes up to five attempts, because a busy machine can delay the step.
 func wantPromptStart(t *testing.T, scenario func(p *pod) (waited *container, unblockedAt time.Time)) {
 	t.Helper()

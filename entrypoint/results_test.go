@@ -21,7 +21,7 @@ func TestResultBytesArePreserved(t *testing.T) {
 		"4/digest", "x")
 }
 
-// In a pod with many containers, the kubelet lowers the termination message limit and truncates silently. The step must enforce the lower limit.
+// In a pod with many containers, the kubelet silently truncates termination messages at a lower limit. The step must enforce that limit (-max_message).
 func TestResultsOverTheTerminationMessageLimitFailTheStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}

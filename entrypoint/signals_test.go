@@ -33,7 +33,7 @@ func TestSignalsReachTheProcessGroup(t *testing.T) {
 	}
 }
 
-// The Go runtime uses SIGURG, and SIGPIPE concerns the entrypoint's own output. The entrypoint must ignore both.
+// Neither signal is meant for the step's command. The Go runtime uses SIGURG internally, and SIGPIPE means that a write by the entrypoint failed.
 func TestSIGURGAndSIGPIPEAreNotForwarded(t *testing.T) {
 	p := newPod(t)
 	c := p.sh(`trap "echo > heard" URG PIPE; trap "exit 9" TERM; echo > ready; while :; do sleep 0.02; done`).start()

@@ -24,12 +24,12 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	}
 	message := must(run(context.Background(), os.Args[1:]))
-	// This child process reports its own peak memory. The rusage that the parent gets would include the parent's memory from before the exec.
+	// This child process prints its own peak memory. The parent cannot use the child's rusage, which includes the parent's memory from before the exec.
 	_, peak, _ := strings.Cut(string(must(os.ReadFile("/proc/self/status"))), "VmHWM:")
 	must(fmt.Print(strings.Fields(peak)[0], " ", message))
 }
 
-// exec runs a command, and returns its output, its time and its peak memory in MiB.
+// exec runs the command "push" or "pull" in a child process. It returns the output, the elapsed time and the peak memory in MiB.
 func (p pod) exec(b *testing.B, command string) (string, time.Duration, float64) {
 	b.Helper()
 	cmd := exec.CommandContext(b.Context(), os.Args[0], p.args(command)...)
@@ -56,7 +56,7 @@ upload=$(curl -fsS -X POST -o /dev/null -w '%header{location}' "$3/blobs/uploads
 curl -fsS -T "$2.zst" "${3%/v2/*}$upload?digest=$digest"
 mkdir "$2"; curl -fsS "$3/blobs/$digest" | zstd -d | tar -C "$2" -x`
 
-// BenchmarkHandover times a push and a pull of 100 MB in 10,000 files. The baseline does the same with tar, zstd and curl. Use -benchtime 5x.
+// BenchmarkHandover times a push and a pull of 10,000 files (100 MB in all), relative to doing the same with tar, zstd and curl. Use -benchtime 5x.
 func BenchmarkHandover(b *testing.B) {
 	repository := serveRegistry(b, func(*http.Request) bool { return true })
 	var ratios, idle []float64

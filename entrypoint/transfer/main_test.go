@@ -29,7 +29,7 @@ func check(err error) {
 	}
 }
 
-// serveRegistry starts a registry that keeps its blobs on disk, and returns a repository in it.
+// serveRegistry starts an OCI registry that keeps its blobs on disk. It returns the name of a repository there, as "host:port/workspaces".
 func serveRegistry(tb testing.TB, allows func(*http.Request) bool) string {
 	tb.Helper()
 	handler := registry.New(registry.Logger(log.New(io.Discard, "", 0)), registry.WithBlobHandler(registry.NewDiskBlobHandler(tb.TempDir())))

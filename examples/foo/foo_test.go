@@ -29,7 +29,7 @@ type cluster struct {
 	writes []string
 }
 
-// inCluster starts a cluster on a fake clock and runs test in it.
+// inCluster starts a fake API server and the Foo controller on a fake clock, and then calls the function test.
 func inCluster(t *testing.T, test func(*cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"millrace/examples/learn/lab"
 )
 
-// The final controller combines the chapters' stages, so it must survive each chapter's failure scenario.
+// Each chapter of the tutorial shows a failure and its fix. The final controller combines the fixes, so it must survive all of those failures.
 func TestFinalTutorialControllerRecoversFromEachChaptersFailure(t *testing.T) {
 	const healthy = "children [v1], condition True at generation 1"
 	deleteChild := func(ctx context.Context, l *lab.Lab) {

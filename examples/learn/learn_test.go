@@ -15,8 +15,8 @@ import (
 	"millrace/test/util/require"
 )
 
-// Each tutorial chapter must print its output.txt. The fake clock fires a timeout only when
-// every goroutine is blocked, so a slow machine cannot cause the failure that a chapter demonstrates.
+// Each tutorial chapter's output must match its output.txt, on both the real and the fake clock. On the fake clock, a timeout fires only when
+// every goroutine is blocked. That run therefore shows that a chapter's demonstrated failure does not come from a slow machine.
 func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 	for i := range chapters() {
 		number := strconv.Itoa(i + 1)
@@ -83,7 +83,7 @@ func TestUnknownChapterIsRejected(t *testing.T) {
 	}
 }
 
-// test/lint can compare a quoted block with its source only if the block names the source file.
+// The tests in test/lint compare each code block in the docs with the file that it quotes. They can do so only if the block names that file.
 func TestEveryTutorialCodeBlockNamesItsSourceFile(t *testing.T) {
 	for i, block := range strings.Split(require.ReadFile(t, "../../docs/learn/course.md"), "```") {
 		info, _, _ := strings.Cut(block, "\n")

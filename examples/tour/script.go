@@ -9,7 +9,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// stages returns the stages that the tour explains, in the order in which an event passes them.
+// stages returns the event-processing stages that the tour explains, in the order in which a watch event passes through them.
 func stages() []string {
 	return []string{"API server", "Reflector", "Transform", "FIFO", "Indexer", "Predicate", "Handler", "Work queue", "Gate", "Reconcile"}
 }

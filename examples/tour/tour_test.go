@@ -47,7 +47,7 @@ func TestTourPrintsGoldenOutput(t *testing.T) {
 	})
 }
 
-// This test uses the real clock. It stops before the server outage, because the reflector's backoff would make the output timing-dependent.
+// This test uses the real clock. It stops before the script's "server down" command, because the reflector's backoff would make the output timing-dependent.
 func TestTourOnRealClockMatchesGoldenFileUpToServerOutage(t *testing.T) {
 	begins, _, away := strings.Cut(tourScript, "server down\n----\n")
 	begins = begins[:strings.LastIndex(begins, "\n\n")]
@@ -70,7 +70,7 @@ func goldenText(t *testing.T) string {
 	return words(require.ReadFile(t, "life.txt"))
 }
 
-// The reflector keeps retrying during an outage, so pausing there for the user would change the output.
+// The reflector keeps retrying while the API server is down, so the output would depend on how long the user takes to press Enter.
 func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 	var out strings.Builder
 	stdin := &enterReader{out: &out}
@@ -87,7 +87,7 @@ func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 	}
 }
 
-// enterReader is a stdin that presses Enter at each prompt, and records the output printed so far.
+// enterReader is a fake stdin. At each prompt, it records the output so far and presses Enter.
 type enterReader struct {
 	out  *strings.Builder
 	seen []string

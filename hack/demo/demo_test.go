@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// fakeProgram is a script that replaces each program that the demo calls. It logs every call, except for uname and kubeconfig reads.
+// fakeProgram is a script that replaces each program that the demo calls. It logs every call, except those that run uname or read the kubeconfig.
 // It fails a few calls, such as "kubectl apply", so that the demo ends early.
 const fakeProgram = `#!/bin/sh
 call="${0##*/} $*"

@@ -52,7 +52,7 @@ func page(ctx context.Context, tools tools, address string, warm time.Duration, 
 	return pagePictures(ctx, tools, "http://"+address+"/debug/pipeline")
 }
 
-// unexpectedExit reports that the controller exited early. It wraps err if that is not nil.
+// unexpectedExit returns an error saying that the controller exited early. The error wraps err, unless err is nil.
 func unexpectedExit(err error) error {
 	if err == nil {
 		return errors.New("the controller exited unexpectedly")

@@ -28,8 +28,8 @@ var (
 type book struct {
 	repository fs.FS
 	source     string            // the URL prefix for links to repository files; if empty, those files are copied into the site
-	files      map[string]string // the staged files by path
-	pending    []string          // the staged pages whose links have not been followed yet
+	files      map[string]string // the content of each file in mdBook's source directory, by path
+	pending    []string          // the pages in b.files whose links have not been followed yet
 	summary    []string          // the lines of SUMMARY.md
 	heading    string            // if set, a section heading to add to SUMMARY.md before the next page
 	errs       []error
@@ -58,7 +58,7 @@ func (b *book) read(name string) string {
 	return string(text)
 }
 
-// addPage stages a page and appends it to the navigation, unless the page is already there. bullet includes the indentation.
+// addPage adds a page to the book and to SUMMARY.md, unless it is already there. The argument bullet starts its line in SUMMARY.md, such as "  - ".
 func (b *book) addPage(bullet, label, name string) {
 	if _, ok := b.files[name]; ok {
 		return
@@ -88,7 +88,7 @@ func (b *book) addIndexedPages() {
 	}
 }
 
-// checkIndex reports each page under docs that the index does not list.
+// checkIndex records an error for each page under docs/ that docs/README.md does not list.
 func (b *book) checkIndex() {
 	err := fs.WalkDir(b.repository, path.Dir(index), func(name string, _ fs.DirEntry, err error) error {
 		if _, listed := b.files[name]; !listed && path.Ext(name) == ".md" {
@@ -99,7 +99,7 @@ func (b *book) checkIndex() {
 	b.errs = append(b.errs, err)
 }
 
-// addExamples stages each example file, and a page that shows it.
+// addExamples adds each YAML file in examples/ to the book, together with a page that shows the file.
 func (b *book) addExamples(bullet string) {
 	names, err := fs.Glob(b.repository, "examples/*.yaml")
 	b.errs = append(b.errs, err)
@@ -121,7 +121,7 @@ func (b *book) rewriteLinks(page string) {
 	})
 }
 
-// follow adds the target of link to the site, if necessary. It returns the link as it must appear in the site's copy of page.
+// follow takes a link found on the given page, and adds its target to the site if necessary. It returns the link, rewritten to work on the site.
 func (b *book) follow(page, link string) string {
 	file, _, _ := strings.Cut(link, "#")
 	name := path.Join(path.Dir(page), file)
@@ -150,7 +150,7 @@ func (b *book) follow(page, link string) string {
 	}
 }
 
-// addSource stages an HTML page that shows a file's text or lists a directory. A direct link would make the browser download the file.
+// addSource adds an HTML page that shows a file's text or lists a directory. A direct link would make the browser download the file.
 func (b *book) addSource(name string, isDir bool) {
 	var text strings.Builder
 	if isDir {

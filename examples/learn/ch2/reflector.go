@@ -57,7 +57,7 @@ func (r Reflector) List(ctx context.Context) (version string, err error) {
 	return meta.NewAccessor().ResourceVersion(list)
 }
 
-// Watch reads one watch to its end and returns the version to resume from.
+// Watch opens a watch and passes its changes to the store until the watch closes. It returns the resourceVersion to resume from.
 func (r Reflector) Watch(ctx context.Context, version string) (string, error) {
 	w, err := r.Client.Get().Namespace(r.Namespace).Resource(r.Resource).Param("watch", "true").
 		Param("resourceVersion", version).Param("allowWatchBookmarks", "true").Param("timeoutSeconds", "300").Watch(ctx)

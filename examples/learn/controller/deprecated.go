@@ -26,7 +26,7 @@ type Delta struct {
 // Deprecated: Use [ch3.DeltaFIFO].
 type DeltaFIFO ch3.DeltaFIFO
 
-// An Indexer is the cache.
+// An Indexer is an informer's cache of objects.
 //
 // Deprecated: Use [ch2.Indexer].
 type Indexer ch2.Indexer

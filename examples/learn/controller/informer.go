@@ -14,7 +14,7 @@ import (
 )
 
 // startInformer runs the informer from chapter 3, and adds two things that a real cluster needs: a transform and backoff.
-// After a change, the informer calls handler with the object's old state and then with its new state.
+// For each change, the informer calls handler with the object's old state, if it has one. It then calls handler again with the new state.
 func (c *Controller) startInformer(ctx context.Context, wg *sync.WaitGroup, resource string, handler func(metav1.Object)) *ch3.Informer {
 	informer := ch3.NewInformer(c.Client.RESTClient(), c.Namespace, resource, func(ch2.Delta) {})
 	informer.Reflector.Store = transform{informer.FIFO}
@@ -32,7 +32,7 @@ func (c *Controller) startInformer(ctx context.Context, wg *sync.WaitGroup, reso
 	return informer
 }
 
-// listAndWatch resumes a watch that closes, and lists again after any error, including 410 Gone.
+// listAndWatch lists and then watches. If the watch closes, it resumes watching. After any error, including 410 Gone, it lists again.
 func (c *Controller) listAndWatch(ctx context.Context, r ch2.Reflector) {
 	for delay := time.Second; ; delay = min(2*delay, 30*time.Second) {
 		version, err := r.List(ctx)
@@ -63,7 +63,7 @@ func watchOnce(ctx context.Context, r ch2.Reflector, from string) (version strin
 	return version, err
 }
 
-// A transform strips the fields that the controller never reads from each object, before the object is queued or cached.
+// A transform strips unused fields from each object before the object is queued or cached.
 type transform struct{ next ch2.Store }
 
 func (t transform) Apply(d ch2.Delta) {

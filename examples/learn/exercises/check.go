@@ -76,7 +76,7 @@ func (m module) explain(c chapter, r result) error {
 	return errFailed
 }
 
-// stimulus matches the logged events that a check causes. All other events are reactions of the learner's program.
+// stimulus matches the log lines for what a check itself does, such as "2s user: deletes job". All other lines show the learner's program reacting.
 var stimulus = regexp.MustCompile(`^\S+ (user|server|network|directory|kubelet|handler: Add)`)
 
 // summarize shortens each long series of events from the learner's program, such as a hot loop, to its first and last events.
@@ -104,7 +104,7 @@ type result struct {
 	problem string   // why the last check failed, or empty
 }
 
-// runChecks runs a chapter's checks until one fails. A check that takes longer than patience is assumed to be stuck in a busy loop.
+// runChecks runs a chapter's checks until one fails. The argument patience is how long a check may run before it counts as stuck in a busy loop.
 func runChecks(ctx context.Context, binary string, c chapter, patience time.Duration) (r result, err error) {
 	test := fmt.Sprint("TestChapter", c.number)
 	cmd := exec.CommandContext(ctx, binary, "-test.v", "-test.failfast", "-test.run=^"+test+"$", "-patience="+patience.String())

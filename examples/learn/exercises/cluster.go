@@ -27,7 +27,7 @@ import (
 // clusterPatience is how long each step of the cluster check waits for the learner's program or the Kubernetes garbage collector.
 const clusterPatience = time.Minute
 
-// A clusterCheck tests the learner's program on a real cluster. It creates one pod and one template ConfigMap, which share a name.
+// A clusterCheck tests the learner's program on a real cluster. It creates a pod and the pod's template ConfigMap. Both have the same name.
 type clusterCheck struct {
 	module
 

@@ -16,7 +16,7 @@ import (
 // firstGoMod caches the go.mod of the first module that a test created. Later tests reuse it, which saves a run of the go command.
 var firstGoMod string
 
-// newModule creates a learner's module in which the first chapters are solved.
+// newModule creates a learner's Go module. The argument solved is how many chapters, counting from chapter 1, have their solution instead of a stub.
 func newModule(t *testing.T, solved int) module {
 	t.Helper()
 	t.Chdir("../../..")
@@ -61,8 +61,8 @@ func learn(t *testing.T, m module, wantErr error, args string, want ...string) {
 	}
 }
 
-// The code of chapters 1 to 5 calls no later chapter, so one module is enough to check all five solutions. The code of chapters 6 to 8
-// runs together with the stubs of later chapters, so it is checked in three modules, with 6, 7 and 8 chapters solved.
+// Each solution must pass while the later chapters are still stubs. Chapters 1 to 5 call no later chapter, so one Go module checks all five.
+// Chapters 6 to 8 do run the code of later chapters, so each needs its own module, with 6, 7 or 8 chapters solved.
 func TestChaptersPassWithLaterStubsAndEachStubFails(t *testing.T) {
 	for solved, from := range map[int]int{0: 1, 6: 1, 7: firstControllerChapter, 8: firstControllerChapter} {
 		t.Run(fmt.Sprint(solved, " solved"), func(t *testing.T) {

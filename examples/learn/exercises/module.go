@@ -16,7 +16,7 @@ import (
 	"strings"
 )
 
-// currentChapterFile records the chapter that the last check stopped at, for the commands hint and solution.
+// currentChapterFile records the chapter that the last check stopped at. The commands "hint" and "solution" default to that chapter.
 const currentChapterFile = ".chapter"
 
 // A module is the learner's Go module.

@@ -19,7 +19,7 @@ type variant struct {
 	chapter  int
 	name     string
 	old, new string
-	problem  string // part of the message that names the mistake; empty if the variant is correct
+	problem  string // a substring of the expected failure message; empty if the variant must pass
 }
 
 var variants = []variant{
@@ -183,7 +183,7 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 	})
 }
 
-// addVariants merges all variants into one solution file, so that they need only one build. The variable named variant selects one at run time.
+// addVariants merges all variants into one solution file, so that one build covers them. At run time, the variable "variant" selects which one runs.
 // Each function that a variant changes gets the prefix "if variant == NAME { CHANGED BODY }".
 func addVariants(t *testing.T, file string, variants []variant) {
 	t.Helper()

@@ -15,7 +15,7 @@ import (
 func (c *Controller) Run(ctx context.Context) {
 }
 
-// enqueueOwner is a handler for ConfigMaps, so old or current may be nil. If a pod controls the ConfigMap, it adds that
+// enqueueOwner is an informer handler for ConfigMaps. Either old or current may be nil. If a pod controls the ConfigMap, add that
 // pod's key to c.Queue.
 func (c *Controller) enqueueOwner(old, current Object) {
 }

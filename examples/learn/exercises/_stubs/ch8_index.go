@@ -7,7 +7,7 @@ type Index struct {
 	// Add your fields here.
 }
 
-// NewIndex returns an empty index. valuesOf computes the values of an object, of which there may be any number.
+// NewIndex returns an empty index. The function valuesOf returns the values to index an object under: none, one or several.
 func NewIndex(valuesOf func(Object) []string) *Index {
 	return &Index{}
 }
@@ -27,7 +27,7 @@ func templateKeys(pod Object) []string {
 	return nil
 }
 
-// enqueueTemplateUsers is a handler for ConfigMaps. It adds the pods that use the ConfigMap as their template to c.Queue.
+// enqueueTemplateUsers is a handler for ConfigMaps. It adds to c.Queue each pod whose template is that ConfigMap.
 func (c *Controller) enqueueTemplateUsers(old, current Object) {
 }
 

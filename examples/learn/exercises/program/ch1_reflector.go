@@ -28,7 +28,7 @@ func (r Reflector) Run(ctx context.Context) {
 	}
 }
 
-// watch reads one watch to its end, and returns the version to resume from.
+// watch opens a watch and passes its changes to the store until the watch closes. It returns the resourceVersion to resume from.
 func (r Reflector) watch(ctx context.Context, from string) (string, error) {
 	w, err := r.Source.Watch(ctx, from)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// pods returns a Source that fails the check if it is called in a hot loop. The HTTP transport has such a limit too, but it never
+// pods returns a Source for pods. The check fails if the learner's code calls it in a hot loop. The HTTP transport detects hot loops too, but it never
 // sees requests whose context is already cancelled.
 func (s *scenario) pods() program.Source {
 	return limitedSource{s, program.NewSource(s.client.RESTClient(), lab.Namespace, "pods")}
@@ -42,7 +42,7 @@ func (l limitedSource) limit(ctx context.Context) {
 
 func (l limitedSource) List(ctx context.Context) ([]program.Object, string, error) {
 	l.limit(ctx)
-	l.limit(ctx) // count each call twice, so that this rate limit triggers before the HTTP transport's does
+	l.limit(ctx) // count each call twice, so that a hot loop is detected here before the HTTP transport detects it
 	return l.source.List(ctx)
 }
 
@@ -56,7 +56,7 @@ func (l limitedSource) Watch(ctx context.Context, version string) (watch.Interfa
 	return l.source.Watch(ctx, version)
 }
 
-// A callLog records the calls that the program makes.
+// A callLog records the calls that the learner's code makes to a store or a handler.
 type callLog struct {
 	s     *scenario
 	mu    sync.Mutex

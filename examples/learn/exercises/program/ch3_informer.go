@@ -57,7 +57,7 @@ func (i *Informer) process(d Delta) {
 // A deltaFIFO is an unbounded queue of deltas. A delta without an object marks the end of the first list.
 type deltaFIFO struct {
 	transform func(Object)
-	wake      chan struct{} // has a value whenever pending may be non-empty
+	wake      chan struct{} // signals that f.pending may have deltas
 
 	// Only the reflector's goroutine uses these two fields.
 	known  *Cache // what the informer's cache will hold once the queue is empty

@@ -36,7 +36,7 @@ func (i *testInformer) handle(old, current program.Object) {
 	switch {
 	case current != nil:
 		cached := i.Cache.Get(program.Key(current))
-		deletedSince := cached == nil && s.pod(program.Key(current)) == nil // the cache may be ahead of the handler
+		deletedSince := cached == nil && s.pod(program.Key(current)) == nil // the cache may already reflect a later deletion
 		s.requiref(cached != old || deletedSince,
 			"the handler ran before the cache had %s. Update the cache first, or a reconcile may read the old state.", describe(current))
 		s.requiref(current.GetGenerateName() == "transformed", "%s reached the cache without the transform. Apply it to listed objects and to events.",

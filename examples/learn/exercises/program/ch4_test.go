@@ -7,7 +7,7 @@ import (
 	program "millrace/examples/learn/exercises/program"
 )
 
-// A testQueue logs the calls of a WorkQueue.
+// A testQueue wraps a WorkQueue and logs each call to it.
 type testQueue struct {
 	s     *scenario
 	queue *program.WorkQueue

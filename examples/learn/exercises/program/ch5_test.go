@@ -11,7 +11,7 @@ import (
 	program "millrace/examples/learn/exercises/program"
 )
 
-// testWorkers run a reconcile function that fails as often as the scenario specifies.
+// testWorkers runs the learner's RunWorkers with a fake reconcile function, which fails a set number of times for each key.
 type testWorkers struct {
 	*background
 
@@ -24,7 +24,7 @@ type testWorkers struct {
 
 const always = 1 << 30
 
-// startWorkers runs workers. A reconcile of the key "slow" takes an hour.
+// startWorkers starts n workers. A reconcile of the key "slow" takes an hour.
 func (s *scenario) startWorkers(n int) *testWorkers {
 	w := &testWorkers{s: s, queue: program.NewWorkQueue(), failures: map[string]int{}, attempts: map[string][]time.Time{}}
 	w.background = s.run(func(ctx context.Context) { program.RunWorkers(ctx, w.queue, n, w.reconcile) })
@@ -55,7 +55,7 @@ func (w *testWorkers) reconcile(_ context.Context, key string) error {
 	return nil
 }
 
-// add enqueues a key whose reconcile will fail the given number of times. It sleeps for wait, and returns the delay that preceded each attempt.
+// add enqueues a key whose reconcile will fail the given number of times. After the duration wait, it returns the delay before each attempt so far.
 func (w *testWorkers) add(key string, failures int, wait time.Duration) (delays []time.Duration) {
 	w.mu.Lock()
 	w.failures[key], w.attempts[key] = failures, nil

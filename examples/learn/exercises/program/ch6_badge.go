@@ -15,7 +15,7 @@ func (c *Controller) Run(ctx context.Context) {
 	defer informers.Wait()
 	informers.Go(func() { c.Pods.Run(ctx) })
 	informers.Go(func() { c.ConfigMaps.Run(ctx) })
-	// Until a cache has synced, an object that is missing from it may still exist.
+	// Wait for both caches to sync. Until then, an object that is missing from a cache may exist on the API server.
 	for _, informer := range []*Informer{c.Pods, c.ConfigMaps} {
 		select {
 		case <-informer.Synced():

@@ -10,7 +10,7 @@ import (
 	program "millrace/examples/learn/exercises/program"
 )
 
-// startWithBadge runs a controller until the pod web has its badge.
+// startWithBadge creates the pod "web", starts a controller, and checks that the pod gets its badge. The controller keeps running.
 func (s *scenario) startWithBadge(directory *testDirectory) (*background, *corev1.ConfigMap) {
 	s.createPod("web", "")
 	running := s.startController(directory)

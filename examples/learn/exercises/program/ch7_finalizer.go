@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// register adds the finalizer before it adds the pod to c.Directory. Otherwise, a pod deleted between the two calls would stay in the directory.
+// register adds the finalizer before it adds the pod to c.Directory. In the other order, a pod deleted in between would stay in c.Directory.
 func (c *Controller) register(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	if !slices.Contains(pod.Finalizers, Finalizer) {
 		var err error
@@ -21,7 +21,7 @@ func (c *Controller) register(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 	return pod, c.Directory.Register(ctx, Key(pod))
 }
 
-// unregister removes the pod from the directory and then removes the finalizer.
+// unregister removes the pod from c.Directory and then removes the finalizer.
 func (c *Controller) unregister(ctx context.Context, pod *corev1.Pod) error {
 	if !slices.Contains(pod.Finalizers, Finalizer) {
 		return nil

@@ -17,7 +17,7 @@ type Index struct {
 	keys     map[string]map[string]bool // by value
 }
 
-// NewIndex returns an empty index of the values that valuesOf computes.
+// NewIndex returns an empty index. The function valuesOf returns the values to index an object under.
 func NewIndex(valuesOf func(Object) []string) *Index {
 	return &Index{valuesOf: valuesOf, keys: map[string]map[string]bool{}}
 }
@@ -69,7 +69,7 @@ func (c *Controller) enqueueTemplateUsers(old, current Object) {
 	}
 }
 
-// badgeText returns the text of the pod's badge. That is the pod's image, or the pod's template with the image filled in.
+// badgeText returns the text of the pod's badge. That is the pod's image or, if the pod names a template, the template's text with the image filled in.
 func (c *Controller) badgeText(pod *corev1.Pod) (string, error) {
 	image, keys := pod.Spec.Containers[0].Image, templateKeys(pod)
 	if len(keys) == 0 {

@@ -16,7 +16,7 @@ func (s *scenario) conditions(kind corev1.PodConditionType) []corev1.PodConditio
 	return slices.DeleteFunc(slices.Clone(s.pod("web").Status.Conditions), func(c corev1.PodCondition) bool { return c.Type != kind })
 }
 
-// requireCondition requires that the pod web has one BadgeReady condition, with the given status.
+// requireCondition fails the check unless the pod "web" has one BadgeReady condition, with the given status.
 func (s *scenario) requireCondition(status corev1.ConditionStatus, advice string) corev1.PodCondition {
 	found := s.conditions(program.BadgeReady)
 	s.requiref(len(found) > 0, "web has no BadgeReady condition. %s", advice)

@@ -15,7 +15,7 @@ const (
 	BadgeAnnotation = "learn.millrace.dev/badge"
 	// TextKey is the key in Data that holds the text of a badge or a template. Badges and templates are ConfigMaps in the pod's namespace.
 	TextKey = "text"
-	// Finalizer keeps a pod until it has been removed from the Directory.
+	// Finalizer delays a pod's deletion until the controller has removed the pod from the Directory.
 	Finalizer = "learn.millrace.dev/directory"
 	// BadgeReady is the type of the pod condition that reports whether the controller could write the pod's badge.
 	BadgeReady corev1.PodConditionType = "learn.millrace.dev/BadgeReady"

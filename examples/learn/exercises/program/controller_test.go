@@ -95,12 +95,12 @@ func (s *scenario) reconciles(name string, f func()) int {
 	return s.Count(line) - before
 }
 
-// writes returns how many writes the program has sent.
+// writes returns how many write requests the learner's program has sent to the API server.
 func (s *scenario) writes() int {
 	return s.Count("program: creates") + s.Count("program: updates") + s.Count("program: patches") + s.Count("program: deletes")
 }
 
-// holdEvents makes a cache stale until the returned function is called.
+// holdEvents delays a resource's watch events until release is called, so that the controller's cache becomes stale.
 func (s *scenario) holdEvents(resource string) (release func()) {
 	s.Printf("network: delays the events of %s", resource)
 	deliver := s.Hold("event " + resource)

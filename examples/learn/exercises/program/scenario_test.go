@@ -1,4 +1,4 @@
-// These tests are the course's checks. make learn runs them with the learner's files in place of this package's.
+// These tests are the course's checks. The command "make learn" runs them on the learner's files, which replace this package's solutions.
 //
 // A check prints one line for each event, and at most one line that starts with "problem:". It runs in a synctest
 // bubble, so waiting for minutes takes no real time.
@@ -37,8 +37,8 @@ type scenario struct {
 	ctx        context.Context //nolint:containedctx // it ends with the scenario
 	start      time.Time
 	client     typedv1.CoreV1Interface // the program's client
-	afterWait  func()                  // checks invariants
-	emptyWatch atomic.Bool             // every watch closes at once
+	afterWait  func()                  // called after each wait, to check invariants
+	emptyWatch atomic.Bool             // if true, every watch closes immediately, with no events
 	expired    atomic.Pointer[string]  // the version for which Source.Watch returns 410 Gone
 	over       atomic.Bool
 
@@ -54,7 +54,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 		defer startWatchdog()()
 		s := &scenario{afterWait: func() {}}
 		defer func() {
-			// synctest panics if goroutines are still blocked at the end. Ignore that panic if the check has finished; separate checks cover shutdown.
+			// synctest panics if goroutines are still blocked at the end. Ignore that panic if the check has finished, because other checks test shutdown.
 			if r := recover(); r != nil && !strings.HasPrefix(fmt.Sprint(r), "deadlock:") {
 				panic(r)
 			} else if !s.over.Swap(true) {
@@ -98,7 +98,7 @@ func (s *scenario) requiref(ok bool, format string, args ...any) {
 	select {} // the check has passed, and this goroutine is left over
 }
 
-// limitRate fails the check with problem if it is called 200 times without the fake clock advancing, which indicates a hot loop.
+// limitRate detects a hot loop. On the 200th call without the fake clock advancing, it fails the check with the given message.
 func (s *scenario) limitRate(problem string) {
 	s.mu.Lock()
 	if now := time.Now(); !now.Equal(s.instant) {
@@ -116,10 +116,10 @@ func (s *scenario) wait(d time.Duration) {
 	s.afterWait()
 }
 
-// settle lets the program react to what has happened.
+// settle waits for one second on the fake clock, so that the learner's program can react.
 func (s *scenario) settle() { s.wait(time.Second) }
 
-// A background is a function that runs until it is stopped.
+// A background tracks a function that runs in its own goroutine until scenario.stop cancels it.
 type background struct {
 	cancel   context.CancelFunc
 	returned atomic.Bool

@@ -14,7 +14,7 @@ import (
 // An Object is any Kubernetes object, such as a *corev1.Pod.
 type Object = metav1.Object
 
-// Key identifies an object within one resource.
+// Key returns "namespace/name", which identifies an object among those of its kind.
 func Key(object Object) string { return object.GetNamespace() + "/" + object.GetName() }
 
 // A Delta is one change to one object.
@@ -32,11 +32,11 @@ type Store interface {
 	Replace([]Object)
 }
 
-// A Source reads one resource from the API server.
+// A Source lists and watches one resource type, such as pods, on the API server.
 type Source interface {
 	// List returns every object, and the resourceVersion of the list.
 	List(ctx context.Context) (objects []Object, version string, err error)
-	// Watch streams bookmarks and the changes after version. Its channel closes when the server ends the watch, when ctx is done, or when
+	// Watch streams the changes after the given resourceVersion, and bookmarks. Its channel closes when the server ends the watch, when ctx is done, or when
 	// you call Stop. Each event's Object field implements this package's Object interface, except in a watch.Error event.
 	Watch(ctx context.Context, version string) (watch.Interface, error)
 }
