@@ -40,7 +40,7 @@ func newTestApp(t *testing.T, server http.RoundTripper, flags ...string) *app {
 	return newApp(scope)
 }
 
-// Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in memory, uncompressed.
+// Every informer must pause its initial list while its FIFO is full. Otherwise, on a fast network, the whole list would pile up in memory, uncompressed.
 func TestInformerPausesInitialListWhenItsFIFOIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newTestApp(t, bulkServer(2000))
@@ -65,7 +65,7 @@ func TestInformerPausesInitialListWhenItsFIFOIsFull(t *testing.T) {
 	})
 }
 
-// bulkServer is a fake API server that answers every watch with a burst of objects. Its integer value is the number of objects.
+// bulkServer is a fake API server that answers every watch with a burst of objects. For example, bulkServer(2000) sends 2000 objects.
 type bulkServer int
 
 func (n bulkServer) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -92,7 +92,7 @@ func notify(c *manager.Informer, change indexer.Change) {
 	}
 }
 
-// scanJSON formats an object and scans it, as a reflector would.
+// scanJSON builds JSON from a format string, and scans it into a wire.Object as a reflector would.
 func scanJSON(t *testing.T, scanner *wire.Scanner, format string, args ...any) *wire.Object {
 	t.Helper()
 	o, err := scanner.Scan(wire.JSON, fmt.Appendf(nil, format, args...))
@@ -102,7 +102,7 @@ func scanJSON(t *testing.T, scanner *wire.Scanner, format string, args ...any) *
 	return o
 }
 
-// runOf returns a run whose Succeeded condition has the given status. If parent is set, that PipelineRun owns the run. Names also serve as UIDs.
+// runOf returns a run whose Succeeded condition has the given status. If parent is set, that PipelineRun owns the run. Each run's UID equals its name.
 func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, parent string) *wire.Object {
 	t.Helper()
 	owners := ""
@@ -185,7 +185,8 @@ func TestRunWithFinishedPodIsDequeuedBeforeNewRuns(t *testing.T) {
 	}
 }
 
-// The watch events for a PipelineRun's completion and for its child's creation can arrive in either order. Both orders must enqueue the PipelineRun.
+// A PipelineRun can complete just as one of its children is created. The two watch events can arrive in either order, and both orders
+// must enqueue the PipelineRun.
 func TestCompletedPipelineRunIsEnqueuedIfAChildIsStillRunning(t *testing.T) {
 	for _, kind := range []struct {
 		name     string
@@ -243,7 +244,7 @@ func (c *countingServer) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("unexpected API request")
 }
 
-// runHarness starts the controller's workers. fill supplies the informers' initial objects, and test runs after those objects are processed.
+// runHarness starts the controller's workers. It calls fill to supply the informers' initial objects, waits until those are processed, and then calls test.
 func runHarness(t *testing.T, fill, test func(w *harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -305,7 +306,7 @@ func (w *harness) wantDecodes(taskRuns, pipelineRuns int64) {
 	}
 }
 
-// taskRun returns the i-th completed TaskRun, optionally owned by the i-th PipelineRun.
+// taskRun returns completed TaskRun number i. If owned is true, PipelineRun number i owns it.
 func (w *harness) taskRun(i, version int, owned bool) *wire.Object {
 	w.t.Helper()
 	owners := ""
@@ -361,7 +362,7 @@ func TestResyncOfCompletedTaskRunsDecodesNothingAndSendsNoAPIRequests(t *testing
 	})
 }
 
-// The test also checks that a resync of the child TaskRuns does not enqueue the PipelineRuns.
+// Besides what its name says, this test checks that a resync of the child TaskRuns does not enqueue the PipelineRuns.
 func TestResyncOfCompletedPipelineRunsDecodesNothingAndSendsNoAPIRequests(t *testing.T) {
 	const runs = 10_000
 	runHarness(t, func(w *harness) {

@@ -61,7 +61,8 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	})
 }
 
-// An empty step is three bytes of JSON but hundreds when decoded, and the webhook is called before schema limits apply.
+// An empty step takes three bytes in JSON, but hundreds of bytes once decoded. The CRD schema's limits do not help, because the API
+// server calls the webhook first.
 func TestRequestWithTooManyJSONValuesIsRejectedBeforeDecoding(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, element := range []string{"{},", "null,", "{\"name\":\"a\\\",\"},"} {

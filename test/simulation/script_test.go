@@ -42,7 +42,8 @@ type script struct {
 
 const leader = "millrace-0.1"
 
-// play runs a script in virtual time, as if fault injection had already ended. It checks only the invariant named id, and collects the violations in s.
+// play runs a script in virtual time, as if fault injection had already ended. It checks only the invariant named id.
+// The violations are collected in s.violations.
 func play(t *testing.T, id, commands string) (s *script) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -104,7 +105,7 @@ func (s *script) userCommands(name, arg string, _ []string) map[string]func() {
 			edit(`{"spec":{"params":[{"name":"p","value":"a$$b"}],` +
 				`"taskSpec":{"steps":[{"name":"only","args":["$(params.p)"],"env":[{"name":"LATE","value":"$(params.p)"}]}]}}}`)
 		},
-		"edit-often": func() { // edits the run 40 times; arg is how often the controller looks up a missing Task after each edit
+		"edit-often": func() { // edits the run 40 times; after each edit, the controller sends GETs for a missing Task, and arg is their number
 			for i := range 40 {
 				edit(fmt.Sprintf(`{"metadata":{"annotations":{"edit":"%d"}}}`, i))
 				for range number(arg) {
@@ -155,7 +156,7 @@ func (s *script) runCommands(name, arg string, words []string) map[string]func()
 			_, _ = s.controller().Create("taskruns", s.child(name, words))
 			s.server.SetQuota("blue", "taskruns", ampleQuota)
 		},
-		"cancel": func() { // cancels the TaskRun, with a message that the task named arg failed
+		"cancel": func() { // cancels the TaskRun, with the status message: task "<arg>" failed
 			s.must(s.controller().Patch("taskruns", "", runKey(name), `{"spec":{"status":"TaskRunCancelled","statusMessage":"task \"`+arg+`\" failed"}}`))
 		},
 		"label": func() {
@@ -233,7 +234,7 @@ func (s *script) podCommands(name, arg string, words []string) map[string]func()
 			}
 			s.must(s.server.Actor("kubelet").Patch("pods", "status", podKey(name), `{"status":`+text(status)+`}`))
 		},
-		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the step with the argument arg; any further words become $LATE
+		"step": func() { step(arg, strings.Join(words[min(1, len(words)):], "")) }, // starts the step and passes arg to it; further words go into $LATE
 		"run": func() { // creates the child if it is missing, and starts its step with the child's param
 			if s.object(name) == nil {
 				s.must(s.controller().Create("taskruns", s.child(name, nil)))
@@ -259,7 +260,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"get-pipeline":   func() { s.request("get", "pipelineruns", runKey("p"), 200, "") },
 		"list-pipelines": func() { s.request("list", "pipelineruns", keyOf("", ""), 200, "") },
 		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the HTTP status code to fake
-		"rejected": func() { // sends arg requests within 30 s, with subject as their verb; each gets a 503
+		"rejected": func() { // fakes requests that get a 503, spread over 29 s; "rejected get 5" fakes five get requests
 			for range number(arg) {
 				s.request(subject, "taskruns", runKey("a"), 503, "")
 				time.Sleep(29 * time.Second / time.Duration(number(arg)))
@@ -269,7 +270,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"lease": func() { s.lease(leaseName, "") },
 		// "assign" acquires a shard Lease. The shard includes the namespace blue only if the command's first argument (subject) is "blue".
 		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
-		"stall": func() { // records a 20 s network stall that ended d ago, and renews the Lease
+		"stall": func() { // records a 20 s network stall and renews the Lease; "stall 5s" means that the stall ended 5 s ago
 			s.stalls = []period{{time.Now().Add(-d - 20*time.Second), time.Now().Add(-d)}}
 			s.lease(leaseName, "")
 		},
@@ -284,12 +285,12 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"sample": func() {
 			s.samples = []sample{{metrics(metricsOf(append(words, subject))), "millrace-0", time.Now(), map[string]int{}}}
 		},
-		// "damage-pod" records that a pod lost its owner reference. arg is the index of that owner in s.TaskRuns.
+		// "damage-pod" records that a pod lost its owner reference. arg is the index in s.TaskRuns of the TaskRun that owned the pod.
 		"damage-pod": func() { s.disturbNext(runKey(subject), s.TaskRuns[number(arg)].UID, "pod loses its owner") },
 	}
 }
 
-// cleanupCommands returns the commands for the namespace whose cleanup ConfigMap is ignored, and for backups.
+// cleanupCommands returns the commands for cleanup and for backups. The cleanup commands use the namespace "overruled", whose own cleanup ConfigMap is ignored.
 func (s *script) cleanupCommands(_, _ string, _ []string) map[string]func() {
 	user := s.server.Actor("user")
 	return map[string]func(){
@@ -366,7 +367,7 @@ func statusOf(words []string) map[string]any {
 	return status
 }
 
-// stepState returns the container state for waiting, running or exit=CODE.
+// stepState returns the container state for one of the words "waiting", "running" or "exit=CODE".
 func stepState(word string) map[string]any {
 	const started = "2026-01-01T00:00:00Z"
 	if code, ok := strings.CutPrefix(word, "exit="); ok {
@@ -418,13 +419,13 @@ func (s *script) exchanged(e apiserver.Exchange) {
 	s.see(e)
 }
 
-// request fakes a request of the controller that changes nothing.
+// request records a fake request from the controller. The request never reaches the API server, so it changes nothing.
 func (s *script) request(verb, resource string, key types.NamespacedName, code int, message string) {
 	r := apiserver.Request{Actor: s.actor(), Verb: verb, Resource: resource, Key: key}
 	s.see(apiserver.Exchange{Request: r, Sent: time.Now(), At: time.Now(), Code: code, Message: message})
 }
 
-// lease acquires or renews a Lease. namespaces is a shard's namespace range, or "" for the leader Lease.
+// lease acquires or renews a Lease. The argument namespaces is a shard's namespace range, or "" for the leader Lease.
 func (s *script) lease(name, namespaces string) {
 	change := func(l *coordinationv1.Lease) {
 		l.Annotations = map[string]string{"millrace/claim": namespaces}
@@ -443,8 +444,8 @@ func (s *script) setStatus(name string, status map[string]any) {
 	s.must(s.controller().Patch(resourceOf(name), "status", runKey(name), patch))
 }
 
-// child builds a child TaskRun of the PipelineRun. name is normally the pipeline task's name. "b-again" means a second TaskRun of task b, and "t-matrix-0"
-// means combination 0 of the matrix task.
+// child builds a child TaskRun of the PipelineRun. The argument name is normally the pipeline task's name. The name "b-again" means a second
+// TaskRun of task b, and "t-matrix-0" means combination 0 of the matrix task.
 func (s *script) child(name string, values []string) *crds.TaskRun {
 	task, spec := strings.TrimSuffix(name, "-again"), *taskRun(stepOf("only")).task
 	spec.Retries, spec.Params = 2, params("p", strings.Join(values, " "))

@@ -23,8 +23,8 @@ func Shrink(ctx context.Context, failing *Result, violation Violation, breaks Re
 	return restricted(s.plan, s.needed)
 }
 
-// guesses returns subsets of the faults and user actions that are likely to reproduce the violation, smallest first. It prefers faults and actions that precede
-// the violation, or that involve a run named in its message.
+// guesses returns subsets of the faults and user actions, smallest first. Each subset is likely to reproduce the violation. It keeps what happened
+// before the violation, or what can affect the runs that the violation's message names.
 func (s *shrinking) guesses(failing *Result, violation Violation) [][]string {
 	about := failing.runsNamedBy(violation)
 	others := slices.DeleteFunc(failing.runs(), func(run string) bool { return slices.Contains(about, run) })
@@ -92,7 +92,7 @@ func (s *shrinking) minimize(units [][]string) {
 	}
 }
 
-// withoutChunk returns the first slice with the given subslice removed.
+// withoutChunk returns a copy of units without the elements of part, which must be a subslice of units.
 func withoutChunk(units, part [][]string) [][]string {
 	return slices.DeleteFunc(slices.Clone(units), func(unit []string) bool {
 		return slices.ContainsFunc(part, func(p []string) bool { return &p[0] == &unit[0] })

@@ -17,7 +17,7 @@ type history struct {
 	plays int
 }
 
-// newHistory fakes a simulation of n runs, each affected by four or five faults. The faults and user actions are one second apart.
+// newHistory fakes a simulation of n runs. Each run has one user action, which creates it, and four or five faults. These happen one second apart.
 func newHistory(n int) *history {
 	h := &history{first: map[string]time.Duration{}}
 	for i := range n {

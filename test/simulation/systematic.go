@@ -84,7 +84,7 @@ func unobserved(base Plan, t *Trace) []Plan {
 	return plans
 }
 
-// samplePlans picks a limited number of evenly spaced plans. The seed determines the offset.
+// samplePlans returns evenly spaced plans, no more than the argument most. The seed of plans[0] determines which plan is picked first.
 func samplePlans(plans []Plan, most int) []Plan {
 	if len(plans) <= most {
 		return plans

@@ -40,8 +40,8 @@ func newControlledPipeline(d dice) *controlledPipeline {
 	return &controlledPipeline{manifest: pipelineRun().expecting(expect), dice: d, controls: map[string]string{}}
 }
 
-// drawControlled returns a random pipeline that can mix every kind of task. If the endless argument is true and fail-fast is certain to trigger, the pipeline
-// may include a task that runs until it is cancelled.
+// drawControlled returns a random pipeline that can mix every kind of task. The argument endless allows a task that runs until it is cancelled.
+// Such a task is added only if fail-fast is certain to cancel it.
 func drawControlled(d dice, endless bool) *controlledPipeline {
 	p := newControlledPipeline(d)
 	p.drawLimits()
@@ -85,7 +85,7 @@ func drawMatrixPipeline(d dice) *controlledPipeline {
 		p.push(pipelineTask("t-deploy").after(matrixTask))
 	}
 	p.addFinally()
-	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // no result if a combination fails: its value would be unpredictable
+	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // if a combination fails, the pipeline result is unpredictable
 		p.manifest = p.withResult("all", matrixResults)
 		p.expect.Results = "all="
 	}
@@ -108,7 +108,7 @@ func (p *controlledPipeline) drawLimits() {
 	}
 }
 
-// push adds a task to the pipeline, and expects one child run for each of its combinations.
+// push adds a task to the pipeline. It expects one child run for the task, or one per combination if the task has a matrix.
 func (p *controlledPipeline) push(t taskBuilder) {
 	p.manifest = p.withTasks(t)
 	p.expect.Runs[t.Name] = 1
@@ -117,7 +117,8 @@ func (p *controlledPipeline) push(t taskBuilder) {
 	}
 }
 
-// add adds a task to the pipeline. At random, the task runs after firstTask. If fails is true, the task may randomly get onError: continue.
+// add adds a task to the pipeline, and may make it run after firstTask. The argument fails says that the task will fail. A failing task may get
+// onError: continue; otherwise the PipelineRun is expected to fail.
 func (p *controlledPipeline) add(t taskBuilder, fails bool) {
 	if p.expect.Runs[firstTask] > 0 && p.happens(0.5, t.Name+" follows") {
 		t = t.after(firstTask)
@@ -158,7 +159,7 @@ func drawRetryPolicy(d dice) RetryPolicy {
 	}
 }
 
-// flakyWords returns the arguments of a step that fails a random number of times. It also reports whether the TaskRun will fail despite its retry policy.
+// flakyWords returns the arguments of a step that fails a random number of times. The result fails is true if the TaskRun will fail despite its retry policy.
 func flakyWords(d dice, policy RetryPolicy, work time.Duration) (words []string, fails bool) {
 	failure, until := pick(d, "failure", "exit=75", "exit=75", "exit=1", "oom"), 1+d.below(flakyRetries+1, "failed attempts")
 	causes := []string{string(crds.TaskRunReasonStepOOM)}
@@ -220,7 +221,7 @@ func (p *controlledPipeline) addOtherKinds() {
 	}
 }
 
-// addFinally adds up to two finally tasks, whose params reference $(tasks.status) and the status and reason of the matrix task.
+// addFinally adds up to two finally tasks. Their params use $(tasks.status). If there is a matrix task, they also use its status and reason.
 func (p *controlledPipeline) addFinally() {
 	status, notify := "$(tasks.status)", pipelineTask("f-notify", "sleep=6s")
 	if p.expect.Runs[matrixTask] > 0 {
@@ -248,7 +249,7 @@ func (p *controlledPipeline) drawRunSettings() {
 	}
 }
 
-// addPVC gives the matrix a PVC that is deleted at the end of the run.
+// addPVC gives the matrix task a workspace on a PVC. The PVC is deleted when the PipelineRun completes.
 func (p *controlledPipeline) addPVC() {
 	p.matrix().Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
 	p.spec().Workspaces = []crds.PipelineWorkspaceDeclaration{{Name: "w"}}

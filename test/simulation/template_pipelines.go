@@ -89,8 +89,8 @@ func smallMatrix(draw draw) manifest {
 		expecting(Expect{Reason: succeeded, Work: work, Runs: map[string]int{"each": 2}, Results: "second=mac"})
 }
 
-// consumer returns a task that takes the value as a param and uses the param in a step's args, an environment variable and a script.
-// The script writes the param, followed by the task's name, as the task's result.
+// consumer returns a task whose param p is set to value. The task uses the param in a step's args, in an environment variable and in a script.
+// The script writes the task's result: the param's value, followed by the task's name.
 func consumer(name, value string, work time.Duration) taskBuilder {
 	t := pipelineTask(name, sleeping(work), "$(params.p)").withParam(value)
 	t.TaskSpec.Steps[0].Env = []corev1.EnvVar{{Name: "FIXED", Value: "fixed"}, {Name: "LATE", Value: "<$(params.p)>"}}
@@ -106,8 +106,8 @@ func chainOfResults(draw draw) manifest {
 	).withResult("r", "$(tasks.c.results.r)").expecting(Expect{Reason: succeeded, Work: 2 * work, Runs: once("a", "b", "c"), Results: `r="$$abc`})
 }
 
-// resultWithReference returns a PipelineRun that passes a result containing $(VAR) to the next task. That task's pod is created before the result is known. The
-// controller must replace the pod, because the kubelet expands $(VAR) only in a pod's spec.
+// resultWithReference returns a PipelineRun that passes a result containing $(VAR) to the next task. That task's pod is created before the result is known.
+// The kubelet expands $(VAR) only in a pod's spec, so the controller must replace the pod with one whose spec contains the result.
 func resultWithReference(draw draw) manifest {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return pipelineRun(pipelineTask("a", sleeping(work), "result=r=$$(FIXED)"), consumer("b", "$(tasks.a.results.r)", 0)).
@@ -140,14 +140,15 @@ func matrixSuccessor(draw draw) manifest {
 	return smallMatrix(draw).between(pipelineTask("last").after("each"))
 }
 
-// between turns a one-task Pipeline into three tasks: a new task "top", the existing task, which runs after "top", and the task last.
+// between puts the only task of a pipeline between two new tasks. The task "top" runs before it, and the argument last is appended after it.
 func (m manifest) between(last taskBuilder) manifest {
 	middle := taskBuilder{m.spec().Tasks[0]}.after("top")
 	m.spec().Tasks, m.expect.Runs = nil, merged(m.expect.Runs, once("top", last.Name))
 	return m.withTasks(pipelineTask("top", "sleep=2s"), middle, last)
 }
 
-// successorTimesOut has a second task that times out after 10 s. That task's pod is created early and first waits at least 30 s.
+// successorTimesOut returns a PipelineRun whose second task times out after 10 s. That task's pod is created in advance, and waits
+// at least 30 s for the first task to finish.
 func successorTimesOut(draw draw) manifest {
 	work := draw(30*time.Second, 90*time.Second, "work")
 	return pipelineRun(

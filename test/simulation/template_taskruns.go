@@ -27,7 +27,7 @@ func lasting(work time.Duration) manifest {
 	return taskRun(stepOf("only", sleeping(work))).expecting(Expect{Reason: succeeded, Work: work})
 }
 
-// endless returns a run whose step would take an hour. The run is expected to time out after limit, but the caller must arrange that timeout.
+// endless returns a TaskRun whose step would take an hour, and expects it to time out after limit. It sets no timeout: the caller must do that.
 func endless(limit time.Duration) manifest {
 	return taskRun(stepOf("endless", sleeping(time.Hour))).expecting(Expect{Reason: timedOut, Work: limit})
 }
@@ -126,7 +126,8 @@ func greetAction(ns string) *crds.StepAction {
 	}}
 }
 
-// withRetries sets spec.retries of a TaskRun. The first step writes the retry count as a result, and stops failing when the count equals the argument until.
+// withRetries sets spec.retries of a TaskRun, and makes its first step write the retry count as a result. That step stops failing
+// when the retry count reaches the argument until.
 func (m manifest) withRetries(retries, until int) manifest {
 	first := &m.task.TaskSpec.Steps[0]
 	first.Args = append(first.Args, countsAttempts, "result="+countsAttempts, fmt.Sprint("until=", until))
@@ -153,8 +154,8 @@ func twiceTooSlow(draw draw) manifest {
 	return m.expecting(Expect{Reason: timedOut, Work: 2 * m.expect.Work, Attempts: 2})
 }
 
-// stepTimesOutOnce returns a TaskRun that exceeds a step timeout in its first attempt and succeeds in the second. It uses a step timeout because injected
-// faults could make the second attempt exceed a TaskRun timeout too.
+// stepTimesOutOnce returns a TaskRun that exceeds a step timeout in its first attempt and succeeds in the second. A TaskRun timeout would not work
+// here, because injected faults could delay the second attempt until it timed out too.
 func stepTimesOutOnce(draw draw) manifest {
 	step := stepOf("try", "hang")
 	step.Timeout = duration(draw(time.Second, 4*time.Second, "limit").Round(time.Second))
@@ -183,7 +184,7 @@ func withSidecar(draw draw) manifest {
 	return m.expecting(Expect{Reason: succeeded, Work: 2*work + ready + 2*time.Second})
 }
 
-// sidecarThatRecovers has a sidecar that fails twice before the steps start.
+// sidecarThatRecovers returns a TaskRun whose sidecar fails twice before the steps start.
 func sidecarThatRecovers(draw draw) manifest {
 	work := draw(0, 4*time.Second, "work")
 	return lasting(work).withNativeSidecar("exit=1", "until=2", "ready=500ms").expecting(Expect{Reason: succeeded, Work: work + 20*time.Second})

@@ -77,7 +77,7 @@ func (l *lines) note(at time.Duration, text string) {
 	l.add(line)
 }
 
-// podFault adds a line for the fault that was chosen for a pod.
+// podFault adds a timeline line that announces which fault will be injected into a pod.
 func (l *lines) podFault(at time.Duration, pod *corev1.Pod, kind string) {
 	o := object{resource: "pods"}
 	o.key.Namespace, o.key.Name = pod.Namespace, pod.Name

@@ -32,7 +32,7 @@ func (d dice) delay(low, high time.Duration, what string) time.Duration {
 
 func pick[T any](d dice, what string, options ...T) T { return options[d.below(len(options), what)] }
 
-// drawn returns a run built from the template, with random durations derived from the seed and the run's namespace and name.
+// drawn builds a run from a template. The template's random durations depend on the seed, and on the run's namespace and name.
 func (w *World) drawn(ns, name string, what template) manifest {
 	return what(func(low, high time.Duration, purpose string) time.Duration {
 		return w.Plan.Seed.Between(low, high, "recipe", ns+"/"+name, purpose)
@@ -67,7 +67,7 @@ func (w *World) creates(at time.Duration, ns, name string, what template) userRu
 	return w.submits(at, ns, name, w.drawn(ns, name, what))
 }
 
-// submits schedules the creation of a run. The callbacks in then run right after the creation. The namespace is set up immediately.
+// submits schedules the creation of a run. The optional callbacks are called right after the run is created. The namespace is set up now, not later.
 func (w *World) submits(at time.Duration, ns, name string, m manifest, then ...func()) userRun {
 	w.namespace(ns)
 	w.does(at, "user run", ns+"/"+name, func() {
@@ -111,7 +111,8 @@ func (r userRun) stops(at time.Duration, status string) {
 	r.does(at, "user cancels a run", func() { r.patch(fmt.Sprintf(`{"spec":{"status":%q}}`, status)) })
 }
 
-// interrupts cancels a PipelineRun (choice 0), cancels it with finally (1), stops it (2) or deletes it (3). A higher choice does nothing.
+// interrupts schedules an action on a PipelineRun. Choices 0, 1 and 2 set spec.status to Cancelled, CancelledRunFinally and StoppedRunFinally.
+// Choice 3 deletes the run. A higher choice does nothing.
 func (r userRun) interrupts(at time.Duration, choice int) {
 	switch statuses := []string{cancelAll, cancelRunFinally, stopRunFinally}; {
 	case choice < len(statuses):
@@ -121,7 +122,7 @@ func (r userRun) interrupts(at time.Duration, choice int) {
 	}
 }
 
-// recreates deletes the run and immediately creates m under its name, while the old run's pods and children still exist.
+// recreates deletes the run and immediately creates the run m with the same name. The old run's pods and children still exist at that point.
 func (r userRun) recreates(at time.Duration, m manifest) {
 	r.does(at, "user recreates a run", func() {
 		if _, err := r.w.user.Delete(r.resource, r.key, metav1.DeleteOptions{}); err == nil {
@@ -154,7 +155,8 @@ func (r userRun) deletesPod(at time.Duration) {
 	})
 }
 
-// afterUpdate waits for the controller's next update of the run for which matches returns true. It then calls do once, after the delay wait.
+// afterUpdate calls do once, after the controller next updates the run. Updates for which matches returns false are skipped.
+// The argument wait is the delay between the update and the call.
 func (r userRun) afterUpdate(matches func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
 	r.w.afterNext(func(e apiserver.Exchange) bool {
 		return e.Resource == r.resource && e.Key == r.key && runUpdated(e) && matches(e)
@@ -217,7 +219,7 @@ func (w *World) configMap(ns, name string, data map[string]string) {
 	_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{ObjectMeta: named(ns, name), Data: data})
 }
 
-// flag sets a feature flag before the controller starts. Only the first call has an effect.
+// flag creates the feature-flags ConfigMap with one flag, before the controller starts. Later calls have no effect, even for another flag.
 func (w *World) flag(name, value string) {
 	w.configMap(namespace, "feature-flags", map[string]string{name: value})
 }

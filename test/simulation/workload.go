@@ -24,7 +24,7 @@ type Workload struct {
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
 	brief    bool          // stop after Duration, without waiting for runs to complete
-	registry bool          // behave as if Plan.Registry were set
+	registry bool          // pass workspaces through an OCI registry, as if Plan.Registry were set
 	quick    bool          // deliver watch events with almost no latency
 	check    func(checker) // an extra check, in addition to the invariants
 }
@@ -35,7 +35,7 @@ const (
 	Random = "storm"
 	// Features exercises opt-in features, such as concurrency groups, reruns and cleanup.
 	Features = "features"
-	// Prestart has PipelineRuns that create pods ahead of their TaskRuns.
+	// Prestart exercises PipelineRuns that create a task's pod in advance, before its TaskRun exists.
 	Prestart = "prestart"
 	// Controls exercises fail-fast, parallelism limits, retry policies and ResourceQuotas.
 	Controls = "controls"

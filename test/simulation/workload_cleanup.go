@@ -29,7 +29,8 @@ const (
 
 const namespacePolicy = "tekton-pruner-namespace-spec"
 
-// setCleanupPolicy creates the ConfigMap with the global cleanup policy. It sets a TTL for the namespace "expiring". others are entries for more namespaces.
+// setCleanupPolicy creates the ConfigMap with the global cleanup policy, which sets a TTL for the namespace "expiring".
+// Each argument adds a YAML entry for another namespace.
 func (w *World) setCleanupPolicy(others ...string) {
 	entries := append([]string{fmt.Sprintf("%s: {ttlSecondsAfterFinished: %d}", expiring, cleanupTTL/time.Second)}, others...)
 	w.configMap(namespace, "tekton-pruner-default-spec", map[string]string{"global-config": "namespaces: {" + strings.Join(entries, ", ") + "}"})
@@ -68,7 +69,7 @@ func cleanupUsers(w *World) {
 	}
 }
 
-// addsFinalizer gives a new run a finalizer for two minutes, as Tekton Results does.
+// addsFinalizer adds a finalizer just after the run is created, as Tekton Results does. It removes the finalizer two minutes later.
 func (r userRun) addsFinalizer(created time.Duration) {
 	r.does(created+5*time.Millisecond, "user adds a finalizer", func() { r.patch(`{"metadata":{"finalizers":["results.tekton.dev/run"]}}`) })
 	r.w.Agenda.After(created+2*time.Minute+r.w.Plan.Seed.Between(0, time.Millisecond, "finalized", r.key.Namespace, r.key.Name), r.dropFinalizers)
@@ -140,7 +141,7 @@ func keepUsers(w *World) {
 	w.creates(w.creationTime(late, overruled, "run"), overruled, "run", oneStep)
 }
 
-// createsKept creates a TaskRun with a label or annotation that prevents cleanup. The run may randomly get a finalizer or be copied.
+// createsKept creates a TaskRun with the label or annotation k, which is meant to prevent cleanup. At random, the run gets a finalizer or is copied.
 func (w *World) createsKept(at time.Duration, ns string, k keepMark) {
 	m, d := w.drawn(ns, k.name, oneStep), w.dice(ns+"/"+k.name)
 	if k.label {
@@ -161,7 +162,7 @@ func (w *World) createsKept(at time.Duration, ns string, k keepMark) {
 	}
 }
 
-// createsKeptChild creates a PipelineRun whose first task has an annotation that prevents cleanup.
+// createsKeptChild creates a PipelineRun whose first task has the annotation k, which is meant to prevent cleanup.
 func (w *World) createsKeptChild(at time.Duration, ns string, k keepMark) {
 	name := "child-" + k.name
 	w.submits(at, ns, name, w.drawn(ns, name, failsWithFinally).annotatingFirstTask(map[string]string{k.key: k.value}))

@@ -10,7 +10,7 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// controlledWork is the time allowed for one run, including the wait in a concurrency group.
+// controlledWork is the time allowed for one run of the Controls workload, including its wait in the queue of a concurrency group.
 const controlledWork = 6 * time.Minute
 
 // controlWorkloads returns short workloads for fail-fast, parallelism and retries.
@@ -115,8 +115,9 @@ func (w *World) createsControlled(at time.Duration, ns string, d dice) {
 	}
 }
 
-// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases, the fail-fast,
-// parallelism and retry annotations go on the Pipeline. Sometimes the run and the Pipeline get conflicting annotations, to test that the run's take precedence.
+// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases,
+// the fail-fast, parallelism and retry annotations go on the Pipeline. Sometimes the run also gets these annotations, and the Pipeline gets
+// different values. This tests that the run's annotations override the Pipeline's.
 func (w *World) publishes(ns string, p *controlledPipeline) manifest {
 	m, source, ofPipeline := p.manifest, p.below(4, "source"), p.controls
 	if source > 1 {
@@ -151,7 +152,7 @@ func otherValues(controls map[string]string) map[string]string {
 	return other
 }
 
-// rerunsAs submits m as a rerun of the PipelineRun, soon after that run completes. The rerun may have any outcome.
+// rerunsAs waits for the PipelineRun r to complete, and soon afterwards creates m as a rerun of r. The rerun may have any outcome.
 func (r userRun) rerunsAs(m manifest) {
 	m.expect.Reason = ""
 	r.afterCompletion(r.w.dice(r.key.Name).delay(0, 5*time.Second, "after"), func(apiserver.Exchange) {

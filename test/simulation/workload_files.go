@@ -33,7 +33,8 @@ func lostFiles() Workload {
 	}
 }
 
-// ignoredFailureUsers adds runs in which a task uses the files of a failed task with onError: continue. The other workloads rarely produce this case.
+// ignoredFailureUsers adds runs whose first task has onError: continue and may fail. Any later tasks use that task's workspace files.
+// The other workloads rarely produce this case.
 func ignoredFailureUsers(w *World) {
 	for i, word := range []string{"hang", "hang", "oom", "exit=3", "exit=0", "exit=0"} {
 		d := w.dice(fmt.Sprint("ignored-", i))

@@ -87,7 +87,7 @@ func queueUsers(w *World) {
 	}
 }
 
-// joins creates a run in a concurrency group. For a PipelineRun, the first task is annotated with the same group.
+// joins creates a run in a concurrency group. If the run is a PipelineRun, its first task gets the group's annotations too.
 func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotations map[string]string) userRun {
 	kinds := []template{oneStep, succeedsOnThirdAttempt}
 	if w.Plan.Workload == Features { // the other workloads need predictable pod counts, so they get no short timeout
@@ -139,7 +139,7 @@ func mixedQueueUsers(w *World) {
 	w.allowNestedPipelines()
 }
 
-// matrixInGroup has matrix TaskRuns that are all in one concurrency group with the cancel-in-progress policy.
+// matrixInGroup returns a PipelineRun with a matrix task. All TaskRuns of that task are in one concurrency group, whose policy is cancel-in-progress.
 func matrixInGroup(draw draw) manifest {
 	m := smallMatrix(draw)
 	m.expect.Work = 2*m.expect.Work + time.Minute
@@ -183,7 +183,7 @@ func (w *World) joinsWithFinalizer(at time.Duration, ns, name string, annotation
 	})
 }
 
-// copiesWhenQueued copies a run once it is queued, including the labels and annotations that the controller added.
+// copiesWhenQueued copies a run once it is queued. The copy keeps the labels and annotations that the controller added to the original.
 func (r userRun) copiesWhenQueued() {
 	r.afterUpdate(func(e apiserver.Exchange) bool { return memberOf(e.After).waiting }, 2*time.Second, func(e apiserver.Exchange) {
 		m := manifest{labels: e.After.GetLabels(), annotations: e.After.GetAnnotations()}

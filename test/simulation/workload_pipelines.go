@@ -17,7 +17,7 @@ func onePipelineRun(m manifest, more ...func(*World)) func(*World) {
 	}
 }
 
-// stopsWith returns a function that schedules a user's update of spec.status on blue/p.
+// stopsWith returns a function that makes a user stop the PipelineRun blue/p, by setting its spec.status.
 func stopsWith(status string) func(*World) {
 	return func(w *World) { w.run("pipelineruns", "blue", "p").stops(recovered, status) }
 }

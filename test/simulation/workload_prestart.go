@@ -89,7 +89,8 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 // tight is the namespace in which only two pods can run at once.
 const tight = "tight"
 
-// limitsPods limits the namespace "tight" by a quota or by a small node. It returns the pod template that its runs need.
+// limitsPods limits how many pods can run in the namespace "tight", with either a ResourceQuota or a small node. It returns the pod template
+// that selects the small node, or nil for a quota.
 func (w *World) limitsPods(byQuota bool) *crds.PodTemplate {
 	if byQuota {
 		w.Server.SetQuota(tight, "pods", kubelet.SmallNodePods)
@@ -105,8 +106,8 @@ func (w *World) prestartsInTight(at time.Duration, name string, m manifest, pods
 	w.submits(at, tight, name, m.annotated(prestarting()))
 }
 
-// competesWithWaitingPod uses up a namespace's pod capacity with a long-running task and the next task's prestarted pod. After fault injection
-// ends, it creates a TaskRun that can start only if the controller deletes the prestarted pod.
+// competesWithWaitingPod uses up a namespace's pod capacity with two pods. One runs a long task. The other is prestarted: it was created in advance
+// for the next task. After fault injection ends, a new TaskRun arrives, which can start only if the controller deletes the prestarted pod.
 func (w *World) competesWithWaitingPod(at time.Duration, pods *crds.PodTemplate) {
 	const long = 6 * time.Minute
 	m := pipelineRun(pipelineTask("a", sleeping(long)), pipelineTask("b").after("a"))

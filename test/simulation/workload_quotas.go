@@ -35,8 +35,8 @@ func quotaWorkloads() []Workload {
 	}
 }
 
-// createsUnderQuota creates a random PipelineRun with a matrix in its own namespace, which has a ResourceQuota on TaskRuns, pods or PVCs. Either the
-// quota is raised in time and the run must have its normal outcome, or the run times out or is cancelled first.
+// createsUnderQuota creates a random PipelineRun that has a matrix task. It gives the run's namespace a ResourceQuota on TaskRuns, pods or PVCs.
+// If the quota is raised in time, the run must have its normal outcome. Otherwise the run times out or is cancelled while it waits.
 func (w *World) createsUnderQuota(at time.Duration, ns string) {
 	d, run := w.dice(ns), w.run("pipelineruns", ns, "q")
 	p := drawMatrixPipeline(d)

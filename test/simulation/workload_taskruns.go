@@ -11,7 +11,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// recovered is a point in simulated time. If the controller crashes at one of its first writes, a new process has taken over by then.
+// recovered is a time by which the controller is running again, even if it crashed at one of its first API writes.
 const recovered = soon + 45*time.Second
 
 // oneTaskRun returns a Workload.Users function that creates the single run blue/a and the definitions that the run may refer to.
@@ -105,8 +105,8 @@ func singleFaultWorkloads() []Workload {
 			w.creates(soon, "blue", "a", longRun).cancels(recovered)
 			w.flag("keep-pod-on-cancel", "true")
 		}},
-		// The default timeout is shortened when the first run is 65 s old, which leaves time to recover from a crash. That run must keep its timeout, and the
-		// next run must get the new one.
+		// A user shortens the default timeout while the first run is running. That run must keep its timeout, and the next run must get the new one.
+		// The user waits 65 s, so that the controller has time to recover from a crash first.
 		{Name: "a shorter default time-out", Users: func(w *World) {
 			w.submits(soon, "blue", "before", lasting(2*time.Minute+30*time.Second))
 			w.setsDefaults(soon+65*time.Second, "1")

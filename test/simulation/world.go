@@ -23,9 +23,9 @@ const (
 
 // The phases of a simulation that follow the fault injection period.
 const (
-	// recoveryTime is how long runs may take to complete after the last fault, in addition to their own duration.
+	// recoveryTime is the extra time that a run gets to complete after the last fault, on top of its expected duration.
 	recoveryTime = 2 * time.Minute
-	// idlePeriod is the final phase, in which the controller must not write.
+	// idlePeriod is the length of the final phase, in which the controller must not write.
 	idlePeriod = 10 * time.Minute
 )
 
@@ -77,10 +77,10 @@ type World struct {
 	mayOrphan  bool // an API write may have given the garbage collector something to delete
 	downs      int  // number of active disruptions that keep the server down
 
-	lastingWrites int // counts restores, and the API calls that isLastingWrite selects
+	lastingWrites int // counts the changes that a restore from backup must not undo: earlier restores, and API calls that match isLastingWrite
 }
 
-// Simulate runs a plan. It must be called in a testing/synctest bubble.
+// Simulate runs the simulation that p describes. It must be called in a testing/synctest bubble.
 func Simulate(p Plan, c Config) *Result {
 	w := newWorld(p, c)
 	stop := w.startCluster()
@@ -136,7 +136,7 @@ func newWorld(p Plan, c Config) *World {
 	return w
 }
 
-// startCluster runs the API server and the agenda until stop is called.
+// startCluster runs the API server and the event loop (w.Agenda) until stop is called.
 func (w *World) startCluster() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var parts sync.WaitGroup

@@ -36,7 +36,7 @@ type cluster struct {
 	holders     []Holder
 	history     []bundleAt  // every caBundle write, oldest first
 	unavailable func() bool // decides whether a request fails
-	writes      int         // of the Secret
+	writes      int         // how many times the Secret was written
 }
 
 type bundleAt struct {
@@ -92,7 +92,7 @@ func (c *cluster) overwrite(name string, pem []byte) {
 	}
 }
 
-// loadedBundle returns an object's caBundle as seen by an API server whose cache is behind by lag.
+// loadedBundle returns the caBundle of the object named holder, as seen by an API server whose cache is out of date by the duration lag.
 func (c *cluster) loadedBundle(holder string, lag time.Duration) (pem []byte) {
 	for _, b := range c.history {
 		if b.holder == holder && !b.from.After(c.clock.Add(-lag)) {
@@ -171,7 +171,7 @@ func (c *cluster) advanceDays(days int, replicas ...*replica) {
 	}
 }
 
-// rejectedBy returns the objects whose current caBundle does not verify the replica's certificate.
+// rejectedBy returns the names of the objects whose current caBundle does not trust the replica's serving certificate.
 func (r *replica) rejectedBy() (holders []string) {
 	r.t.Helper()
 	for _, h := range r.holders {

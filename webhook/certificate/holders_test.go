@@ -97,8 +97,8 @@ func TestCABundleUpdateUsesResourceVersionPrecondition(t *testing.T) {
 		resource string
 		bundles  []Bundle
 		path     string
-		adds     string // the patch's operations after the precondition
-		want     string // matches the stored object; "bmV3" is "new", and "b2xk" is "old"
+		adds     string // the JSON Patch operations that follow the resourceVersion precondition
+		want     string // a regexp for the stored object; in base64, "bmV3" is "new" and "b2xk" is "old"
 	}{
 		{
 			ResourceMutating, []Bundle{{"/webhooks/0/clientConfig/caBundle", nil}, {"/webhooks/2/clientConfig/caBundle", []byte("old")}},

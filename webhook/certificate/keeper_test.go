@@ -260,7 +260,7 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	}
 }
 
-// A new replica that finds no Secret must keep the CAs in the caBundles, because other replicas may
+// If a new replica finds no Secret, it must not remove the existing CAs from the caBundles. Other replicas may
 // still serve certificates signed by those CAs.
 func TestNewReplicaKeepsExistingCAsInCABundlesIfTheSecretIsMissing(t *testing.T) {
 	c := newCluster(t)

@@ -13,7 +13,7 @@ type ages struct {
 	cas       []time.Duration // the age of each CA; the Secret holds the private key of only the last one
 	serving   time.Duration
 	issuer    int           // index of the CA that signed the serving certificate
-	published time.Duration // time since the replica saw the CAs in every caBundle; 0 if unpublished
+	published time.Duration // how long ago the replica saw that every caBundle had the CAs; 0 if it has not seen that
 }
 
 // newRotationState creates certificates of the given ages. It returns an empty state if m is nil.

@@ -1,11 +1,11 @@
-// Package testserver runs the model API server (test/simulation/apiserver) for one unit test.
+// Package testserver runs the simulated API server (test/simulation/apiserver) for one unit test.
 //
 //	s := testserver.Start(t, apiserver.Config{})
 //	s.Apply("taskruns/ci/build", `status: {podName: p}`)
 //	s.Forbid("/pods/p/log$")
 //	client := kubernetes.NewForConfigOrDie(s.Config())
 //
-// Connections are in memory, so the server also works in a testing/synctest bubble. For what the model lacks, such as a
+// Connections are in memory, so the server also works in a testing/synctest bubble. If a test needs something that is not simulated, such as a
 // subresource or a malformed response, register a handler with [Server.Handle].
 package testserver
 
@@ -80,7 +80,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	handler.ServeHTTP(w, r)
 }
 
-// TakeRequests returns the requests since its previous call, each as "METHOD /PATH?QUERY".
+// TakeRequests returns the requests received since TakeRequests was last called, each as "METHOD /PATH?QUERY".
 func (s *Server) TakeRequests() (requests []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,7 +88,7 @@ func (s *Server) TakeRequests() (requests []string) {
 	return requests
 }
 
-// Handle routes requests to handler if their "METHOD /PATH" matches the unanchored regular expression pattern.
+// Handle routes matching requests to handler. The pattern is an unanchored regular expression, and is matched against "METHOD /PATH".
 // Calling the returned function removes the route.
 func (s *Server) Handle(pattern string, handler http.HandlerFunc) (remove func()) {
 	added := &route{regexp.MustCompile(pattern), handler}
