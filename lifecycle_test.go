@@ -26,7 +26,7 @@ import (
 	"millrace/test/util/race"
 )
 
-// bundles returns the caBundle of the four CRDs and the two webhook configurations.
+// bundles returns the caBundle fields of the four CRDs with a conversion webhook, and of the mutating and validating webhook configurations.
 func (i *installation) bundles() map[string][]byte {
 	i.t.Helper()
 	bundles := map[string][]byte{}
@@ -49,7 +49,7 @@ func (i *installation) bundles() map[string][]byte {
 
 type webhookClient struct{ ClientConfig struct{ CABundle []byte } }
 
-// read decodes a stored object.
+// read decodes an object from the simulated API server.
 func (i *installation) read(resource string, key types.NamespacedName, into any) {
 	i.t.Helper()
 	o, found := i.server.Object(resource, key)
@@ -292,7 +292,7 @@ func TestShutdownDuringAPIOutageSucceeds(t *testing.T) {
 	installWith(t, apiserver.Config{}, func(i *installation) { i.link.Partition() }, func(*installation) { time.Sleep(time.Minute) })
 }
 
-// install stops the controller at the end, and fails the test unless it exits without an error.
+// The helper install makes the actual check: it stops the controller at the end, and fails the test if the controller returns an error.
 func TestShutdownBeforeCachesHaveSyncedSucceeds(t *testing.T) {
 	for _, resource := range []string{"secrets", "customresourcedefinitions", "configmaps", "pods"} {
 		t.Run(resource, func(t *testing.T) {

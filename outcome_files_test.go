@@ -38,9 +38,9 @@ type realFiles struct {
 
 	faults map[types.UID]string
 	pulled map[types.UID]*layers.State
-	seen   map[string]map[string]string // by namespace and task name: the files that the task's last attempt read
+	seen   map[string]map[string]string // seen[namespace][task] holds the files that the task's last attempt read
 
-	appendedToNewFile bool // in the namespace "registry", a task appended to a missing file that a parallel task also changes
+	appendedToNewFile bool // whether a task in the namespace "registry" created a file by appending, and a parallel task also changes that file
 }
 
 func newRealFiles(t *testing.T, p *filePipeline) *realFiles {
@@ -66,7 +66,7 @@ func (f *realFiles) podFault(pod *corev1.Pod) kubelet.PodFault {
 		return kubelet.PodFault{Kind: t.failure, After: 30 * time.Second}
 	case attempt == min(t.failures, t.retries) && pod.Namespace == "registry":
 		f.faults[pod.UID] = t.registryFault
-		return kubelet.PodFault{Kind: t.registryFault} // the simulated kubelet ignores the HTTP errors; realFiles.serve injects those
+		return kubelet.PodFault{Kind: t.registryFault} // the simulated kubelet ignores faults that are HTTP statuses; realFiles.serve injects those
 	}
 	return kubelet.PodFault{}
 }
@@ -184,7 +184,7 @@ func (w fileWrite) apply(name string, user int) error {
 	if _, err = file.WriteString(text); w.op != "append" || missing != nil {
 		err = errors.Join(err, file.Chown(user, -1), file.Chmod(mode))
 	}
-	// Set the mtime from the simulated clock, so that Push detects this write. The ctime may not change,
-	// because in a synctest bubble Pull cannot wait for the kernel's clock to tick.
+	// Push detects a write by a changed ctime or mtime. Normally Pull waits for the kernel's clock to tick, so that the ctime
+	// changes. Under synctest that wait takes no real time, so set the mtime from the simulated clock.
 	return errors.Join(err, file.Close(), os.Chtimes(name, time.Now(), time.Now()))
 }

@@ -31,7 +31,7 @@ type fileTask struct {
 
 	failure       string // how the task fails: one of stepFailures or podFaults, or neverStarts
 	failures      int    // how many attempts fail that way
-	registryFault string // one of registryFaults; injected into the attempt after the failing ones, or else the last attempt
+	registryFault string // one of registryFaults; injected into the first attempt after those failures, or the last attempt if all fail
 }
 
 type fileWrite struct{ op, name, line string }
@@ -143,8 +143,8 @@ func (t *fileTask) visibleFiles() []string {
 	return slices.DeleteFunc([]string{"x/a", "x/b", "y/a"}, func(name string) bool { return !t.bound || t.subPath != "" && path.Dir(name) != t.subPath })
 }
 
-// parallelWrite reports whether a task that can run in parallel with t writes to the named file. Only
-// writes for which such returns true count. A matrix task runs in parallel with itself.
+// parallelWrite reports whether a task that can run in parallel with t writes to the named file. The
+// predicate such(w) selects the writes that count. A matrix task runs in parallel with itself.
 func (p *filePipeline) parallelWrite(t *fileTask, name string, such func(fileWrite) bool) bool {
 	return slices.ContainsFunc(p.leaves, func(other *fileTask) bool {
 		return (t != other || t.matrix) && !t.ancestors[other] && !other.ancestors[t] &&

@@ -49,7 +49,7 @@ func unused() map[string]string {
 	}
 }
 
-// rbacPlans returns each workload and scenario without random faults, and six plans with random faults.
+// rbacPlans returns one simulation plan without random faults for each workload and each scenario. It adds six plans with random faults.
 func rbacPlans() (plans []simulation.Plan) {
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
 		if w.Name != simulation.FloodScenario { // the flood scenario is slow and uses no additional permission
@@ -121,8 +121,8 @@ func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 // watchedNamespace is the value of --watch-namespace in these simulations.
 const watchedNamespace = "blue"
 
-// namespacedGrants returns the RBAC permissions of manifests/overlays/namespaced. They are the rules of the ClusterRole millrace-controller,
-// limited to the watched namespace, and the Role millrace-install. A test in hack/tools/manifests checks that the overlay grants exactly these.
+// namespacedGrants returns the RBAC permissions of manifests/overlays/namespaced: the Role millrace-install, plus the ClusterRole
+// millrace-controller limited to the watched namespace. A test in hack/tools/manifests checks that the overlay grants exactly these.
 // The result also allows Events on the controller's own ConfigMaps, because the simulated controller runs outside the watched namespace.
 func namespacedGrants(t *testing.T) []simulation.Grant {
 	t.Helper()

@@ -41,7 +41,7 @@ import (
 )
 
 const (
-	// inCI is part of the URL of every request that a reconcile sends for a run in the namespace ci.
+	// inCI matches the API requests for objects in the namespace "ci". The tests use it to recognize the requests of a reconcile.
 	inCI = "/namespaces/ci/"
 
 	oneStep = `{steps: [{name: s, image: busybox, script: "true"}]}`
@@ -76,7 +76,7 @@ func (i *installation) wantPods(want int) {
 	}
 }
 
-// serverWithWorkloads also serves Deployments and StatefulSets, which Millrace watches if it shares a cluster with Tekton.
+// serverWithWorkloads configures an API server that also serves Deployments and StatefulSets. Millrace watches those if it shares a cluster with Tekton.
 func serverWithWorkloads() apiserver.Config {
 	apps, object := schema.GroupVersion{Group: "apps", Version: "v1"}, func() any { return &metav1.PartialObjectMetadata{} }
 	return apiserver.Config{Custom: []*apiserver.Resource{
@@ -95,7 +95,7 @@ func onFirstReconcile(intercept interceptor) interceptor {
 	}
 }
 
-// failWhile returns an interceptor that fails requests while failing is true. It affects only requests whose method or URL contains word.
+// failWhile returns an interceptor that fails requests while *failing is true. It affects only requests whose method or URL contains the given word.
 func failWhile(failing *atomic.Bool, word string) interceptor {
 	return func(request *http.Request, next http.RoundTripper) (*http.Response, error) {
 		if failing.Load() && matches(request, word) {
@@ -131,7 +131,8 @@ func (s *stalledRequest) wantCancelled(t *testing.T, earliest, latest time.Durat
 	}
 }
 
-// everyPool has a test case for each worker pool: the flag to start the controller with, and the kind of run that the pool then reconciles.
+// everyPool has a test case for each worker pool: a flag to start the controller with, and the kind of run that the pool reconciles.
+// The pool "adoption" takes over runs from Tekton.
 var everyPool = map[string]struct{ flag, resource string }{
 	"taskrun":         {"--shards=0", crds.ResourceTaskRuns},
 	"pipelinerun":     {"--shards=0", crds.ResourcePipelineRuns},
@@ -275,8 +276,8 @@ func TestStandbyReplicaDoesNothingUntilItTakesOver(t *testing.T) {
 	})
 }
 
-// Informer.Handlers run on standby replicas too, so they may only update in-memory state. They must not enqueue a key, update a
-// metric or send anything. The test counts these handlers. Raise an expected count only for a new handler that follows this rule.
+// The handlers in Informer.Handlers also run on standby replicas, so they may only update in-memory state. They must not enqueue a key, update
+// a metric or send anything. The test only counts these handlers. Raise an expected count only for a new handler that follows this rule.
 func TestOnlyRecordKeepingHandlersRunOnAStandbyReplica(t *testing.T) {
 	recordKeepers := map[string]int{"pipelineruns": 2, "taskruns": 2, "customruns": 1, "pods": 1}
 	for _, c := range newTestApp(t, nil, "--mode=controller-only").Informers() {
@@ -492,7 +493,7 @@ func TestEachNamespaceIsReconciledByOneShard(t *testing.T) {
 	})
 }
 
-// Each flag excludes the test's run in a different way: the run is outside the watched namespace, lacks Millrace's engine label, or lacks spec.managedBy.
+// Each flag makes the controller ignore the test's run. The run is outside the watched namespace, has no label millrace.dev/engine, and has no spec.managedBy.
 func TestRunsOfOtherControllersAreLeftAlone(t *testing.T) {
 	for _, flag := range []string{"--watch-namespace=blue", "--mode=trial", "--managed-by=example.com/millrace"} {
 		for resource, spec := range runSpecs {

@@ -16,7 +16,7 @@ import (
 	"millrace/test/simulation"
 )
 
-// total adds up the results of several plans.
+// total adds up the results of several simulations.
 func total(results []simulation.Summary) simulation.Summary {
 	s := simulation.Summary{Faults: map[string]int{}, Counts: map[string]int{}}
 	for _, o := range results {
@@ -81,7 +81,7 @@ func runWorker(ctx context.Context, plans ...simulation.Plan) ([]simulation.Summ
 	return simulation.Batch{Plans: plans, Compare: true}.Run(ctx, os.Args[0], ".")
 }
 
-// simulateAll runs plans in one worker process per CPU, and reports those that violate an invariant.
+// simulateAll runs the simulation plans in worker processes, one per CPU. It fails the test for each plan that violates an invariant.
 func simulateAll(t *testing.T, plans []simulation.Plan) []simulation.Summary {
 	t.Helper()
 	var mu sync.Mutex

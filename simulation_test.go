@@ -55,8 +55,8 @@ const (
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// These are the default test sizes. fewSeeds is the number of seeds that run with random faults. The determinism test runs fewReplayed
-// seeds, and repeats each fewReplays times. fewPlans is the number of single-fault simulations per workload and kind of fault.
+// These are the default test sizes. fewSeeds is the number of simulations with random faults. The determinism test runs fewReplayed
+// seeds, and runs each of them fewReplays times. fewPlans is the number of single-fault simulations for each workload and each kind of fault.
 var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
 
 func TestMain(m *testing.M) {
@@ -248,7 +248,8 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 	checkCoverage(t, workload, total(simulateAll(t, plans)))
 }
 
-// These are the numbers of seeds needed to exercise every feature of the prestart workload, every feature of the controls workload, and every kind of quota.
+// Each constant is a number of seeds that is enough for checkCoverage. The first two cover every feature of the workloads
+// simulation.Prestart and simulation.Controls. fewQuotaSeeds covers every kind of ResourceQuota in simulation.Controls.
 const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
 // checkCoverage fails the test if the simulations never exercised some feature of the workload. The invariants for that feature would pass trivially.
@@ -297,24 +298,25 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
-		// The controller never learns that it created a child: the response is lost, lists fail, and the child is deleted.
+		// The controller never learns that it created a child: the response is lost, list requests fail, and the child is deleted.
 		// The check against duplicate creates (invariant I3) must allow the controller to create the child again.
 		`seed=1788644916 workload="features" chaos=1`,
 		// A child run that is exempt from cleanup loses its labels, and so is missing from the cache. Cleanup must still keep the parent PipelineRun.
 		`seed=400777374 workload="features" chaos=1`,
-		// A restore erases an ignored cleanup ConfigMap. The check for kept runs (invariant I20b) must then allow cleanup without a notice period.
+		// A namespace has a cleanup ConfigMap that the global policy overrides, so cleanup there must wait an hour after a warning Event.
+		// Restoring a backup erases that ConfigMap. The check for wrongly deleted runs (invariant I20b) must then stop requiring the wait.
 		`seed=613554817 workload="features" chaos=1 only="restore of a backup: at about 32m30s" only="user run: overruled/run"`,
-		// A newer run supersedes an older one, but the cancellation is rejected because the cache is stale. The controller must wait before it retries.
+		// The controller cancels a run that a newer run supersedes, but that write is rejected because the cache is stale. The controller must wait to retry.
 		`seed=400777233 workload="features" chaos=1`,
 		// No pod events arrive while a timed-out TaskRun pushes its workspace files to the registry. The controller must not report the files as lost.
 		`seed=1161067988 workload="prestart" chaos=1 registry=true`,
-		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must count the renew deadline from when the renewal was sent.
+		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must start the renew deadline when the renewal is sent.
 		`seed=982187276 workload="storm" chaos=1`,
 		// Another client keeps editing a run whose Task is missing, and each edit causes a Task lookup. The retry rate check (invariant I11b) must allow that.
 		`seed=1781754523 workload="storm" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
-		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.
+		// A TaskRun's pod loses its owner reference, and then the TaskRun times out. The TaskRun must not be retried while that pod is running.
 		`seed=462 workload="storm" chaos=1`,
 		// When a webhook denies a pod, the controller must back off between its attempts to create the pod.
 		`seed=211 workload="storm" chaos=1`,
@@ -562,7 +564,7 @@ func simulateSharded(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 	return r
 }
 
-// shardedRBAC holds the permissions that the sharded overlay adds.
+// shardedRBAC is the file with the RBAC permissions that the sharded Kustomize overlay adds.
 const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
 
 // sharedEnv names the environment variable that sets how many seeds the sharded simulations run. By default, they run only a few.

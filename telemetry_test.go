@@ -130,7 +130,7 @@ func checkSpans(t *testing.T, all spans) {
 	}
 	causes := 0
 	for _, s := range all {
-		linked, results := map[string]bool{}, map[string]int{} // the IDs of the spans that s links to; how many events of each cause triggered s
+		linked, results := map[string]bool{}, map[string]int{} // linked has the span IDs that s links to; results counts the linked events by cause
 		if p := all.parent(s); !slices.Contains(below[stage(s)], p) {
 			t.Errorf("span %s %s has the unexpected parent %s", s.GetName(), tracetest.Attribute(s, "millrace.key"), p)
 		}

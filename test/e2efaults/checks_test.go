@@ -109,7 +109,7 @@ func (s *testEnv) checkNoWriteAfterCompletion(r *replica) {
 	}
 }
 
-// checkWritesHoldTheLease checks that every write was sent within the renew deadline of the last successful Lease renewal.
+// checkWritesHoldTheLease checks that the replica wrote runs and pods only while it held the Lease: at most renewDeadline after its last renewal.
 func (s *testEnv) checkWritesHoldTheLease(r *replica) {
 	if s.leaseless {
 		return
@@ -141,8 +141,8 @@ func (s *testEnv) checkNoPanic(r *replica) {
 	}
 }
 
-// checkRequestRate fails the test if the controller sent too many requests for any one resource since from. The limit is perSecond times the
-// elapsed seconds, plus burst. Leases, which are renewed on a timer, and Events, which are sent asynchronously, are exempt.
+// checkRequestRate fails the test if the controller sent too many requests for any one resource after the given time. The limit is
+// perSecond * elapsed seconds + burst. Leases, which are renewed on a timer, and Events, which are sent asynchronously, are exempt.
 func (s *testEnv) checkRequestRate(from time.Time, perSecond, burst int) {
 	s.t.Helper()
 	counts := map[string]int{}
@@ -178,7 +178,7 @@ func (s *testEnv) checkBackoff(from time.Time) {
 }
 
 // checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run's status must show the error, and the
-// controller must retry at a low rate. The lift callback then makes pod creation work again, and the run must succeed.
+// controller must retry at a low rate. The test then calls lift() to make pod creation work again, and the run must succeed.
 func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
 	s.t.Helper()
 	from := time.Now()

@@ -11,7 +11,7 @@ import (
 	"millrace/test/faultproxy"
 )
 
-// refused makes the API server unreachable for a minute. The controller loses its Lease, and cannot start again until the outage ends.
+// refused is a scenario in which the API server refuses connections for a minute. The controller loses its Lease, and cannot restart until the outage ends.
 func refused(s *testEnv) {
 	s.allowedExits = manyExits
 	s.start()
@@ -23,7 +23,7 @@ func refused(s *testEnv) {
 	s.succeeds("a", "b")
 }
 
-// halfOpenHTTP2 checks that the controller detects a half-open connection with HTTP/2 pings. client-go pings after 30 s and waits 15 s for the reply.
+// halfOpenHTTP2 checks that the controller uses HTTP/2 pings to detect a half-open connection. client-go pings after 30 s and waits 15 s for the reply.
 func halfOpenHTTP2(s *testEnv) { s.checkHalfOpen(time.Minute) }
 
 // halfOpenHTTP1 checks that the controller detects a half-open HTTP/1.1 connection. The reflector must time out the watch that receives no data.

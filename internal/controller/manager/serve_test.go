@@ -40,7 +40,7 @@ func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	}
 }
 
-// wantProbe checks that a health check fails with an error that contains problem, or passes if problem is empty.
+// wantProbe runs a health check. The check must fail with an error that contains the string problem, or pass if that string is empty.
 func wantProbe(t *testing.T, when string, check func() error, problem string) {
 	t.Helper()
 	if err := check(); (err == nil) != (problem == "") || err != nil && !strings.Contains(err.Error(), problem) {
@@ -93,7 +93,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	}
 }
 
-// A new pod must stay unready until it owns a shard. Otherwise a rolling update would move on before the pod has taken over any work.
+// A new replica stays unready until it owns a shard, for at most one lease duration. Otherwise a rolling update would move on before the replica has any work.
 func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}

@@ -12,7 +12,7 @@ import (
 	"millrace/wire"
 )
 
-// A restarted replica has not compressed its cached objects yet. That size difference must not trigger a shard rebalance.
+// Shards are balanced by the weight of each namespace. Compression must not change a weight, because a restarted replica has not compressed its cache yet.
 func TestCompressingCachedObjectsDoesNotChangeTheLoadUsedToBalanceShards(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {

@@ -45,7 +45,7 @@ func (s *scriptedServer) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// respondAfter returns a server that answers n requests normally, and then gives the responses.
+// respondAfter returns a server that answers the first n requests normally, and the next requests with the given responses.
 func respondAfter(n int, responses ...http.RoundTripper) *scriptedServer {
 	return &scriptedServer{responses: append(slices.Repeat([]http.RoundTripper{&scriptedServer{}}, n), responses...)}
 }
@@ -159,7 +159,7 @@ func TestStartupDetectsOpenShiftByItsAPIGroup(t *testing.T) {
 		"discovery forbidden": {[]http.RoundTripper{refused(http.StatusForbidden, "Forbidden"), found}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			server := respondAfter(len(settings.Names())+2, test.responses...) // first come the ConfigMap, pod and version requests
+			server := respondAfter(len(settings.Names())+2, test.responses...) // skip the requests for the ConfigMaps, the pod and the server version
 			api, start := newStartup(t, server, "--pod-name=millrace-1")
 			if !start.run(t.Context()) || api.OpenShift != test.want || server.asked[len(server.asked)-1] != "/apis/security.openshift.io" {
 				t.Errorf("%s: OpenShift is %t after the requests %q", name, api.OpenShift, server.asked)

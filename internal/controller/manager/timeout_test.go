@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// slowServer delays the response headers and the end of the body by the given durations.
+// slowServer is a fake server. The field answer delays the response headers, and the field body delays the end of the response body.
 type slowServer struct{ answer, body time.Duration }
 
 func (t slowServer) RoundTrip(req *http.Request) (*http.Response, error) {

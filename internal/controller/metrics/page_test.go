@@ -102,8 +102,8 @@ func TestEachMetricLabelIsDocumented(t *testing.T) {
 	}
 }
 
-// Gather omits vectors without series, and metrics that were never registered. The test registry must
-// therefore exercise every metric, or the golden file and the documentation would silently omit some.
+// Prometheus's Gather omits a metric that has no series or was never registered. So the registry that the tests
+// build must use every metric, or the golden file and the documentation would silently omit some.
 func TestFixtureRegistryExposesEveryMetric(t *testing.T) {
 	source := require.ReadFile(t, "metrics_test.go")
 	for method := range reflect.TypeFor[*Registry]().Methods() {

@@ -40,7 +40,7 @@ func runUntilSynced(t *testing.T, store *indexer.Indexer, deltas *fifo.FIFO, han
 	}
 }
 
-// OwnerRunning decides whether a cached pod stays uncompressed. It is true if any owner, matched by UID, has not completed.
+// A cached pod stays uncompressed while OwnerRunning is true: that is, while some TaskRun that owns the pod, matched by UID, has not completed.
 func TestPodCountsAsActiveOnlyWhileATaskRunThatOwnsItIsUnfinished(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	taskRuns := indexer.New("taskruns")

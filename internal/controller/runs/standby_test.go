@@ -58,7 +58,7 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 	}
 }
 
-// A cache key shares memory with the cached object. The workqueue must get a copy of the key, so that the object can be garbage collected.
+// The strings in a cache key point into the cached object. The workqueue must get copies, or it would keep the object from being garbage collected.
 func TestFailoverEnqueuesCopiesOfCacheKeys(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()

@@ -106,7 +106,7 @@ func (r *fixture) setReconcile(act func(ctx context.Context, key types.Namespace
 	r.act = act
 }
 
-// while runs the informer and the worker during scenario, then flushes all spans to the collector.
+// while calls scenario with the informer and the worker running. It then flushes all spans to the collector.
 func (r *fixture) while(scenario func()) {
 	r.t.Helper()
 	ctx, cancel := context.WithCancel(r.t.Context())
@@ -129,7 +129,7 @@ func (r *fixture) while(scenario func()) {
 	flush(r.t, r.tracer)
 }
 
-// flush exports the buffered spans, as Run does when its context is cancelled.
+// flush exports the buffered spans, by calling Tracer.Run with a cancelled context.
 func flush(t *testing.T, tracer *Tracer) {
 	t.Helper()
 	ended, end := context.WithCancel(t.Context())

@@ -35,7 +35,7 @@ func span() sdktrace.ReadOnlySpan {
 	})}.Snapshot()
 }
 
-// runProcessor runs a batch processor during scenario, and returns the dropped and delivered span counts and the shutdown time.
+// runProcessor calls scenario with a batch processor running. It returns how many spans were dropped and delivered, and how long the shutdown took.
 func runProcessor(t *testing.T, collector exporter, scenario func(s *batchProcessor)) (losses map[Loss]int, delivered int, end time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -134,7 +134,7 @@ func TestFailedSpanBatchIsCountedAndExportContinues(t *testing.T) {
 	}
 }
 
-// upload exports once to a collector that returns the given responses in order, and returns the number of requests.
+// upload calls UploadTraces once, against a collector that returns the given responses in order. It returns how many requests the collector got.
 func upload(t *testing.T, cfg Config, list ...func(http.ResponseWriter)) (asked int, err error) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -200,7 +200,7 @@ func TestRejectedSpansAreCounted(t *testing.T) {
 	}
 }
 
-// OTLP 1.9 appends /v1/traces to the base endpoint, but uses a traces-specific endpoint unchanged.
+// As the OTLP 1.9 specification requires, /v1/traces is appended to Config.Endpoint, but Config.TracesEndpoint is used unchanged.
 func TestCollectorURLEndsInV1TracesUnlessATracesEndpointIsSet(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		"http://c:4318/v1/traces":       {Endpoint: "http://c:4318"},
@@ -228,7 +228,7 @@ func TestHeadersFileOverridesHeaders(t *testing.T) {
 	}
 }
 
-// ServiceName overrides ResourceAttributes, which override the built-in values. The SDK must not read OTEL_* variables itself.
+// Config.ServiceName overrides Config.ResourceAttributes, which overrides the defaults. The OpenTelemetry SDK must not read OTEL_* variables itself.
 func TestConfiguredServiceNameAndResourceAttributesOverrideDefaults(t *testing.T) {
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "nobody=asked,service.name=sdk")
 	t.Setenv("OTEL_SERVICE_NAME", "sdk")

@@ -403,7 +403,7 @@ func TestRequestsCarryTraceparent(t *testing.T) {
 	}
 }
 
-// The span of an informer's LIST request records its error or page count. The spans of the listed objects link to that span.
+// The span of an informer's list records either the error or the number of pages. The span of each listed object links to the list's span.
 func TestInformerListHasItsOwnTrace(t *testing.T) {
 	r := newFixture(t)
 	source := r.tracer.Resource("taskruns").Source(reflector.Trace{})
@@ -449,7 +449,7 @@ func TestResourceNameIsParsedFromRequestPath(t *testing.T) {
 	}
 }
 
-// Guarantee 7: queued keys hold at most 16,384 pending span links in total, and at most 32 each.
+// Guarantee 7: the tracer stores at most 32 span links for each key in the workqueue, and at most 16,384 for all keys together.
 func TestNumberOfSpanLinksStoredForQueuedKeysIsLimited(t *testing.T) {
 	r := newFixture(t)
 	ask := func(name string) {

@@ -29,7 +29,7 @@ func extract(t *testing.T, dir string, policy Policy, entries string) error {
 }
 
 func TestPolicyDecidesWhatAnEntryMayReplace(t *testing.T) {
-	// The directory starts with "d", which holds the file "d/old".
+	// Before each extraction, the target directory holds the subdirectory "d" with the file "d/old".
 	const existing = "d drwx------, d/old -rw-------"
 	for _, test := range []struct{ entries, byDefault, withEverything string }{
 		{"f", existing + ", f -rwxrwxrwx", existing + ", f urwxrwxrwx"},

@@ -317,7 +317,7 @@ func TestErrorsNameTheirCauseAndRemedy(t *testing.T) {
 	}
 }
 
-// This registry serves only plain HTTP, so the HTTPS ping always fails. That failure must not make a temporary outage look permanent.
+// The client probes a registry over both HTTPS and HTTP. Here the HTTPS probe always fails, which must not make a brief outage look permanent.
 func TestOutageOfAPlainHTTPRegistryIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &mockNetwork{registry: "http://10.0.0.1:5000"}

@@ -24,7 +24,7 @@ import (
 
 var must = filetest.Must
 
-// A testRegistry serves a registry in memory. tamper may change each response.
+// A testRegistry is an in-memory OCI registry. A test can set the field tamper to change the responses.
 type testRegistry struct {
 	*Repository
 
@@ -72,7 +72,8 @@ func (r *testRegistry) newDir() string {
 	return dir
 }
 
-// task pulls the inputs, lets change modify the files, and returns the task's outputs.
+// task simulates a pipeline task: it pulls the inputs into a new directory, calls change on that directory, and pushes the changes.
+// The inputs and the returned outputs are manifest digests.
 func (r *testRegistry) task(name string, change func(dir string), inputs ...string) ([]string, error) {
 	w := r.options
 	w.Dir, w.TempDir = r.newDir(), r.dir
@@ -88,7 +89,7 @@ func (r *testRegistry) task(name string, change func(dir string), inputs ...stri
 	return []string{digest}, err
 }
 
-// write returns the outputs of a task that writes one file.
+// write simulates a task that writes one file, and returns the manifest digests for later tasks to pull.
 func (r *testRegistry) write(name, file, content string, inputs ...string) []string {
 	outputs, err := r.task(name, func(dir string) { must(r.t, os.WriteFile(filepath.Join(dir, file), []byte(content), 0o644)) }, inputs...)
 	must(r.t, err)

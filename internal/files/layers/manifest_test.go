@@ -17,7 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// wantValidImage checks the config of a manifest as a registry or scanner would.
+// wantValidImage checks that the manifest with the given digest has a valid OCI image config, as a registry or an image scanner would check.
 func (r *testRegistry) wantValidImage(digest string, createdAfter time.Time) {
 	r.t.Helper()
 	image, err := remote.Image(r.name.Digest(digest), remote.WithTransport(r))
@@ -42,7 +42,7 @@ func (r *testRegistry) wantValidImage(digest string, createdAfter time.Time) {
 	}
 }
 
-// The files in testdata/v4 were pushed by format version 4, which has an empty config and no diff IDs.
+// testdata/v4 holds manifests and layers in version 4 of Millrace's workspace format. In that version the image config is empty, so it has no diff IDs.
 func TestLayersOfFormatVersion4StayReadable(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("the files belong to root")

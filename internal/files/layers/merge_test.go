@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// branches runs base, and then each branch after it. A branch is a chain of scripts separated by " THEN ".
+// branches runs the shell script base as a task, and starts each branch from that task's files. A branch is a chain of
+// scripts separated by " THEN ". The result holds the manifest digests from the end of each branch.
 func (r *testRegistry) branches(base string, branches ...string) (heads []string) {
 	start, _, err := r.script("base", base)
 	must(r.t, err)

@@ -23,7 +23,7 @@ import (
 
 var pipelines = flag.Int("pipelines", 1000, "the number of random pipelines")
 
-// A randomTask holds random file operations, chosen to fit the files that the task pulled. They can be replayed on another directory.
+// A randomTask is a task that performs random operations on the files that it pulled. The operations can be replayed on another directory.
 type randomTask struct {
 	ancestors map[int]bool
 	ops       []func(dir string)
@@ -32,10 +32,10 @@ type randomTask struct {
 }
 
 // Each task must see the files that its ancestors would have left on a shared volume, in whichever order parallel ancestors ran.
-// If Pull reports a conflict, the two tasks in the error must be parallel, and both must have changed the path.
+// If Pull reports a conflict, the error names two tasks and a path. The tasks must be parallel, and both must have changed that path.
 func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 	t.Parallel()
-	const shards = 16 // many goroutines, because each task sleeps in awaitNextTick
+	const shards = 16 // the number of goroutines; it is high because each Pull sleeps in awaitNextTick
 	results := make(chan [2]int, shards)
 	for shard := range shards {
 		go func() {
@@ -128,14 +128,14 @@ func runOrder(tasks []*randomTask, selected map[int]bool, direction int) (order 
 	return order
 }
 
-// volumes simulates a shared volume by replaying tasks on directories. Each map key is a sequence of task indexes, formatted as text.
+// volumes simulates a shared volume by replaying tasks on directories. The keys of its maps list the replayed tasks by index, such as "[0 2 1]".
 type volumes struct {
 	registry *testRegistry
 	tasks    []*randomTask
 	dirTimes bool
 
 	files map[string]map[string]string // the files that each replayed sequence left
-	dirs  map[string]string            // the directories, keyed by the sequence replayed on each so far
+	dirs  map[string]string            // the directory on which each sequence was replayed, until a longer sequence reuses it
 }
 
 // after returns the files on a shared volume after the tasks have run in the given order. To save time, it reuses a
@@ -176,8 +176,8 @@ func touch(file string, nanoseconds int64) {
 }
 
 // draw performs random file operations and records them for replay. The operations ignore errors, because in a replay a parallel task may
-// already have done the same. Unless the pipeline is a linear chain, a task neither renames files nor undoes its own operations,
-// because on a shared volume those would affect parallel tasks.
+// already have made the same change. A task renames files or undoes its own operations only if chain is true, which means that the
+// pipeline has no parallel tasks. On a shared volume, such operations would affect parallel tasks.
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
 	files := filetest.Describe(t, dir, false)

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// script returns the outputs of a task that runs a shell script, and what the script printed.
+// script simulates a task that runs a shell script. It returns the manifest digests for later tasks to pull, and the text that the script printed.
 func (r *testRegistry) script(name, script string, inputs ...string) (outputs []string, printed string, err error) {
 	outputs, err = r.task(name, func(dir string) {
 		command := exec.CommandContext(r.t.Context(), "sh", "-ec", script)
@@ -64,7 +64,7 @@ func TestTaskWithoutChangesMergesManyInputs(t *testing.T) {
 	if must(t, err); len(merged) != 1 || !cmp.Equal(merged, same) {
 		t.Fatalf("got the outputs %v and %v, want one digest", merged, same)
 	}
-	// A task that runs after the merge is a descendant of all merged inputs, so its edit of the first input's file is no conflict.
+	// The task "edit" runs after the merge, and so after the task that wrote the file "0". Overwriting that file is therefore not a conflict.
 	_, got, err := r.script("check", "cat 0 8; ls | wc -l", r.write("edit", "0", "new", merged...)...)
 	if must(t, err); got != "newold9" {
 		t.Errorf("got %q, want newold9", got)

@@ -122,7 +122,7 @@ func TestFileThatChangesDuringTheCopyFailsBothEnds(t *testing.T) {
 	}
 }
 
-// extractUntrusted extracts the entries as Untrusted. It fails the test if anything outside the directory changes, or if a new symlink points outside.
+// extractUntrusted calls Extract with the trust level Untrusted. It fails the test if anything outside the target directory changes or a symlink leads out.
 func extractUntrusted(t *testing.T, entries string) (files []string, extracted Extracted, err error) {
 	t.Helper()
 	filetest.Confined(t, func(dir string) {

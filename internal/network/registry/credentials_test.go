@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 )
 
-// installHelpers configures one credential helper for each behaviour, and returns their directory.
+// installHelpers installs fake Docker credential helpers that succeed, fail or hang. It returns their directory.
 func installHelpers(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

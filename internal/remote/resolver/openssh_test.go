@@ -19,7 +19,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// startSSHD serves each connection to a loopback port with OpenSSH's sshd in inetd mode, and returns the port.
+// startSSHD listens on a loopback port, and runs OpenSSH's sshd in inetd mode for each connection. It returns sshd's config directory and the port.
 func startSSHD(t *testing.T, files map[string]string) (dir, port string) {
 	t.Helper()
 	sshd, err := exec.LookPath(cmp.Or(os.Getenv("SSHD"), "sshd"))
@@ -78,7 +78,7 @@ func TestResolverInterpretsKnownHostsFilesAsOpenSSHDoes(t *testing.T) {
 		"*,!*localhost* KEY": neither, "@revoked * KEY HOST KEY": neither, "@cert-authority other AUTHORITY": neither,
 		"@revoked * AUTHORITY @cert-authority * AUTHORITY": neither, "HOST AUTHORITY": neither,
 
-		"HOST OTHER HOST RSA": onlyMillrace, // As in release 0.3.0, a valid RSA key is enough even if the ed25519 key is stale.
+		"HOST OTHER HOST RSA": onlyMillrace, // Unlike ssh, Millrace accepts a valid RSA key even if the ed25519 key is stale, as release 0.3.0 did.
 	} {
 		knownHosts := expand.Replace(file)
 		equal(t, "write", os.WriteFile(filepath.Join(dir, "known_hosts"), []byte(knownHosts), 0o600), nil)
