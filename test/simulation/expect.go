@@ -52,12 +52,12 @@ const expectAnnotation = "simulation/expect"
 func expectation(o *apiserver.Object) (x Expect) {
 	_ = json.Unmarshal([]byte(o.GetAnnotations()[expectAnnotation]), &x)
 	if o.GetAnnotations()[crds.AnnotationWorkspaceRepository] != "" {
-		x.Claims = 0 // the run's workspaces go through a registry, so it gets no PVCs
+		x.Claims = 0 // the run's workspaces are stored in an OCI registry, so it gets no PVCs
 	}
 	return x
 }
 
-// ofChild returns what is expected of a child run of the given resource. A child does not inherit its parent's parallelism limits.
+// ofChild returns what is expected of a child run, given its resource, such as "taskruns". A child does not inherit its parent's parallelism limits.
 func (x Expect) ofChild(resource string) (child Expect) {
 	if resource == "taskruns" {
 		child.Work = x.TaskWork

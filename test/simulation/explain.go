@@ -50,7 +50,7 @@ func (r *Result) relevant() func(Line) bool {
 	}
 }
 
-// isNote reports whether the line is neither a request nor a watch event.
+// isNote reports whether the line is neither a request nor a watch event. The start of a process is an example.
 func (l Line) isNote() bool { return !strings.Contains(l.Text, "#") }
 
 // runs returns the sorted names of the runs in the timeline.

@@ -29,7 +29,7 @@ type Facts struct {
 	config    Config
 	faultless bool // the plan injects no fault
 
-	start, faultsEnd, quietStart, end time.Time // boundaries of the simulation's phases; zero until reached
+	start, faultsEnd, quietStart, end time.Time // when the simulation began, faults stopped, the idle period began, and the simulation ended; zero until then
 
 	runs      map[types.UID]*Run
 	pods      []*Pod // in order of creation
@@ -44,7 +44,7 @@ type Facts struct {
 	stalls        []period // the times during which one replica's network delayed all data
 	silentWatches []silentWatch
 
-	writer string          // the replica that wrote last
+	writer string          // the replica that most recently wrote a run, pod or PVC
 	gone   map[string]bool // the controller processes that were killed or have exited
 	exits  []exit
 	leaks  string // stacks of leaked goroutines
@@ -125,7 +125,7 @@ func (f *Facts) seeEvent(e apiserver.Event) {
 	}
 }
 
-// ownerOf returns the run that is an object's controller owner, or nil.
+// ownerOf returns the run that the object's controller owner reference points to, or nil.
 func (f *Facts) ownerOf(o metav1.Object) *Run {
 	if owner := metav1.GetControllerOf(o); owner != nil {
 		return f.runs[owner.UID]
@@ -153,7 +153,7 @@ func (f *Facts) countObjects(s *apiserver.Server) {
 // isController reports whether the API client name belongs to a process of the controller under test.
 func isController(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
 
-// replicaOf returns the pod of a controller process. The processes of the pod millrace-0 are millrace-0.1, millrace-0.2 and so on.
+// replicaOf returns the name of the pod in which a controller process runs. For example, the process millrace-0.2 runs in the pod millrace-0.
 func replicaOf(actor string) string {
 	pod, _, _ := strings.Cut(actor, ".")
 	return pod

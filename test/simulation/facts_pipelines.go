@@ -28,7 +28,7 @@ func hasName(name string) func(crds.PipelineTask) bool {
 	return func(t crds.PipelineTask) bool { return t.Name == name }
 }
 
-// taskNamed returns a task of the pipeline and its position, or -1. finally tasks come last.
+// taskNamed returns the named task and its position in the pipeline. The finally tasks are numbered last. The position is -1 if there is no such task.
 func taskNamed(spec crds.PipelineSpec, name string) (t crds.PipelineTask, position int) {
 	tasks := tasksOf(spec)
 	if position = slices.IndexFunc(tasks, hasName(name)); position >= 0 {
@@ -90,7 +90,7 @@ func (r *Run) ignoredBy(p *Run) bool {
 	return t.OnError == crds.PipelineTaskContinue && !crds.IsWorkspaceFailure(r.final.Reason)
 }
 
-// interruptedBy reports whether a PipelineRun may have been cancelled, stopped, deleted or timed out by time t.
+// interruptedBy reports whether the PipelineRun may have been cancelled, stopped, deleted or timed out at or before time t.
 func (r *Run) interruptedBy(t time.Time) bool {
 	run := r.pipelineRun()
 	if r.Deleted && r.Completed.IsZero() || run.Spec.Status != "" {
@@ -110,7 +110,7 @@ func (r *Run) interruptedBy(t time.Time) bool {
 	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// sourcesOf returns the possible originals of the rerun p: all PipelineRuns, even deleted ones, with the name in p's rerun-of annotation.
+// sourcesOf returns the PipelineRuns that p may be a rerun of. These are all runs, even deleted ones, that have the name in p's rerun-of annotation.
 func (f *Facts) sourcesOf(p *Run) []*Run {
 	key := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.pipelineRun().Annotations[crds.AnnotationRerunOf]}
 	return filtered(f.PipelineRuns, func(other *Run) bool { return other.Key == key })

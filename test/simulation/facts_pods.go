@@ -31,7 +31,7 @@ type Pod struct {
 	commands    []kubelet.StepStart  // the step commands that have started in this pod
 	started     bool                 // the kubelet has reported the start of the first step
 	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
-	inStatus    bool                 // the run's status records the start of a step
+	inStatus    bool                 // the TaskRun's status has shown that a step of this pod started
 
 	// prestarted is true if the pod was created before its TaskRun. Such a pod waits until the TaskRun adopts it by becoming its owner.
 	prestarted   bool
@@ -42,19 +42,19 @@ type Pod struct {
 // String returns the pod's namespace and name.
 func (p *Pod) String() string { return p.key.String() }
 
-// owned reports whether the pod's TaskRun is still its controller owner.
+// owned reports whether the pod's controller owner reference still points to its TaskRun.
 func (p *Pod) owned() bool {
 	owner := metav1.GetControllerOf(p.last)
 	return owner != nil && owner.UID == p.run.UID
 }
 
-// live reports whether the pod has unfinished steps and is not being deleted. Lowering activeDeadlineSeconds also stops a pod.
+// live reports whether the pod has unfinished steps and is neither being deleted nor stopped. A pod is stopped by lowering its activeDeadlineSeconds to 1.
 func (p *Pod) live() bool {
 	stopped := p.last.Spec.ActiveDeadlineSeconds != nil && *p.last.Spec.ActiveDeadlineSeconds <= 1
 	return !p.deleted && p.last.DeletionTimestamp == nil && !stopped && !stepsEnded(p.last)
 }
 
-// waiting reports whether the pod exists and no TaskRun has adopted it yet.
+// waiting reports whether the pod was created before its TaskRun, still exists, and has not been adopted yet.
 func (p *Pod) waiting() bool { return !p.deleted && p.last.Labels[crds.LabelWaiting] != "" }
 
 // startKnownTo reports whether the sender of request e could have known that the pod's first step had started. That is the case if the TaskRun's status shows

@@ -35,7 +35,7 @@ type Run struct {
 	final     runState  // the run's state at completion; zero if the run was deleted before completing
 
 	parent *Run   // the PipelineRun that created this run, or nil
-	task   string // its pipeline task, as labelled at creation, because faults may remove labels
+	task   string // its pipeline task; copied from the label at creation, because a fault may remove the label later
 	late   bool   // its create request was in flight when the parent completed
 
 	children        []*Run // in order of creation
@@ -55,7 +55,7 @@ func (r *Run) hasEnded() bool                 { return !r.ended.IsZero() }
 // unfinishedAfter reports whether the run had not ended by time t.
 func (r *Run) unfinishedAfter(t time.Time) bool { return r.ended.IsZero() || r.ended.After(t) }
 
-// progress describes the run for a failure message: its condition, and either its duration or that it has not completed.
+// progress describes the run for a failure message, as "completed after DURATION (CONDITION)" or "has not completed (CONDITION)".
 func (r *Run) progress() string {
 	if r.Completed.IsZero() {
 		return fmt.Sprintf("has not completed (%s)", r.state())
@@ -147,7 +147,7 @@ func (f *Facts) addRun(e apiserver.Exchange) {
 	}
 	if p := f.ownerOf(e.After); p != nil {
 		run.parent, run.task = p, e.After.GetLabels()["tekton.dev/pipelineTask"]
-		run.expect = p.expect.ofChild(e.Resource) // the child's annotation is a copy of the parent's
+		run.expect = p.expect.ofChild(e.Resource) // ignore the child's own expectAnnotation, which is a copy of the parent's
 		run.late = !p.Completed.IsZero() && e.Sent.Before(p.Completed)
 		f.seeCreation(run, e)
 		p.children = append(p.children, run)
@@ -209,7 +209,7 @@ func (f *Facts) withoutTask() {
 	}
 }
 
-// needsTask reports whether the run may still read a Task. A PipelineRun may resolve its Tasks again at any time.
+// needsTask reports whether the controller may still need to fetch a Task for the run. For a PipelineRun, it may fetch the Tasks again at any time.
 func (r *Run) needsTask() bool {
 	if r.resource == "taskruns" {
 		return r.taskRun().Spec.TaskRef != nil && !r.state().resolved

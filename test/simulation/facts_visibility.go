@@ -12,18 +12,18 @@ import (
 type visibility struct {
 	// The first fields apply to a PipelineRun.
 	shownTo map[string]bool // processes that have received any version of the run
-	// failedUnobserved lists the tasks that failed before a restarted controller had seen the PipelineRun. For each, the old process crashed right after
-	// creating the TaskRun, and the new process marked the TaskRun as failed.
+	// failedUnobserved lists the tasks that failed before a restarted controller had seen the PipelineRun. In each case, the old process crashed right after it
+	// created the task's TaskRun, and the new process marked that TaskRun as failed.
 	failedUnobserved []string
 
 	// The remaining fields apply to a child run.
 	creator         string
 	creatorSurvived bool     // the process that created this child later made another write for the parent PipelineRun
-	responseLost    bool     // the child's create response was lost, and the controller neither read nor wrote the parent while the child ran
-	unlisted        bool     // the child's create response was lost, and the controller neither listed children nor wrote the parent while the child existed
+	responseLost    bool     // the create response was lost, and the controller did not get or write the parent, or list its children, before the child ended
+	unlisted        bool     // the create response was lost, and the controller did not write the parent, or list its children, before the child was deleted
 	listFailed      bool     // the process that created this child later tried to list the PipelineRun's children, and the list failed
 	noticed         bool     // the child has been updated, or the process that created it has received a watch event for it
-	met             []string // the other processes that could have seen the child before it was deleted
+	met             []string // the processes, other than its creator, that could have seen the child before it was deleted
 	// forgotten is true if a child run was deleted without a trace: status.childReferences never listed the child, and the restarted controller
 	// never saw the child. The controller may then run the task again, which is a documented limitation.
 	forgotten bool
@@ -37,7 +37,7 @@ func (f *Facts) seeCreation(child *Run, e apiserver.Exchange) {
 	f.forgetUnseenBy(child.parent, e.Actor)
 }
 
-// seeCompletion records what the controller could not have known when it completed a run. Call it before recording the completing update.
+// seeCompletion records which facts were hidden from the controller process that completes a run. Call it before recording the update that completes the run.
 func (f *Facts) seeCompletion(run *Run, e apiserver.Exchange) {
 	if !isController(e.Actor) {
 		return
@@ -70,7 +70,7 @@ func (f *Facts) seeAccess(e apiserver.Exchange) {
 		return
 	}
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
-	// A list in one namespace comes from a reconciler that is looking for child runs, because its cache may be stale.
+	// A list request for a single namespace means that a reconciler is looking for child runs that may be missing from its cache.
 	listsChildren := e.Verb == "list" && e.Key.Namespace != "" && e.OnlyName == ""
 	accesses := e.Resource == "pipelineruns" && (answered || e.IsWrite())
 	for _, p := range f.PipelineRuns {
@@ -96,8 +96,8 @@ func (r *Run) childrenListedBy(actor string, answered bool) {
 	}
 }
 
-// accessedBy records that a controller process accessed the PipelineRun, and assumes that the process has seen the existing child runs. listed is true if the
-// process has certainly seen them, because it listed the children or wrote the PipelineRun.
+// accessedBy records that a controller process accessed the PipelineRun, and assumes that the process has seen the existing child runs. The argument listed is
+// true if the process has certainly seen them, because it listed the children or wrote the PipelineRun.
 func (r *Run) accessedBy(actor string, listed bool) {
 	for _, c := range r.children {
 		c.responseLost = c.responseLost && c.hasEnded()
@@ -106,8 +106,8 @@ func (r *Run) accessedBy(actor string, listed bool) {
 	}
 }
 
-// writtenBy records that a controller process wrote the PipelineRun or created a child run. The write proves that the process did not crash right after
-// creating an earlier child.
+// writtenBy records that a controller process updated the PipelineRun or created one of its child runs. This proves that the process did not crash right after
+// it created the previous child.
 func (r *Run) writtenBy(actor string) {
 	for _, c := range r.children {
 		c.creatorSurvived = c.creatorSurvived || c.creator == actor
@@ -151,7 +151,7 @@ func (r *Run) referenced() bool {
 	return slices.ContainsFunc(r.parent.pipelineRun().Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == r.Key.Name })
 }
 
-// replaced reports whether a sibling has the child run's name and task.
+// replaced reports whether the parent has had another child with the same name and pipeline task, which means that the child was recreated.
 func (r *Run) replaced() bool {
 	return slices.ContainsFunc(r.parent.childrenOf(r.task), func(other *Run) bool { return other != r && other.Key == r.Key })
 }
@@ -162,8 +162,8 @@ func (r *Run) excusedFromReferences() bool {
 	return r.forgotten || (r.responseLost && r.hasEnded() || r.late) && !r.referenced()
 }
 
-// excusedTasks returns the pipeline tasks that are allowed to have no TaskRun, because another task failed during a controller restart and stopped the
-// pipeline. The result excludes finally tasks, which must still run.
+// excusedTasks returns the pipeline tasks that may lack a TaskRun. A task is excused if another task failed during a controller restart and so stopped the
+// pipeline. A finally task is never excused, because it must still run.
 func (r *Run) excusedTasks() (names []string) {
 	stopped := func(t crds.PipelineTask) bool {
 		return slices.Contains(r.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue

@@ -250,12 +250,12 @@ func failedForRejection(c crds.Condition) bool {
 	return strings.HasPrefix(c.Message, "failed to create ") && containsAny(c.Message, finalRejections())
 }
 
-// finalRejections returns fragments of the API errors for which the controller may fail a TaskRun attempt. Each error rejects a pod or PVC.
+// finalRejections returns fragments of the errors with which the API server permanently rejects a pod or PVC. The controller may then fail the TaskRun attempt.
 func finalRejections() []string {
 	return []string{limitRange().Error(), webhookDenied().Error(), noServiceAccount().Error(), "because it is being terminated"}
 }
 
-// awaitedRejections returns the pod creation errors after which a TaskRun must wait and retry, because the run's spec is not at fault.
+// awaitedRejections returns fragments of the errors with which the API server temporarily rejects a pod. The controller must wait and create the pod again.
 func awaitedRejections() []string {
 	return []string{"exceeded quota", webhookUnavailable().Error(), "cannot create resource"}
 }

@@ -16,7 +16,7 @@ import (
 //go:embed page.html
 var pageText string
 
-// maxRows is the longest timeline that the HTML report shows in full. Longer timelines are reduced to the lines that help explain a violation.
+// maxRows is the most timeline lines that the HTML report shows unfiltered. A longer timeline is reduced to the lines that help explain a violation.
 const maxRows = 4000
 
 // page is the data for the template page.html.

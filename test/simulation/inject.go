@@ -46,12 +46,12 @@ func (w *World) banned(r apiserver.Request) (apiserver.Verdict, bool) {
 	return apiserver.Verdict{}, false
 }
 
-// rejects schedules a period in which the server rejects the matching requests.
+// rejects makes the server reject the matching requests for a period. The argument at is when the period starts, and the argument lasts is its length.
 func (w *World) rejects(at, lasts time.Duration, kind string, which func(apiserver.Request) bool, answer *apierrors.StatusError) {
 	w.Agenda.After(at, func() { w.Agenda.After(lasts, w.forbid(kind, which, apiserver.Verdict{Reject: answer})) })
 }
 
-// hangRequestsFor leaves the controller's requests for a run and its first pod unanswered.
+// hangRequestsFor makes the controller's requests hang if they are about the given run or its first pod. The returned function ends the fault.
 func (w *World) hangRequestsFor(run types.NamespacedName) (end func()) {
 	concerns := func(r apiserver.Request) bool {
 		return isController(r.Actor) && (r.Key == run || r.Key == keyOf(run.Namespace, podName(run.Name, 0)))
@@ -98,8 +98,8 @@ func (w *World) restarts(at time.Duration) {
 	})
 }
 
-// crashesAfter waits until the time at, and then for the controller's next matching write. After a further delay, it may randomly kill the process that made
-// the write. If downtime exceeds the Lease duration, another replica takes over.
+// crashesAfter schedules a possible crash. Once the argument at has elapsed, it waits for the controller's next matching write, and then for delay. It then
+// decides at random whether to kill the process that made the write. If downtime exceeds the Lease duration, another replica takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, delay, downtime time.Duration) {
 	w.Agenda.After(at, func() {
 		w.afterNext(func(e apiserver.Exchange) bool { return workWritten(e) && matches(e) }, delay, func(e apiserver.Exchange) {

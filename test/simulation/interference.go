@@ -61,7 +61,7 @@ func (i *interference) requestFault(r apiserver.Request, name string) apiserver.
 func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	// Lists of a concurrency group's runs are never made stale, because the controller requests a consistent read and depends on getting one.
+	// Never serve a stale list of the runs in a concurrency group. The controller requests that list as a consistent read and relies on it being current.
 	if i.shown != nil && r.Resource == i.w.Plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
 		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
 	}

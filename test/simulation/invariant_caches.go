@@ -68,7 +68,8 @@ func (c checker) checkCache(holder, resource string, cached, version float64) {
 	}
 }
 
-// checkDrained checks that a controller process has empty informer FIFOs and no quarantined keys. If hasWorkers is set, its work queues must be empty too.
+// checkDrained checks that a controller process has empty informer FIFOs and no quarantined keys (objects that it could not parse and must fetch again). If
+// hasWorkers is set, its work queues must be empty too.
 func (c checker) checkDrained(pod string, m metrics, hasWorkers bool) {
 	for resource := range c.objectCounts {
 		c.checkInformerQueues(pod, m, resource, 0)
@@ -94,7 +95,7 @@ func (c checker) checkInformerQueues(who string, m metrics, resource string, mos
 func memoryIsBounded(c checker) {
 	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
 	var checks []func()
-	boundNewSamples := func() { // computes size limits for the new metrics samples; call it before each request is added to the history h
+	boundNewSamples := func() { // computes the size limits for new metrics samples; call it before each h.see
 		for _, s := range c.samples[len(checks):] {
 			cacheable := h.mayBeCached(s, h.version)
 			queueable := cacheable
@@ -127,7 +128,7 @@ func (m metrics) leaderAwaitsFirstList() bool {
 	})
 }
 
-// checkSizes checks the cache and work queue sizes in a metrics sample against the per-resource limits cacheable and queueable.
+// checkSizes checks the sizes in a metrics sample. For each resource, the argument cacheable limits the cache, and queueable limits the work queue.
 func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
 	who := fmt.Sprintf("%s, %s after the start,", s.pod, s.at.Sub(c.start).Round(time.Second))
 	for queue, resource := range queues() {
@@ -192,9 +193,11 @@ func (h *deletionHistory) see(e apiserver.Exchange) {
 	}
 }
 
-// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects and deleted objects whose
-// delete event may not have arrived. An event may be missing if the deletion happened in the last 15 minutes (enough for a network partition), after the
-// resourceVersion from, or during a slow list or watch.
+// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects, and deleted objects whose
+// delete event may not have arrived yet. That applies to a deletion in any of these cases:
+//   - It happened in the last 15 minutes, which is long enough to cover a network partition.
+//   - Its resourceVersion is greater than the argument from.
+//   - A slow list or watch may be delaying it.
 func (h *deletionHistory) mayBeCached(s sample, from int) map[string]int {
 	counts := maps.Clone(s.objects)
 	for resource, all := range h.deletions {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// shardViolations returns what invariant I7s reports for the final facts.
+// shardViolations returns the violations that shardCachesConverge reports for a simulation that ends with the facts f.
 func shardViolations(f *Facts) (found []string) {
 	m := &monitor{Facts: f}
 	shardCachesConverge(checker{m, func(message string) { found = append(found, message) }})

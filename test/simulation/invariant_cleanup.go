@@ -18,7 +18,7 @@ func deletesRun(e apiserver.Exchange) bool {
 // cleanupFollowsPolicy checks invariant I20: the controller deletes only runs that exceed the TTL or history limit, and no such run remains at the end.
 func cleanupFollowsPolicy(c checker) {
 	c.on(deletesRun, func(e apiserver.Exchange) {
-		if keepingLevels()[e.Key.Namespace] != "" { // the namespace tests protection from cleanup, which noKeptRunDeleted checks instead
+		if keepingLevels()[e.Key.Namespace] != "" { // noKeptRunDeleted checks the namespaces in which runs are protected from cleanup
 			return
 		}
 		if run := c.runs[e.Before.GetUID()]; !c.policySelects(run, e.At, true) {
@@ -61,12 +61,12 @@ func (f *Facts) policySelects(run *Run, now time.Time, stale bool) bool {
 	}
 }
 
-// noKeptRunDeleted checks invariant I20b: cleanup never deletes a run that a user marked to be kept, nor that run's parent. The exception is a mark that the
-// controller ignores, if an Event warned about that at least an hour before the deletion.
+// noKeptRunDeleted checks invariant I20b: cleanup never deletes a run that a user has protected with a label or annotation, nor that run's parent. If the
+// cleanup policy overrides the protection, the controller may delete the run, but no sooner than an hour after it warned the user with an Event.
 func noKeptRunDeleted(c checker) {
 	const notice = time.Hour
 	warned := map[types.UID]time.Time{} // the first IgnoredSetting Event of each object
-	var ignoredConfigMap types.UID      // empty while the ConfigMap does not exist
+	var ignoredConfigMap types.UID      // the UID of the ConfigMap that the global policy overrides; empty while that ConfigMap does not exist
 	c.onWrite("configmaps", func(e apiserver.Exchange) {
 		if e.Key.Namespace == overruled {
 			ignoredConfigMap = e.After.GetUID()
@@ -94,8 +94,8 @@ func noKeptRunDeleted(c checker) {
 	})
 }
 
-// checkKeepMarks reports a violation if the deleted run or one of its children has a label or annotation that prevents cleanup. A mark that the controller
-// ignores counts only while early returns true: until an hour after the IgnoredSetting Event that warns the user.
+// checkKeepMarks reports a violation if the deleted run or one of its children has a keep mark: a label or annotation that prevents cleanup. If the cleanup
+// policy overrides a mark, the mark protects the run only until an hour after the IgnoredSetting Event. Until then, the argument early returns true.
 func (c checker) checkKeepMarks(e apiserver.Exchange, early func(types.UID) bool) {
 	deleted := c.runs[e.Before.GetUID()]
 	for _, run := range append(filtered(deleted.children, func(child *Run) bool { return !child.Deleted }), deleted) {

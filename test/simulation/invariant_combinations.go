@@ -49,12 +49,12 @@ type successCheck struct {
 	source      map[*Run]*Run                       // maps each rerun to its original run
 }
 
-// A definitionKey identifies a Pipeline by its name, or by a resolver and its first param.
+// A definitionKey identifies a Pipeline by its name. A remote Pipeline is identified by its resolver and the value of the first resolver param.
 type definitionKey struct{ namespace, resolver, name string }
 
 // pipelineOf returns the pipeline that the user asked a PipelineRun to execute.
 func (k successCheck) pipelineOf(p *Run) crds.PipelineSpec {
-	if p.parent != nil { // a nested run's spec comes from the controller, not from a user
+	if p.parent != nil { // the controller wrote this nested run's spec, so read the user's version from the parent
 		t, _ := taskNamed(k.pipelineOf(p.parent), p.task)
 		return *t.PipelineSpec
 	}
@@ -147,8 +147,8 @@ func (k successCheck) failedVisibly(p *Run, t crds.PipelineTask, c combination) 
 	return k.source[p] != nil && k.failedVisibly(k.source[p], t, c)
 }
 
-// requireAllRan reports a violation if any matrix combination of the task never ran. claim says what the controller reported, such as "the run succeeds", and
-// goes into the violation message. If mayFail is true, a combination whose TaskRun failed counts as having run.
+// requireAllRan reports a violation if any matrix combination of the task never ran. The argument claim goes into the violation message. It says what the
+// controller reported, such as "the run succeeds". If mayFail is true, a combination whose TaskRun failed counts as having run.
 func (k successCheck) requireAllRan(p *Run, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods

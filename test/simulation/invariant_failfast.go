@@ -15,7 +15,7 @@ func failsFast(c checker) {
 		at    time.Time
 		actor string
 	}
-	began := map[*Run]cancellation{} // for each PipelineRun, when and by which process fail-fast first cancelled a child
+	began := map[*Run]cancellation{} // for each PipelineRun, the first fail-fast cancellation of one of its children
 	c.on(cancelsRun, func(e apiserver.Exchange) {
 		child := c.runs[e.After.GetUID()]
 		if p := child.parent; p != nil && p.expect.Controls != nil && !p.interruptedBy(e.At) && p.Completed.IsZero() {
@@ -64,8 +64,8 @@ func (c checker) checkCancellation(p, child *Run) {
 	c.Counts["failed_fast"]++
 }
 
-// checkFailFastOutcome checks a PipelineRun that fail-fast has stopped. The run must have run its finally tasks, have the reason Failed, and name the first
-// failed task in its message. If a task was invalid, the run must instead report a validation failure that names that task.
+// checkFailFastOutcome checks a PipelineRun that fail-fast has stopped. Its finally tasks must have run. Its reason must be Failed, and its message must name
+// the first failed task. If a task was invalid, the run must instead report a validation failure that names that task.
 func (c checker) checkFailFastOutcome(p *Run) {
 	if !p.failsFast() || p.interruptedBy(p.Completed) {
 		return
@@ -144,7 +144,7 @@ func (r *Run) invalidTask() string {
 
 // namedFailure returns the pipeline task that a status message names. It returns "" unless the message names exactly one task and that task failed.
 func (r *Run) namedFailure(message string) string {
-	message, _, _ = strings.Cut(message, `; task "`) // drop the suffix about workspace files, which may name any task
+	message, _, _ = strings.Cut(message, `; task "`) // drop the end of the message if it is about workspace files, because it may name any task
 	named := filtered(r.spec().Tasks, func(t crds.PipelineTask) bool { return mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(r.failures(), func(c *Run) bool { return c.task == named[0].Name }) {
 		return ""
@@ -156,8 +156,8 @@ func mentions(message, task string) bool {
 	return task != "" && strings.Contains(message, `"`+task+`"`)
 }
 
-// statusesSeen returns the values that this TaskRun received for $(tasks.status) and for the matrix task's status. Both are empty unless the TaskRun belongs to
-// reportTask, the finally task that takes them as a param.
+// statusesSeen returns the values that this TaskRun received for $(tasks.status) and for the status of matrixTask. Only the finally task reportTask receives
+// them, in its first param. For any other task, both are empty.
 func (r *Run) statusesSeen() (all, matrix string) {
 	if r.task == reportTask {
 		all, matrix, _ = strings.Cut(r.taskRun().Spec.Params[0].Value.StringVal, " ")

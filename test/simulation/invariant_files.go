@@ -13,8 +13,8 @@ import (
 )
 
 // ancestorsFilesArrive checks invariant I31: a step gets the workspace files of every TaskRun that it depends on. Each TaskRun's files must come from its last
-// attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files. A PipelineRun must not succeed after
-// such a finally task, or after one of its TaskRuns failed to transfer files.
+// attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files, and its PipelineRun must then not
+// succeed. Nor may a PipelineRun succeed if one of its TaskRuns failed to transfer files.
 func ancestorsFilesArrive(c checker) {
 	k := filesCheck{c, map[*Pod]bool{}, map[*Run]string{}}
 	c.onTaskRunUpdate(k.seeStatus)
@@ -39,8 +39,8 @@ func ancestorsFilesArrive(c checker) {
 type filesCheck struct {
 	checker
 
-	// known holds the pods whose files later tasks must receive. A pod is added when its TaskRun's status shows that all steps started, or that the pod was
-	// deleted. Other pods are exempt: one may have ended before the kubelet reported its start, so the controller cannot know that it ran.
+	// known holds the pods that the controller knows to have run. Later tasks must receive the files of these pods. A pod is added when its TaskRun's status
+	// shows that all steps started, or that the pod was deleted. Any other pod is exempt, because it may have ended before the kubelet reported its start.
 	known    map[*Pod]bool
 	mustFail map[*Run]string // why a PipelineRun must not succeed
 }
@@ -62,7 +62,7 @@ func (k filesCheck) forbidSuccess(run *Run, why string) {
 	}
 }
 
-// checkFiles checks each workspace that the pod pulls from a registry. The workspace must have the files of all earlier tasks that used it.
+// checkFiles checks each workspace that the pod pulls from an OCI registry. The workspace must have the files of all earlier tasks that used it.
 func (k filesCheck) checkFiles(pod *Pod) {
 	received := kubelet.Authors(pod.last.Spec)
 	if len(received) == 0 {

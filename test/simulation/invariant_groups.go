@@ -21,7 +21,7 @@ type member struct {
 	running, waiting bool
 }
 
-// memberOf returns a run's state in its concurrency group. It returns the zero member unless o is a top-level run in a group.
+// memberOf returns a run's state in its concurrency group. It returns member{} unless o is a top-level run in a group.
 func memberOf(o *apiserver.Object) member {
 	s := stateOf(o)
 	if s.Status == "" || metav1.GetControllerOf(o) != nil || o.GetAnnotations()[crds.AnnotationConcurrencyGroup] == "" {
@@ -33,7 +33,7 @@ func memberOf(o *apiserver.Object) member {
 	}
 }
 
-// membership returns the run's current state in its concurrency group. A run whose labels were removed has left its group, and gets the zero member.
+// membership returns the run's current state in its concurrency group. It returns member{} if the run's labels were removed, which takes it out of the group.
 func (r *Run) membership() member {
 	if r == nil || len(r.last.GetLabels()) == 0 {
 		return member{}
@@ -41,7 +41,7 @@ func (r *Run) membership() member {
 	return memberOf(r.last)
 }
 
-// stepOwner returns the top-level run that owns a pod, if the pod is running a step, and otherwise nil.
+// stepOwner returns the top-level run that a pod belongs to. It returns nil unless the pod is running a step.
 func (f *Facts) stepOwner(pod *corev1.Pod) *Run {
 	runsStep := slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 	if run := f.ownerOf(pod); run != nil && run.resource == "taskruns" && runsStep && !stepsEnded(pod) && pod.Labels[labelTaskRun] != "" {
@@ -66,9 +66,10 @@ func withinLimit(c checker) {
 	})
 }
 
-// oldestStartsFirst checks invariant I17b: the runs of a concurrency group start in creation order. It compares only runs of the same kind, because events from
-// different watches arrive in any order. It ignores the order within one second, which a restarted controller cannot recover. It skips groups with a limit
-// above 1, where runs that are admitted together start in any order.
+// oldestStartsFirst checks invariant I17b: the runs of a concurrency group start in creation order. It does not compare:
+//   - a TaskRun with a PipelineRun, because events from different watches arrive in any order;
+//   - runs created in the same second, because a restarted controller cannot tell which is older;
+//   - runs in a group with a limit above 1, because runs that are admitted together start in any order.
 func oldestStartsFirst(c checker) {
 	newest := map[[2]string]observation{}  // per resource and concurrency group: the newest run that has started, and the process that started it
 	settled := map[*Run]bool{}             // runs that have started, or left the queue because their labels were removed
@@ -78,8 +79,8 @@ func oldestStartsFirst(c checker) {
 			arrived[o] = time.Now()
 		}
 	})
-	// overtook reports whether first.run, which has already started, is newer than run. It must be newer both by creationTimestamp and by the order of watch
-	// events, because injected faults can distort either one.
+	// overtook reports whether first.run, which has already started, is newer than the argument run. Both creationTimestamp and the order of watch events must
+	// say so, because injected faults can distort either one.
 	overtook := func(first observation, run *Run) bool {
 		known := arrived[observation{first.actor, run}]
 		return first.run != nil && isNewer(first.run.last, run.last) && !known.IsZero() && known.Before(arrived[first])
@@ -102,8 +103,8 @@ func isNewer(a, b *apiserver.Object) bool {
 	return a.GetCreationTimestamp().After(b.GetCreationTimestamp().Time)
 }
 
-// noStarvation checks invariant I18: once faults have stopped, a queued run starts promptly when its concurrency group has a free slot and no older
-// run is still resolving its remote Task or Pipeline.
+// noStarvation checks invariant I18: a queued run starts promptly when its concurrency group drops below its limit. The check applies once faults have stopped.
+// The run may also wait for an older run that is still resolving a remote Task or Pipeline.
 func noStarvation(c checker) {
 	const maxDelay = 10 * time.Second
 	freed := map[string]time.Time{} // by group
@@ -143,8 +144,8 @@ func (f *Facts) groupRunningIn(pod *apiserver.Object) string {
 	return ""
 }
 
-// releases reports whether write e unblocks the queued run. A queued run waits while an older run that may join its concurrency group is resolving a remote
-// Task or Pipeline. The wait ends when the older run gets the label millrace.dev/queue or can no longer join the group.
+// releases reports whether the write e unblocks the queued run. An older run blocks it while that run is resolving a remote Task or Pipeline and might still
+// join the same concurrency group. The wait ends when the older run gets the label millrace.dev/queue or can no longer join the group.
 func releases(e apiserver.Exchange, queued *apiserver.Object) bool {
 	const label = "millrace.dev/queue"
 	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]

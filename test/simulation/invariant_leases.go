@@ -12,7 +12,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// onLeaseWrite calls do when a client has written a Lease whose name starts with prefix. The holder is "" if the Lease has been released.
+// onLeaseWrite registers the callback do for each write of a Lease whose name starts with prefix. The argument holder is "" if the Lease has been released.
 func (m *monitor) onLeaseWrite(prefix string, do func(e apiserver.Exchange, holder string)) {
 	m.onWrite("leases", func(e apiserver.Exchange) {
 		if strings.HasPrefix(e.Key.Name, prefix) {
@@ -24,7 +24,7 @@ func (m *monitor) onLeaseWrite(prefix string, do func(e apiserver.Exchange, hold
 // writesHavePreconditions checks part of invariants I8 and I8s: the controller writes with UID or resourceVersion preconditions.
 func writesHavePreconditions(c checker) {
 	c.on(workWritten, func(e apiserver.Exchange) {
-		// A UID precondition is not enough to delete a waiting pod, because a pod keeps its UID when a TaskRun adopts it.
+		// Deleting a prestarted pod needs a resourceVersion precondition too. A TaskRun may have just adopted the pod, and adoption does not change the UID.
 		needsVersion := isReconciled(e.Resource) || e.Verb == "delete" && isWaiting(e.Before)
 		switch {
 		case e.Verb == "create":
@@ -67,14 +67,14 @@ type assignment struct {
 	renewed   time.Time // when the last renewal was sent
 }
 
-// holds reports whether the namespace is in the assigned range. It hashes with the Kubernetes library, to be independent of the controller's code.
+// holds reports whether the namespace's hash is in the assigned range. It uses the hash function of k8s.io/apimachinery, to be independent of the controller.
 func (a *assignment) holds(namespace string) bool {
 	from, to, _ := strings.Cut(a.text, "-")
 	hash := "0x" + sharding.HashField(namespace)
 	return !sharding.HexLess(hash, from) && sharding.HexLess(hash, to)
 }
 
-// shardsWriteOwnNamespaces checks part of invariant I8s: the sender of a write owned the namespace when it sent the write.
+// shardsWriteOwnNamespaces checks part of invariant I8s: a replica sends a write only while the object's namespace is assigned to its shard.
 func shardsWriteOwnNamespaces(c checker) {
 	var history []*assignment
 	current := map[string]*assignment{} // by Lease
@@ -127,8 +127,8 @@ func noUnexpectedExit(c checker) {
 					sent = stall.from
 				}
 			}
-			// The leader may exit up to RetryPeriod plus one second before RenewDeadline has passed since its last renewal. The slack is needed because, after
-			// a delayed request or a lost response, the leader's own timer starts earlier than the renewal time recorded here.
+			// The leader may exit once it has not renewed the Lease for RenewDeadline. Allow an exit up to RetryPeriod plus one second sooner: after a
+			// delayed request or a lost response, the leader's own timer starts earlier than the renewal time recorded here.
 			held := len(earlier) > 0 && earlier[len(earlier)-1].holder == replicaOf(x.actor)
 			if age := x.at.Sub(sent); held && age < c.config.RenewDeadline-c.config.RetryPeriod-time.Second {
 				c.reportf("%s exited %s while it held the Lease, %s after its last renewal", x.actor, exitStatus(x.err), age)

@@ -7,8 +7,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// slotsTaken counts the siblings of the child run r that were unfinished at any time from the argument since until r was created. inRun counts all such
-// siblings, and inTask only those of r's pipeline task.
+// slotsTaken counts the siblings of the child run r that count towards a parallelism limit. These were unfinished at some time between the argument since and
+// the creation of r. The result inRun counts all of them, and inTask only those of r's pipeline task.
 func (r *Run) slotsTaken(since time.Time) (inRun, inTask int) {
 	takes := func(other *Run) bool {
 		return other != r && !other.created.After(r.created) && other.unfinishedAfter(since)
@@ -39,8 +39,8 @@ func withinParallelism(c checker) {
 	})
 }
 
-// noIdleSlot checks invariant I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This also verifies that a
-// nested pipeline inherits no limit. Invariants I2 and I16 detect a task that never starts.
+// noIdleSlot checks invariant I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This also verifies that a nested
+// pipeline does not inherit its parent's limit. A task that never starts is left to invariants I2 and I16.
 func noIdleSlot(c checker) {
 	const maxDelay = 2 * time.Second
 	below := func(n, limit int) bool { return limit == 0 || n < limit }
@@ -76,7 +76,8 @@ func (r *Run) waitedForQuota() bool {
 	})
 }
 
-// overtook reports whether two siblings started out of order: second was ready and comes earlier in the pipeline, but first started before it.
+// overtook reports whether two sibling runs started out of order. That is so if the run first started while the run second, which comes earlier in the
+// pipeline, was ready and waiting.
 func (f *Facts) overtook(first, second *Run) bool {
 	p, before := first.parent, first.created.Add(-promptly)
 	if !f.recoveredBy(before) || second.created.Sub(first.created) < promptly || !second.readyAt(before) {
@@ -90,8 +91,8 @@ func (f *Facts) overtook(first, second *Run) bool {
 	return positionOfSecond < positionOfFirst && (second.task != matrixTask || p.expect.Controls.MatrixMaxParallel == 0)
 }
 
-// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded. A failed combination may keep others from starting only with
-// fail-fast. A task that uses the results of a matrix gets one result per combination.
+// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded. Unless fail-fast is on, the remaining combinations still start after
+// one fails. A task that uses the results of a matrix gets one result per combination.
 func wholeMatrices(c checker) {
 	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
 		if p.expect.Controls == nil {

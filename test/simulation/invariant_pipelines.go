@@ -38,8 +38,7 @@ func pipelineRunCompletesLast(c checker) {
 	})
 }
 
-// stopping reports whether a child run is cancelled or being deleted. It is false for a PipelineRun that is only being stopped gracefully, and for a CustomRun
-// that is only being deleted.
+// stopping reports whether a child run is cancelled or being deleted. Gracefully stopping a PipelineRun does not count, nor does deleting a CustomRun.
 func (r *Run) stopping() bool {
 	deleting := r.last.GetDeletionTimestamp() != nil && r.resource != "customruns"
 	if r.resource == "pipelineruns" {
@@ -48,8 +47,8 @@ func (r *Run) stopping() bool {
 	return deleting || r.state().cancelled
 }
 
-// finallyTimesOut checks invariant I30: timeouts.finally expires on time. The timeout is measured from the controller's first attempt to create a finally
-// task's run, even a failed attempt, because a quota may reject every attempt.
+// finallyTimesOut checks invariant I30: timeouts.finally expires on time. The timeout starts when the controller first tries to create a run for a finally
+// task. A rejected request counts too, because a quota may reject every request.
 func finallyTimesOut(c checker) {
 	const slack = 3 * promptly // allows for one-second timestamp precision and for the time to cancel the child runs
 	c.onEnd(func() {
@@ -81,7 +80,7 @@ func (r *Run) finallyStart() (first time.Time, ok bool) {
 	return first, ok
 }
 
-// ownTasksAreNotSuperseded checks invariant I17c: a TaskRun is never cancelled in favour of another task of the same PipelineRun.
+// ownTasksAreNotSuperseded checks invariant I17c: a concurrency group never cancels a TaskRun to make way for another TaskRun of the same PipelineRun.
 func ownTasksAreNotSuperseded(c checker) {
 	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, _, after *crds.TaskRun) {
 		supersedes := func(sibling *Run) bool {

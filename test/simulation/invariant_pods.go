@@ -55,7 +55,7 @@ func startedPodNotRecreated(c checker) {
 		}
 	})
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
-		if run.attemptOf(pod) < 0 { // reject only a pod of a future attempt; the create request for an earlier attempt can arrive late
+		if run.attemptOf(pod) < 0 { // the pod is for a future attempt; a pod for an earlier attempt is allowed, because its create request can arrive late
 			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
 		}
 		for _, earlier := range run.earlierPods() {
@@ -68,7 +68,7 @@ func startedPodNotRecreated(c checker) {
 	})
 }
 
-// attemptOf returns the attempt of a TaskRun that the pod is named for, or -1 if the run has had no such attempt.
+// attemptOf returns the number of the TaskRun attempt that the pod belongs to, judging by the pod's name. It returns -1 if the run has had no such attempt.
 func (r *Run) attemptOf(pod *Pod) int {
 	for attempt := range attemptsOf(r.taskRun()) {
 		if pod.key.Name == podName(r.Key.Name, attempt) {
@@ -108,7 +108,7 @@ func usedPVCNotRecreated(c checker) {
 	})
 }
 
-// bindsPVC reports whether a workspace of the TaskRun names the PVC, so that the controller need not create it.
+// bindsPVC reports whether a workspace of the TaskRun refers to the PVC by claimName. The controller does not have to create such a PVC.
 func bindsPVC(run *crds.TaskRun, name string) bool {
 	return slices.ContainsFunc(run.Spec.Workspaces, func(w crds.WorkspaceBinding) bool {
 		return w.PersistentVolumeClaim != nil && w.PersistentVolumeClaim.ClaimName == name
@@ -152,8 +152,8 @@ func (r *Run) wasStoppedIn(pod *Pod) bool {
 	return c.Reason == cancelled || outcomeOf(c) == timedOut
 }
 
-// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times out, it must
-// keep waiting, or fail with a message that quotes a permanent rejection. runsComplete detects a run that waits forever.
+// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Such a run must keep waiting. It may fail only if
+// the rejection is permanent, and its message must then quote the error. It may also be cancelled or time out. runsComplete detects a run that waits forever.
 func rejectionsAreAwaitedOrReported(c checker) {
 	rejected := map[types.NamespacedName]string{} // the last pod creation error of each run that has no pod
 	pods := map[types.NamespacedName]int{}        // number of existing pods, with an entry for each run that ever had one

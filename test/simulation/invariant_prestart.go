@@ -46,8 +46,8 @@ func noEarlyDeadline(c checker) {
 	})
 }
 
-// sameValues checks invariant I22: a step gets the same arguments and environment whether or not its pod was created ahead of its TaskRun. It checks both kinds
-// of pod in PipelineRuns that enable prestart. The normal pods confirm that the test computes the expected values correctly.
+// sameValues checks invariant I22: a step gets the same arguments and environment whether or not its pod was prestarted (created ahead of its TaskRun). It
+// checks every pod of a PipelineRun that enables prestart. The pods that were not prestarted confirm that the test computes the expected values correctly.
 func sameValues(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
 		if pod.run == nil || pod.run.parent == nil || pod.run.parent.pipelineRun().Annotations[crds.AnnotationPrestart] != "true" {
@@ -104,8 +104,8 @@ func noRepeatedStep(c checker) {
 	})
 }
 
-// noLeakedPod checks invariant I24: no unadopted prestarted pod remains at the end. It ignores pods with damaged labels or owner references, which
-// the controller cannot recognize.
+// noLeakedPod checks invariant I24: by the end of the simulation, every prestarted pod has been adopted or deleted. It ignores a pod whose labels or owner
+// references a fault has changed, because the controller cannot recognize that pod.
 func noLeakedPod(c checker) {
 	c.onEnd(func() {
 		for _, pod := range c.pods {
@@ -116,7 +116,7 @@ func noLeakedPod(c checker) {
 	})
 }
 
-// waitingPodsGiveWay checks invariant I25: if an idle prestarted pod holds quota or node capacity that a TaskRun's pod needs, the controller frees it promptly.
+// waitingPodsGiveWay checks invariant I25: the controller promptly deletes an idle prestarted pod that holds quota or node capacity needed by a TaskRun's pod.
 // The check applies once faults have stopped. It treats namespaces separately, because each has its own quota or node.
 func waitingPodsGiveWay(c checker) {
 	const maxDelay = 20 * time.Second
