@@ -133,13 +133,21 @@ on_main_cluster() {
   [ -z "${PARITY_DIR:-}$extra" ] || part "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra" KEEP_NAMESPACES=1
 }
 
-# The first three suites need other nodes or another installation, so each starts a cluster. The last two parts need
-# none. They are here so that the three lanes take about equally long.
+# on_shared_cluster runs two suites on one cluster, because the first ends by uninstalling Millrace. They start few
+# containers, so they always use runc, which is the most common runtime.
+on_shared_cluster() (
+  export NAME=beside PORT=16447 OCI_RUNTIME=runc
+  trap devcluster/down.sh EXIT
+  part "beside Tekton" env KEEP=1 make e2e-beside
+  part "kwok nodes" env KEEP=1 make e2e-nodes
+)
+
+# The first three suites need other nodes or another installation than the main cluster has. The last two parts need no
+# cluster. They are here so that the three lanes take about equally long.
 on_other_clusters() {
   unset NAME PORT KUBECONFIG KEEP
   part "three kubelets" make e2e-lost-nodes SHORT="$([ -n "${FULL:-}" ] || echo 1)"
-  part "kwok nodes" make e2e-nodes
-  part "beside Tekton" env OCI_RUNTIME=runc make e2e-beside # one suite always runs on the most common runtime
+  on_shared_cluster
   part "RBAC and shard simulations" make --keep-going rbac sim-shards
   part "lint" make --keep-going lint
 }
