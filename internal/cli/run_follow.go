@@ -99,8 +99,8 @@ func (o *runOptions) newSession(c *cobra.Command) (*local.Session, error) {
 	}), nil
 }
 
-// leave is called when the command stops following an unfinished run. It cancels the run if a PVC or StorageClass is missing, or if
-// --debug is set. Such a run would otherwise wait until its timeout. Any other run keeps running.
+// leave is called when the command stops following an unfinished run. Normally the run continues. With --debug, or if a PVC or
+// StorageClass is missing, the run would hang until its timeout, so leave cancels it.
 func (o *runOptions) leave(ctx context.Context, c *cobra.Command, session *local.Session, r *run.Run, cause error) error {
 	key := types.NamespacedName{Namespace: r.Object.GetNamespace(), Name: r.Object.GetName()}
 	if apierrors.IsNotFound(cause) {

@@ -236,7 +236,7 @@ func TestDeletedTaskRunIsReported(t *testing.T) {
 	wantPrintError(t, s, "TaskRun ci/build-left was deleted, so its logs are unavailable")
 }
 
-// The run is cancelled during step b and its pod is deleted. The other steps never ran, so only b's log is reported as lost.
+// Step a is skipped, the run is cancelled during step b, and the pod is deleted. Only b ran, so only b's log is reported as lost.
 func TestLogOfAStepThatNeverStartedIsNotReportedAsMissing(t *testing.T) {
 	s := newFakeCluster()
 	r := withTerminated(run("build", "a", "b", "c", "d"), "a", "b", "c", "d")

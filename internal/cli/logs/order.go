@@ -86,8 +86,8 @@ type printingChild struct {
 	completed bool
 }
 
-// add appends child. Before printing the child's log, the caller must wait for every channel in upstream. Afterwards it must
-// close the channel printed. A child waits only for children that were added before it, so a dependency cycle cannot block it.
+// add appends child. The caller must wait for every channel in upstream, print the child's log, and then close the returned channel printed.
+// A child waits only for children that were added before it, so a dependency cycle cannot block it.
 func (o *printOrder) add(child childRun, hasCompleted func(childRun) bool) (upstream []chan struct{}, printed chan struct{}) {
 	o.printing = slices.DeleteFunc(o.printing, func(other *printingChild) bool {
 		select {

@@ -27,7 +27,7 @@ type fakeLog struct {
 	lines []string // each prefixed with a timestamp
 	// drops lists how successive streams fail. Once the list is used up, streams deliver the whole log.
 	drops []streamDrop
-	// waitForLine blocks until the container has printed n lines, or returns false if it exits first. If nil, all lines exist.
+	// waitForLine blocks until the container has printed n lines, or returns false if it exits first. If this field is nil, reads never wait.
 	waitForLine func(ctx context.Context, n int) bool
 }
 

@@ -18,8 +18,8 @@ type Section struct {
 	Paragraphs []string
 }
 
-// Page returns the manual page of the command root and its subcommands, with the given sections at the end. If a flag has an
-// annotation with the key envAnnotation, its value is the name of the flag's environment variable.
+// Page returns the manual page for root and its subcommands, with the given sections at the end.
+// envAnnotation is the key of the flag annotation that names a flag's environment variable.
 func Page(root *cobra.Command, envAnnotation string, sections []Section) string {
 	p := &pageWriter{envAnnotation: envAnnotation}
 	summary := strings.TrimSuffix(strings.TrimPrefix(root.Short, root.Name()+" "), ".")

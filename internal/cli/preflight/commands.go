@@ -90,7 +90,7 @@ func (c *checker) apply(overlay string) []string {
 	return []string{edit, c.kubectl("apply -k %s", kustomization), c.kubectlInNamespace("rollout status deployment/millrace-controller")}
 }
 
-// scaleTekton returns the commands that scale Tekton's main controller and events controller. If only the events controller is stopped, it is left alone.
+// scaleTekton returns the commands that scale Tekton's main and events controllers. It omits the events controller if that is stopped while the main one runs.
 func (c *checker) scaleTekton(replicas func(*workload) int) (commands []string) {
 	if c.tekton == nil {
 		return []string{"# Apply the Tekton release that you ran before."}

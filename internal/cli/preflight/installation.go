@@ -148,7 +148,7 @@ func (c *checker) checkTekton(ctx context.Context) {
 	c.report.Tekton = cmp.Or(tekton.Labels["app.kubernetes.io/version"], "unknown")
 
 	// Millrace must be in Tekton's namespace. Without --namespace, the commands printed for migration steps 1 and 2 install it there.
-	// Step 3 needs more changes to the overlays if that namespace is not the default. It is then blocked until the user passes --namespace.
+	// If Tekton is outside defaultNamespace, step 3 needs extra changes to the kustomize overlays, so it is blocked until the user passes --namespace.
 	planned, blocks := c.Namespace, allSteps
 	switch {
 	case planned != "":

@@ -24,8 +24,8 @@ import (
 type findingSubject struct {
 	name string
 	spec map[string]any
-	// failure is the impact to report for a problem that would fail a run. If the object is a completed run, the impact is
-	// only a warning, because the problem matters only if the same spec is submitted again.
+	// failure is the impact to report if a problem in this object would fail a run. For a completed run it is only a
+	// warning, because the problem matters only if the same spec is submitted again.
 	failure impact
 }
 

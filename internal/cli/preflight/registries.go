@@ -68,7 +68,7 @@ func (c *checker) checkBundle(subject findingSubject, params map[string]string) 
 	}
 }
 
-// cloudRegistryOf returns the host of an image reference if it is a cloud registry without a credential helper, or else "".
+// cloudRegistryOf returns an image's registry host if that is a cloud registry for which Millrace has no credential helper, or else "".
 func (c *checker) cloudRegistryOf(reference string) string {
 	if host, _, found := strings.Cut(reference, "/"); found && cloudRegistry.MatchString(host) && c.credentialHelpers[host] == "" {
 		return host

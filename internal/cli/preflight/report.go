@@ -76,8 +76,8 @@ func (r *Report) add(in impact, object, problem, fix string) {
 	}
 }
 
-// judge sets each finding's severity. A finding is a blocker if it blocks the migration step being checked. Otherwise it is a
-// warning if it warns about any step in the set shown. All other findings are removed.
+// judge sets each finding's severity. A finding that blocks the migration step being checked is a blocker. Any other finding
+// is a warning if its impact.warns overlaps the argument shown, and is removed if not.
 func (r *Report) judge(checked step, shown stepSet) {
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return !f.impact.blocks.has(checked) && f.impact.warns&shown == 0 })
 	for _, f := range r.Findings {

@@ -57,7 +57,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
-	// Failing to list Deployments blocks the rollback only if some run has crds.LabelEngine, which suggests that Millrace runs beside Tekton.
+	// The Deployments show Millrace's mode. Failing to list them is a blocker only if a run has crds.LabelEngine, a sign that Millrace runs beside Tekton.
 	unreadable := impact{warns: allSteps}
 	if labelledRuns {
 		unreadable.blocks = allSteps
@@ -106,8 +106,8 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	})
 }
 
-// hasBindingDefaults reports whether the run records a Pipeline's param defaults for use in workspace bindings. A child run has the
-// annotation crds.AnnotationBindingDefaults. Its parent has status annotations whose keys start with that name.
+// hasBindingDefaults reports whether the run records a Pipeline's param defaults for use in workspace bindings. It matches by prefix,
+// because a child run has the exact annotation key, but its parent has longer keys in status.annotations.
 func (r *rollbackRun) hasBindingDefaults() bool {
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, crds.AnnotationBindingDefaults) })
 }
@@ -117,7 +117,7 @@ func (r *rollbackRun) annotationKeys() []string {
 }
 
 func (r *rollbackRun) reusesFailure() bool {
-	// The plan lists the child runs that a rerun reuses. Ignore the error: every release fails a run with an unreadable plan, so a rollback changes nothing.
+	// The plan lists the child runs that a rerun reuses. An unreadable plan fails the run in every release, so that error does not block a rollback.
 	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
 	for _, children := range plan.Reused {
 		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {

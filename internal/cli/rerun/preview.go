@@ -84,7 +84,7 @@ func (p *Preview) Announce(w io.Writer) error {
 	return p.Print(w, w)
 }
 
-// Remind prints the warning that the rerun uses an earlier upload. The warning is repeated because a long log scrolls the first one out of view.
+// Remind repeats the warning that the rerun uses the original run's uploaded files. A long log may have scrolled the first warning out of view.
 func (p *Preview) Remind(w io.Writer) {
 	if p.upload != "" {
 		_, _ = fmt.Fprintln(w, "Warning:", terminal.Plain(p.upload, "")) // there is nowhere else to report the error

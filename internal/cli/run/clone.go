@@ -58,7 +58,7 @@ func (t *sourceTask) cloneInto(workspace string) *clone {
 		return nil
 	}
 	found.dir = path.Join(found.dir, cmp.Or(t.param("subdirectory"), t.param("subdir")))
-	// A name like git-clone does not prove that the task deletes files. If the Task is not local, VerifyCompleted checks its spec after the run.
+	// A name like git-clone does not prove that the task deletes files. If the Task is only in the cluster, VerifyCompleted checks it after the run.
 	if t.spec != nil {
 		_, always := t.wipes(workspace)
 		found.deletes = always || t.param("deleteExisting") == "true"
@@ -84,8 +84,8 @@ type stepText struct {
 	guarded       bool
 }
 
-// resolve returns the path that target refers to at the given offset in s.commands, taking earlier cd commands into account.
-// It assumes that "cd $VAR" enters the workspace, which is mounted at root.
+// resolve returns the path that target means after the cd commands in s.commands[:offset].
+// The argument root is the workspace's mount path. A "cd $VAR" is assumed to go there.
 func (s stepText) resolve(target string, offset int, root string) string {
 	dir := s.dir
 	for _, cd := range append(cdCommand.FindAllStringSubmatch(s.commands[:offset], -1), []string{"", target}) {
@@ -180,7 +180,7 @@ func (t *sourceTask) wipes(workspace string) (may, always bool) {
 	return may, always
 }
 
-// referenceNames returns the strings that may name what a taskRef or a step's ref points to: its resolver's param values, and its name field.
+// referenceNames returns the possible names of a referenced Task or StepAction: the values of the resolver's params, and the ref's own name.
 func referenceNames(name string, remote crds.ResolverRef) []string {
 	return append(names(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
 }

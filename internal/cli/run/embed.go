@@ -193,8 +193,8 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 	}
 }
 
-// rewritePodTemplate applies the function rename to the variables in t's pod template. There, $(params.NAME) means a param of the
-// Task, not of the pipeline. All tasks share the run's pod template, so t gets its own copy in taskRunSpecs.
+// rewritePodTemplate applies the function rename to the variables in t's pod template, where $(params.NAME) means a param of the Task.
+// All tasks share the run's pod template, so the rewritten copy goes into t's entry in taskRunSpecs.
 func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, s scope, rename replacer) {
 	run, name := e.pipelineSettings, cmp.Or(s.topLevelTask, t.Name)
 	i := slices.IndexFunc(run.TaskRunSpecs, func(spec crds.PipelineTaskRunSpec) bool { return spec.PipelineTaskName == name })

@@ -41,8 +41,8 @@ type Loaded struct {
 	FromCheckout []string // the Pipelines-as-Code placeholders that were filled from the git checkout, as NAME=VALUE
 }
 
-// Load reads and lints the files, and selects the object to run. If the files could be read, it returns their lint report even
-// with an error, because a finding may explain the error.
+// Load reads and lints the files, and selects the object to run. It may return a non-nil Loaded together with an error,
+// because a lint finding may explain the error.
 //
 // An unknown field is an error, because it would otherwise be dropped silently. Load assumes that every feature flag is
 // enabled, because the cluster checks the flags when it admits the run.
@@ -120,7 +120,7 @@ func (r *reader) read() error {
 	return err
 }
 
-// isInOmittedTask reports whether field, a path in the top-level Pipeline or PipelineRun, belongs to a task that --skip or --only leaves out.
+// isInOmittedTask reports whether field is inside a task that --skip or --only leaves out. field is a path in o, the top-level Pipeline or PipelineRun.
 func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
 	spec, prefix := &crds.PipelineSpec{}, "spec"
 	switch v := o.Typed.(type) {
@@ -231,8 +231,8 @@ func (w usageWalker) task(o *lint.Object, ref *crds.TaskRef, spec *crds.TaskSpec
 	}
 }
 
-// follow visits the local definition that ref names. If there is none, the user may have meant an object with a misspelt kind or no
-// name, so follow marks such objects as used. Their lint errors then stop the run, which would otherwise use the cluster's definition.
+// follow visits the local definition that ref names. If there is none, it marks as used the objects that the user may have meant: those
+// with a misspelt kind or a missing name. Their lint errors then stop the run from silently using the cluster's definition.
 func (w usageWalker) follow(referrer *lint.Object, ref nameRef, args Arguments) {
 	switch found, err := w.inputs.Resolve(referrer, ref.kind, ref.name); {
 	case err != nil: // New reports an ambiguous reference

@@ -38,8 +38,8 @@ func containsDollar(value crds.ParamValue) bool {
 	return strings.Contains(string(raw), "$")
 }
 
-// sealLiterals removes the markers that variables.LiteralValue put in spec to keep $(...) from being expanded. If there were any, it
-// records their positions in an annotation, so that the controller can restore them.
+// sealLiterals removes from spec the markers with which variables.LiteralValue protects $(...) from expansion.
+// It records their positions in an annotation, so that the controller can restore the markers.
 func sealLiterals[T any](meta *metav1.ObjectMeta, spec *T) error {
 	var scratch metav1.ObjectMeta
 	sealed, err := variables.Seal(&scratch, *spec)

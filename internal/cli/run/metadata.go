@@ -28,7 +28,7 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 		name = cmp.Or(written.GenerateName, name)
 		labels, annotations = crds.CopyRunMetadata(written)
 		concurrency.Strip(labels, annotations)
-		// Drop the Pipeline and Task labels if they hold the name of the old run or of its parent. The controller sets them again.
+		// Drop tekton.dev/pipeline and tekton.dev/task if they were derived from the exported run's name or its parent. The controller sets them again.
 		isChild := labels["tekton.dev/pipelineRun"] != ""
 		maps.DeleteFunc(labels, func(key, value string) bool {
 			return key == crds.LabelPipeline && isChild || (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name

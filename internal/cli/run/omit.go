@@ -175,8 +175,8 @@ func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 	}
 }
 
-// scan marks as used the pipeline params and workspaces that the argument part refers to. If part comes from a task's embedded spec,
-// embeddedIn is that task. Params and workspaces that the task passes explicitly are then not marked, because they shadow the pipeline's.
+// scan finds the pipeline params and workspaces that a part of a spec refers to, and marks them as used. If the part is in a task's embedded spec,
+// embeddedIn is that task. The params and workspaces that this task passes explicitly shadow the pipeline's, so scan skips those names.
 func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	eachReference(part, func(name string) {
 		p, selector := referencedParam(u.specs, name)

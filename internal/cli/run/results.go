@@ -163,8 +163,8 @@ func (s *resultSupplier) assign(byFlag map[string]*wantedResult, assignments []s
 	return nil
 }
 
-// declaration returns a ParamSpec with the type of w. If w's Task is not in the local files, the type is inferred from the references
-// to w. A [*] reference fits two types: w is an object if text, the --result value, starts with "{", and otherwise an array.
+// declaration returns a ParamSpec with the type of w. If w's Task is not in the local files, the type is inferred from the references to w.
+// A [*] reference means an object if the --result value (text) starts with "{", and otherwise an array.
 func (s *resultSupplier) declaration(w *wantedResult, text string) crds.ParamSpec {
 	spec, t := crds.ParamSpec{Name: w.flag, Type: crds.ParamTypeString}, s.omitted[w.ref.Task]
 	switch {

@@ -73,7 +73,7 @@ func (t *sourceTask) define(name string, labels map[string]string, ref *crds.Tas
 	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)
 }
 
-// pipelineTasks returns the tasks of spec, the pipeline that t runs. If spec is nil because the Pipeline is only in the cluster, it returns t itself.
+// pipelineTasks returns the tasks of spec. Here t stands for the whole pipeline. If spec is nil (the Pipeline is only in the cluster), the result is just t.
 func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) (all []*sourceTask) {
 	if spec == nil {
 		return []*sourceTask{t}
@@ -147,8 +147,8 @@ func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
 	return values
 }
 
-// evaluate checks the when expressions of a task or step. The result runs is false if they are known to skip it. The result
-// certain is false if the outcome depends on CEL, or on a variable that is missing from the argument values.
+// evaluate checks the when expressions of a task or step. It returns runs=false if they are known to skip the task or step.
+// It returns certain=false if the outcome depends on CEL, or on a variable whose value is unknown.
 func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
 	certain = true
 	for _, w := range when {

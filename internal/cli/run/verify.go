@@ -224,7 +224,7 @@ func resolvedTask(written, resolved *crds.TaskSpec) *crds.TaskSpec {
 	return &spec
 }
 
-// noteRivals records a warning if the run uses a definition that the local files also define differently, under the same kind and name.
+// noteRivals records a warning if the local files hold another definition with the same kind and name as the used one, but different content.
 func (e *embedder) noteRivals(used *lint.Object) {
 	if e.rivalsNoted[used] {
 		return
@@ -258,7 +258,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	}
 }
 
-// noteEarlierUpload records the workspaces that still hold the upload of an earlier run, which the user exported from a cluster.
+// noteEarlierUpload handles a run that was exported from a cluster. It records which workspaces are still bound to that run's uploaded files.
 // The arguments are the workspace bindings in the user's file and in the new run.
 func (e *embedder) noteEarlierUpload(written, bound []crds.WorkspaceBinding) {
 	uploaded := strings.Split(e.run.Object.GetAnnotations()[crds.AnnotationLocalSource], ",")

@@ -125,8 +125,8 @@ func unassignedReplica() http.Handler {
 	return respondWith(http.StatusNotFound, "parameter controller=taskrun: there is none of that name; there are: \n")
 }
 
-// Guarantee 1: while sharding is being disabled, the new leader (millrace-a) waits for the shard of
-// millrace-b to stop. Until then, millrace-b reconciles the run, so the report must come from it.
+// Guarantee 1: while sharding is being disabled, the new leader (millrace-a) waits for the sharded replica
+// millrace-b to stop. Until then, millrace-b reconciles the run, so `millrace why` must query millrace-b.
 func TestWhyCommandQueriesTheOldShardUntilTheNewLeaderTakesOver(t *testing.T) {
 	for name, s := range map[string]struct {
 		leader http.Handler

@@ -40,7 +40,7 @@ func cacheOf(objects ...*wire.Object) *indexer.Indexer {
 	return cache
 }
 
-// adopt reconciles the unlabelled PipelineRun "p", and returns the names of the objects that were labelled. The argument lists holds the fake
+// adopt reconciles the unlabelled PipelineRun "p", and returns the names of the objects that were labelled. The map named lists holds the fake
 // API server's LIST responses. Each key is "RESOURCE SELECTOR", and each item is "NAME of OWNER".
 func adopt(t *testing.T, metadata, rest string, stopped bool, lists map[string][]string, failing string) (labelled string, err error) {
 	t.Helper()

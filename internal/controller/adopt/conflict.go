@@ -12,8 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// Conflicts warns when another controller writes to a run that --managed-by assigns to Millrace. Tekton writes to such runs unless an
-// admission policy stops it, because it ignores spec.managedBy when a pod or child run triggers the reconcile.
+// Conflicts warns when another controller writes to a run that --managed-by assigns to Millrace. Tekton ignores spec.managedBy when a
+// pod or child run triggers its reconcile, so it writes to such runs unless an admission policy stops it.
 type Conflicts struct {
 	managers             []string
 	managedBy, ownedPart wire.Facet

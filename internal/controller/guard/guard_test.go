@@ -87,7 +87,7 @@ func guarded(t *testing.T, a *fakeAuthServer) http.Handler {
 	}))
 }
 
-// get sends a request from the peer address, with headers given as "Name: value", and returns the status and body.
+// get sends a request whose RemoteAddr is peer, with headers given as "Name: value". It returns the response's status and body.
 func get(t *testing.T, h http.Handler, peer, url string, headers ...string) string {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodGet, url, nil)

@@ -119,7 +119,7 @@ func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 	})
 }
 
-// If the API server hangs, client-go's leader elector blocks while it releases the Lease, which delays its report that leadership is lost.
+// If the API server hangs, client-go's leader elector blocks on releasing the Lease, and so reports the loss of leadership late.
 // The workers must still stop at the renew deadline, or two leaders would overlap.
 func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){

@@ -527,7 +527,7 @@ func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
 	})
 }
 
-// During a rollout that disables sharding, the new leader waits for the sharded replicas. Once one sharded replica exits, the others stop too.
+// A rollout disables sharding. The new leader waits while all sharded replicas run. Once one of them exits, the rest drain and the leader starts.
 func TestUnshardedLeaderStartsAfterAllShardsStop(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		a := w.join("a")

@@ -74,7 +74,7 @@ type InformerConfig struct {
 }
 
 // InformerConfig returns the configuration of an informer that caches the scope's namespaces. The argument name is usually
-// the resource, such as "pods". If a controller reconciles that resource, call [Scope.ControllerHooks] first.
+// a resource, such as "pods". If a controller reconciles that resource, call [Scope.ControllerHooks] before this method.
 func (s *Scope) InformerConfig(name string, source reflector.Config) InformerConfig {
 	source.Namespace = s.Config.WatchNamespace
 	for _, c := range s.controllers {

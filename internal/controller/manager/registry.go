@@ -12,7 +12,7 @@ import (
 	"millrace/internal/network/registry"
 )
 
-// publicRootsFile holds the public CAs in Millrace's image. The containers that transfer workspaces to and from an OCI registry have the same CAs.
+// publicRootsFile holds the public CAs in Millrace's image. The containers that pull and push workspace files already have these CAs.
 const publicRootsFile = "/etc/ssl/certs/ca-certificates.crt"
 
 // registryCertificates returns the private CAs that the controller trusts. The Deployment mounts the ConfigMap config-registry-cert
@@ -31,7 +31,7 @@ func registryCertificates(ctx context.Context) string {
 	return certificates
 }
 
-// plainHTTPWarning returns a warning if the OCI repository for workspaces may be reached over plain HTTP, although policy does not list its host.
+// plainHTTPWarning returns a warning if workspace files may go to their OCI registry over plain HTTP without the user having listed that host in policy.
 func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
 	parsed, err := name.NewRepository(repository)
 	if err != nil || parsed.Scheme() != "http" || !policy.IsAuto() || policy.Lists(parsed.RegistryStr()) {

@@ -93,7 +93,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	}
 }
 
-// A new replica stays unready until it owns a shard, for at most one lease duration. Otherwise a rolling update would move on before the replica has any work.
+// A new replica is unready until it owns a shard or one lease duration has passed. Otherwise a rolling update would move on before the replica has any work.
 func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}

@@ -12,7 +12,7 @@ import (
 	"millrace/wire"
 )
 
-// Shards are balanced by the weight of each namespace. Compression must not change a weight, because a restarted replica has not compressed its cache yet.
+// Shards are balanced by each namespace's load (shard.Weights). The load must be the same after a restart, when the cache is not compressed yet.
 func TestCompressingCachedObjectsDoesNotChangeTheLoadUsedToBalanceShards(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// slowServer is a fake server. The field answer delays the response headers, and the field body delays the end of the response body.
+// slowServer is a fake server with two delays: one before the response headers (answer), and one before the end of the response (body).
 type slowServer struct{ answer, body time.Duration }
 
 func (t slowServer) RoundTrip(req *http.Request) (*http.Response, error) {

@@ -28,7 +28,7 @@ type runAnnotations struct {
 	nameLabel, nameLabelValue string
 	// invalidMessage describes the first invalid pruner label or annotation, if any.
 	invalidMessage string
-	// neededRun is set if this run is a rerun, and names the original PipelineRun. It is empty once the reconciler has read the original.
+	// neededRun names the PipelineRun that this run is a rerun of. It is empty once the reconciler has read that PipelineRun.
 	neededRun string
 }
 

@@ -65,8 +65,8 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 	return names
 }
 
-// readChildren lists the runs that are labelled with a PipelineRun's name. A child may have lost that label, so it also
-// sends a GET for each of the given names that the list lacks.
+// readChildren lists the runs that are labelled with a PipelineRun's name. The argument names holds the expected children.
+// If one is not in the list, it may have lost the label, so it is read with a GET.
 func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
 	read := func(request *rest.Request, kind string, into any) error {
 		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).

@@ -194,7 +194,7 @@ func (v *Values) bindKeys() []Key {
 const resultSizeLimit = 1572864
 
 // descriptionsOption returns the option for keep-status-spec-descriptions. A run's status.provenance lists this setting only if it is
-// explicitly set to true. With default settings, the feature flags in status.provenance then match Tekton's.
+// explicitly set to true, so that a default installation records the same feature flags as Tekton.
 func (v *Values) descriptionsOption() option.Value {
 	return option.Of(&v.KeepDescriptions, true, "boolean", func(text string) (bool, error) {
 		keep, err := strconv.ParseBool(text)

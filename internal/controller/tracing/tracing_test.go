@@ -403,7 +403,7 @@ func TestRequestsCarryTraceparent(t *testing.T) {
 	}
 }
 
-// The span of an informer's list records either the error or the number of pages. The span of each listed object links to the list's span.
+// An informer's LIST has a span that records the error or the number of pages. The span of each listed object links to that span.
 func TestInformerListHasItsOwnTrace(t *testing.T) {
 	r := newFixture(t)
 	source := r.tracer.Resource("taskruns").Source(reflector.Trace{})

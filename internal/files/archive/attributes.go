@@ -19,8 +19,8 @@ func (p Policy) completeFile(d *Dir, file *os.File, header *tar.Header) error {
 	return cmp.Or(p.setOwner(at, header), p.setMode(int(file.Fd()), header), file.Close(), setTime(at, header))
 }
 
-// completeDir sets a directory's attributes. It sets the mode last. The extraction's root is accessed as "." inside itself,
-// so a restrictive mode on it could prevent setting its owner or time.
+// completeDir sets a directory's attributes. The mode comes last because of the top directory: its owner and time
+// are set through the path "." inside it, which a restrictive mode would make inaccessible.
 func (p Policy) completeDir(d *Dir, header *tar.Header) error {
 	at, err := d.locate(header.Name)
 	if err != nil {

@@ -190,7 +190,7 @@ func (e *Extractor) removeAll(name string) error {
 // Finish gives the directories their attributes, children before their parents.
 func (e *Extractor) Finish() error {
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(e.dirs))) {
-		// Ignore EPERM for ".". If that is the root of an emptyDir volume, it belongs to user 0 and is already writable by everyone.
+		// Ignore EPERM for the top directory. If it is an emptyDir volume, it belongs to user 0 and is already writable by everyone.
 		if err := e.policy.completeDir(e.Dir, e.dirs[name]); err != nil && (name != "." || !errors.Is(err, unix.EPERM)) {
 			return fmt.Errorf("%s: %w", name, err)
 		}

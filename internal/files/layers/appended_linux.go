@@ -9,9 +9,9 @@ import (
 
 const markOffset = 1 << 40
 
-// markUntruncated marks a file by reserving a disk block far beyond its end. Truncating the file frees that block. So if the file
-// later has grown and still has the block, a step appended to it (>>) and did not rewrite it (>). If the mark cannot be set,
-// an append counts as a rewrite, and identical appends by parallel tasks are merged with a warning.
+// markUntruncated marks a file by reserving a disk block far beyond its end. A rewrite (>) truncates the file, which frees that block.
+// An append (>>) keeps it. If the block cannot be reserved, an append looks like a rewrite, and identical appends by
+// parallel tasks cause a warning instead of a conflict.
 func markUntruncated(file *os.File) {
 	_ = unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, markOffset, 1)
 }
@@ -28,7 +28,7 @@ func isUntruncated(file *os.File) bool {
 	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, file.Fd(), fsIocFiemap, uintptr(unsafe.Pointer(&query))); errno == 0 {
 		return query.mappedExtents > 0
 	}
-	// tmpfs does not report extents, but its block count includes no metadata. So if the count exceeds what the file's size needs, the mark is there.
+	// tmpfs does not report extents. Its block count covers only data, so a block beyond what the file's size needs must be the reserved one.
 	var fs unix.Statfs_t
 	var s unix.Stat_t
 	return unix.Fstatfs(int(file.Fd()), &fs) == nil && fs.Type == unix.TMPFS_MAGIC &&

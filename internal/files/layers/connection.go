@@ -26,7 +26,7 @@ import (
 
 const (
 	maxRedirects = 10
-	// pingPath is the path of the first request to a registry. If plain HTTP is allowed, go-containerregistry tries both HTTPS and HTTP.
+	// pingPath is the path that go-containerregistry requests first, to probe a registry.
 	pingPath = "/v2/"
 )
 
@@ -64,7 +64,7 @@ func (c Connection) openThrough(next http.RoundTripper, repository name.Reposito
 	return NewRepository(repository, logf, append(opts, remote.WithTransport(g))...), nil
 }
 
-// A guard is an http.RoundTripper that blocks requests to forbidden hosts or schemes, including requests for tokens and redirected requests.
+// A guard is an http.RoundTripper that blocks requests to forbidden hosts or schemes. It also checks token requests and redirects.
 type guard struct {
 	next      http.RoundTripper
 	registry  name.Registry
@@ -168,8 +168,8 @@ func checkRetryAfter(response *http.Response) error {
 	return retryAfterError{transport.CheckError(response), delay}
 }
 
-// aliasSuffix is the suffix of an alias: a fake host name that encodes a real scheme and host. Aliases are needed because go-containerregistry
-// always rejects a token server or object storage at a private IP address. The guard transport replaces such addresses with aliases
+// aliasSuffix ends every alias. An alias is a fake host name that encodes a real scheme and host. It hides a token server or object storage
+// at a private IP address from go-containerregistry, which would reject that address. The guard type replaces such addresses with aliases
 // in responses, restores the addresses in requests, and does its own address checks.
 const aliasSuffix = ".alias.invalid"
 

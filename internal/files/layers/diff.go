@@ -21,7 +21,7 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// A stat holds the attributes that show whether a file has changed. Changed is the inode's ctime, which no program can set.
+// A stat holds the attributes that show whether a file has changed. The field Changed is the inode's ctime, which no program can set.
 type stat struct {
 	Mode, UID, GID          uint32
 	Inode                   uint64
@@ -96,8 +96,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		}
 		switch is.Mode & unix.S_IFMT {
 		case unix.S_IFDIR:
-			// The record "touched" means that the task did not choose the mode and owner, so a parallel task may set them. It also
-			// applies to a new directory with mode 777, which was probably created for a subPath or workingDir.
+			// Mark the directory as "touched" if the task did not choose its mode and owner, so that a parallel task may set them.
+			// A new directory with mode 777 counts too, because it was probably created automatically for a subPath or workingDir.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			}

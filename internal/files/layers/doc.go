@@ -27,8 +27,8 @@ const (
 	maxLayerBytes = 20 << 30 // before compression
 )
 
-// maxInputs limits how many manifests a task passes on. A task that changes no files passes on the manifests that it pulled. If there are
-// more than maxInputs, Push merges them into one. Otherwise every task after a large matrix would store one digest per matrix combination.
+// maxInputs limits how many manifest digests a task passes on. A task that changes no files passes on those that it pulled. Above this limit,
+// Push merges the manifests into one. Without the limit, every task after a large matrix would store one digest per matrix combination.
 const maxInputs = 8
 
 // changeRecord is the key of a PAX record (a custom field) in a tar header. The record says what kind of change the entry is.

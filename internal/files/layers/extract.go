@@ -35,8 +35,8 @@ func newExtractor(w Workspace) (*extractor, error) {
 	}, err
 }
 
-// ownerDenied decides whether a non-root user can continue after a chown has failed. It returns nil if the file already has the right
-// user and only the group is wrong. It also returns nil for a directory that should belong to root, because the kubelet creates those for a subPath.
+// ownerDenied decides whether a non-root user can continue after a chown has failed. It returns nil if only the file's group is wrong.
+// It also returns nil for a directory that should belong to root, because the kubelet creates subPath directories as root.
 func ownerDenied(header *tar.Header) error {
 	if header.Uid == os.Geteuid() || header.Uid == 0 && header.Typeflag == tar.TypeDir {
 		return nil
@@ -79,8 +79,8 @@ func (e *extractor) apply(layer io.Reader, annotations map[string]string, record
 	return cmp.Or(e.Wait(), err)
 }
 
-// changeFor applies a tar entry and returns the resulting change. A missing parent directory is stored in change.err instead of being returned.
-// A parallel task may have removed that directory, and in that case the merge reports a conflict.
+// changeFor applies a tar entry and returns the resulting change. If the parent directory is missing, the error goes into c.err, not err.
+// A parallel task may have removed that directory, and merge.check then reports a conflict.
 func (e *extractor) changeFor(header *tar.Header, content io.Reader) (c change, err error) {
 	delete(e.checksums, header.Name)
 	missing := e.applyEntry(header, content)

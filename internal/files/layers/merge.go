@@ -42,14 +42,14 @@ type merge struct {
 	*history
 
 	changes map[string][]change
-	// joined is the index of the last layer that is parallel to no other layer. When its task pulled the earlier layers, it already logged their warnings.
+	// joined is the index of the last layer that has no parallel layer. The task that wrote it has already logged the merge warnings for earlier layers.
 	joined int
 }
 
 func newMerge(h *history) *merge { return &merge{history: h, changes: map[string][]change{}} }
 
-// recorder returns a function that records each change of a layer. That function fails for a change whose parent directory was missing.
-// It does not fail if another layer is parallel to this one, because the other layer may have removed the directory.
+// recorder returns a function that records each change of a layer. If a change's parent directory was missing, the function fails, unless the
+// layer has a parallel layer. That layer may have removed the directory, so the decision is left to merge.check.
 func (m *merge) recorder(layer int) func(string, change) error {
 	alone := true
 	for other := range m.layers {
@@ -109,8 +109,8 @@ func (m *merge) check() (warning string, _ error) {
 	return warning, failed
 }
 
-// removalsOf returns a deletion for each layer that removed dir or a directory above it. Such a layer also deletes the files that a
-// parallel task created in dir, although it has no entries for them. The map known caches the results by directory.
+// removalsOf returns a deletion for each layer that removed dir or a directory above it. Such a layer has no tar entries for the files that a
+// parallel task created in dir, but it counts as deleting them. The argument known caches the results by directory.
 func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	removals, ok := known[dir]
 	if !ok {
@@ -125,9 +125,8 @@ func (m *merge) removalsOf(dir string, known map[string][]change) []change {
 	return removals
 }
 
-// lastChanges takes the changes to one path, and drops those that a later layer has superseded. The callback complete reports whether a change
-// supersedes all changes in its ancestor layers. If it returns false for a directory, that directory still supersedes
-// the files, symlinks and deletions in its ancestor layers.
+// lastChanges takes the changes to one path, and drops those that a later layer has superseded. If complete(c) is true, c supersedes
+// every change in its ancestor layers. If it is false and c is a directory, c supersedes only their files, symlinks and deletions.
 func (m *merge) lastChanges(changes []change, complete func(change) bool) (last []change) {
 	replaced, beforeDir := new(big.Int), new(big.Int)
 	for _, c := range slices.Backward(changes) {
