@@ -9,7 +9,7 @@ type params struct {
 	variables []variable
 }
 
-// params generates the param declarations of a Task, Pipeline or StepAction, and the values passed to it.
+// params generates the params that a Task, Pipeline or StepAction declares, and the values that its caller passes.
 // For an embedded spec it sometimes omits a declaration, to test param propagation.
 func (g *generator) params(c chooser, caller func(name string) scope, embedded bool) (p params) {
 	c = c.at("params")
@@ -32,8 +32,8 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 			effective = caller(name).generate(c.at("value"), t)
 			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") &&
 				(strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
-				// Tekton and Millrace differ if a StepAction param starts with an artifact reference, or starts with a step result
-				// and contains a second $(...) reference. Prepend "-" to avoid generating either case.
+				// Prepend "-", because Tekton and Millrace differ on two kinds of StepAction param value: one that starts with an artifact
+				// reference, and one that starts with a step result and has a second $(...) reference.
 				effective.content = "-" + text
 			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
@@ -56,7 +56,7 @@ func forAll(s scope) func(string) scope { return func(string) scope { return s }
 func (g *generator) when(c chooser, s scope) []any {
 	c, s = c.at("when"), s.withoutNUL()
 	if g.alpha && c.chance("cel", 60) {
-		// Use only a ConfigMap name as the CEL operand. If a substituted value contains CEL syntax, Tekton and Millrace differ.
+		// Tekton and Millrace differ if a substituted value contains CEL syntax. A ConfigMap name contains none, so use that.
 		name := s.configName(c.at("input"))
 		return []any{object{"cel": pick(c, "expression",
 			"'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}

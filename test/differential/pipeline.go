@@ -65,7 +65,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("workspaces", object{"name": "w"})
 	}
 	p.runParams = literalScope().with(params.variables...)
-	// Keep literal text that looks like a variable, such as "$(A)", out of pipeline tasks and the params that they use: Tekton and Millrace differ there.
+	// Tekton and Millrace differ if a pipeline task gets literal text that looks like a variable, such as "$(A)". Exclude such text.
 	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
 	names := []string{"fetch", "build", "test"}
 	if p.nested {
@@ -105,7 +105,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope)
 	}
 	embedded := !c.chance("ref", 40)
-	// Do not generate a nested Pipeline in a run that stops after a failure: Tekton and Millrace differ there.
+	// Tekton and Millrace differ on a nested Pipeline in a run that stops after a failure, so nest only if no task can fail.
 	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
 	if nests && embedded {
 		p.explicit = true
@@ -129,7 +129,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Only an embedded taskSpec may refer to another task's artifacts, and only if it runs after that task. Otherwise Tekton and Millrace differ.
+		// Tekton and Millrace differ on a reference to another task's artifacts, except in an embedded taskSpec that runs after that task.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}

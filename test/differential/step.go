@@ -38,7 +38,7 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // If the step refers to a StepAction, set the user there. Tekton and Millrace differ if such a step has its own securityContext.
+	addUser(c, container, 20) // For a step with a ref, container is the StepAction. Tekton and Millrace differ if such a step has a securityContext.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
@@ -72,7 +72,7 @@ func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
 	}
-	if t.hasWorkspace && t.claims { // Write a dotfile, so that no step prints it. A parallel task would see the file on a PVC, but not in an OCI registry.
+	if t.hasWorkspace && t.claims { // The grep above skips dotfiles. Parallel tasks share a workspace's files on a PVC, but not in an OCI registry.
 		script += fmt.Sprintf("touch $(workspaces.w.path)/.%s-%s 2>/dev/null || echo unwritable\n", t.name, step)
 	}
 	if t.sharedDir != "" && c.chance("share", 80) {

@@ -64,7 +64,7 @@ func (t *task) declareResult(name string, v value) bool {
 	return true
 }
 
-// addTo sets the generated Task as the taskSpec or taskRef of caller, which is a TaskRun spec or a pipeline task.
+// addTo sets taskSpec or taskRef in the argument caller, which is a TaskRun spec or a pipeline task.
 func (t *task) addTo(caller object, embedded bool) {
 	if embedded {
 		caller["taskSpec"] = t.spec

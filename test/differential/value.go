@@ -119,7 +119,7 @@ func (s scope) has(name string) bool {
 	return slices.ContainsFunc(s.variables, func(v variable) bool { return v.name == name })
 }
 
-// variableOfType picks a random variable of type t. It returns false if the scope has none, and otherwise returns true with the given probability.
+// variableOfType picks a random variable of type t, with the given percent chance. It returns false if it picks none.
 func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable, bool) {
 	s = s.without(func(v variable) bool { return v.kind != t })
 	if len(s.variables) == 0 || !c.chance("variable", percent) {
@@ -128,7 +128,7 @@ func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable,
 	return pick(c, "which", s.variables...), true
 }
 
-// strings returns a scope with only string variables. An object becomes a reference to its key, NAME.k, and an array becomes NAME[0].
+// strings converts the scope's variables to string variables: an object NAME becomes NAME.k, and an array becomes NAME[0].
 // An array that may be empty is left out.
 func (s scope) strings() (flat scope) {
 	for _, v := range s.variables {

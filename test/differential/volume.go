@@ -59,7 +59,7 @@ func (g *generator) volumeSource(c chooser, name string) source {
 	}
 }
 
-// withFileOptions sometimes sets the items field of a ConfigMap or Secret volume source. It also sometimes sets a file mode in the field named by modeField.
+// withFileOptions sometimes adds items and a file mode to a ConfigMap or Secret volume source. modeField is the mode's field name, or "" for no mode.
 func withFileOptions(c chooser, fields object, modeField string) object {
 	if c.chance("items", 30) {
 		fields.add("items", object{"key": "A", "path": pick(c, "path", "A", "renamed"), "mode": pick(c, "itemMode", 0o644, 0o400)})

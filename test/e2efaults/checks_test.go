@@ -109,7 +109,7 @@ func (s *testEnv) checkNoWriteAfterCompletion(r *replica) {
 	}
 }
 
-// checkWritesHoldTheLease checks that the replica wrote runs and pods only while it held the Lease: at most renewDeadline after its last renewal.
+// checkWritesHoldTheLease checks that the replica wrote runs and pods only within renewDeadline of its last Lease renewal.
 func (s *testEnv) checkWritesHoldTheLease(r *replica) {
 	if s.leaseless {
 		return
@@ -178,7 +178,7 @@ func (s *testEnv) checkBackoff(from time.Time) {
 }
 
 // checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run's status must show the error, and the
-// controller must retry at a low rate. The test then calls lift() to make pod creation work again, and the run must succeed.
+// controller must retry at a low rate. The argument lift removes the fault, after which the run must succeed.
 func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
 	s.t.Helper()
 	from := time.Now()

@@ -21,8 +21,7 @@ func (s *testEnv) startWithJumpingClock() {
 }
 
 // clockJumps returns a scenario that shifts the controller's wall clock by an hour. Runs created before and after the jump must
-// complete, a run's timeout must still fire, and the controller must not exit. The jump can affect run timeouts, because they
-// compare the stored start time with the wall clock. Other intervals use the monotonic clock.
+// complete, and the controller must not exit. Run timeouts must fire too, although they compare a stored start time with the wall clock.
 func clockJumps(jump syscall.Signal) func(*testEnv) {
 	return func(s *testEnv) {
 		s.startWithJumpingClock()

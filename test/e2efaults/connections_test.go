@@ -26,7 +26,7 @@ func refused(s *testEnv) {
 // halfOpenHTTP2 checks that the controller uses HTTP/2 pings to detect a half-open connection. client-go pings after 30 s and waits 15 s for the reply.
 func halfOpenHTTP2(s *testEnv) { s.checkHalfOpen(time.Minute) }
 
-// halfOpenHTTP1 checks that the controller detects a half-open HTTP/1.1 connection. The reflector must time out the watch that receives no data.
+// halfOpenHTTP1 checks that the controller detects a half-open HTTP/1.1 connection. HTTP/1.1 has no pings, so the idle watch must time out.
 func halfOpenHTTP1(s *testEnv) {
 	s.env = append(s.env, "DISABLE_HTTP2=1")
 	s.checkHalfOpen(90*time.Second + slack)

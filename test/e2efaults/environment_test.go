@@ -82,7 +82,7 @@ func (s *testEnv) copyRBAC() {
 	s.createObjects(rename.Replace(string(shipped)))
 }
 
-// account returns the name of the controller's ServiceAccount in this scenario. The ClusterRole that lets it reconcile runs has the same name.
+// account returns the name that this scenario uses for the controller's ServiceAccount and for the ClusterRole that allows reconciling runs.
 func (s *testEnv) account() string { return s.ns + "-controller" }
 
 // createObjects creates the objects of a manifest, and deletes them when the scenario ends.

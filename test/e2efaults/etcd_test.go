@@ -80,8 +80,8 @@ func (s *testEnv) backUpEtcd() {
 	s.restartComponents()
 }
 
-// restoreEtcd replaces etcd's data with the backup, and then raises etcd's revision above its value before the restore. The cluster must be
-// running for that second step, so the Kubernetes components see the backup's old resourceVersions. A final restart makes them forget those.
+// restoreEtcd replaces etcd's data with the backup, and then raises etcd's revision above its value before the restore. The Kubernetes
+// components are running before the revision is raised, so it restarts them again to make them forget the backup's old resourceVersions.
 func (s *testEnv) restoreEtcd() {
 	latest := s.etcdRevision()
 	s.killComponents("kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd")

@@ -99,8 +99,8 @@ func (w *policyWebhook) review(response http.ResponseWriter, request *http.Reque
 
 // listen serves the webhook at an address in the node's network namespace, where the API server can reach it.
 //
-// To open the socket, it moves its OS thread into that namespace and back. A thread that stayed there would have to exit, and Linux
-// would then kill any controller process that the thread had started (see Pdeathsig in runProcess).
+// To open the socket, it moves its OS thread into that namespace and back. It must not discard the thread instead: when a thread
+// exits, Linux kills any controller process that the thread started (see Pdeathsig in runProcess).
 func (w *policyWebhook) listen(address string) {
 	s := w.env
 	pid, err := s.cluster.Process("node")

@@ -21,9 +21,8 @@ func metricsUnread(s *testEnv) {
 	s.must(err)
 }
 
-// scrapeOvertakesStalledClient stalls one client, opens more connections that read nothing, and then scrapes /metrics. It reports whether
-// the first client is still stalled and connected afterwards. If so, the scrape did not have to wait for the controller to drop that client.
-// On a busy machine the result can be false by chance, so the caller retries. If stalled clients block scrapes, it is always false.
+// scrapeOvertakesStalledClient reports whether a scrape of /metrics completes before the controller drops a stalled client, which is
+// one that reads no responses. On a busy machine the result can be false by chance, so the caller retries.
 func (s *testEnv) scrapeOvertakesStalledClient() bool {
 	conn, err := net.Dial("tcp", s.address)
 	s.must(err)

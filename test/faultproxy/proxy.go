@@ -149,7 +149,7 @@ func (p *Proxy) record(e Exchange) int {
 	return len(p.exchanges) - 1
 }
 
-// recordResponse sets the status code of an exchange. It removes and returns the request's hook, if there is one.
+// recordResponse sets the status code of an exchange. It removes and returns the request's BeforeResponse hook, if any.
 func (p *Proxy) recordResponse(index, code int) (hook func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -50,7 +50,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	if *ours == "" {
 		return errors.New("-current is required; make bench WHAT=pipeline starts its cluster")
 	}
-	// The setups are measured in the order below. Three of them share one cluster, so the other two go between them.
+	// The setups are measured in this order, which alternates between this checkout's cluster and the other clusters.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
 		if each.kubeconfig == "" {
@@ -118,8 +118,8 @@ func (c *comparison) runAll(ctx context.Context, selected []workload) (measured 
 	return measured, nil
 }
 
-// groups splits the compared setups ("sides") into groups. Groups run concurrently, and the sides within a group take turns. A workload that
-// measures time gets a single group, so that nothing else runs meanwhile. Any other workload gets one group per cluster.
+// groups splits the compared setups ("sides") into groups. Groups run concurrently, and the sides within a group take turns.
+// There is one group per cluster. But if w measures time, all sides share one group, so that only one runs at a time.
 func (c *comparison) groups(w workload) [][]benchmark.Side {
 	groups := make([][]benchmark.Side, len(c.sides))
 	for i, s := range c.sides {

@@ -45,7 +45,7 @@ func title(results benchmark.Results, side string) string {
 	return strings.Join(titles, ", ")
 }
 
-// A row describes one line of the results table. Its value field names a measurement, such as "pods", and the line shows that measurement's median.
+// A row describes one line of the results table. The line shows the median of the measurement that row.value names, such as "pods".
 type row struct{ value, unit, format string }
 
 func (r row) cell(result benchmark.Result) string {

@@ -14,8 +14,8 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// compareTaskRun measures the time from creation to success of a bare pod, a TaskRun with a command, and a TaskRun with a script. For the bare
-// pod it also measures the time until the container exits, because a TaskRun waits only for that and not for the pod's phase.
+// compareTaskRun times a bare pod, a TaskRun with a command, and a TaskRun with a script, each from creation to success. It also times
+// the bare pod until its container exits, because a TaskRun waits for the container to exit and not for the pod's phase.
 func compareTaskRun(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("taskrun", flag.ContinueOnError)
 	rounds := flags.Int("rounds", 20, "number of samples of each side")

@@ -40,7 +40,7 @@ func TestPagesShowWholeExamples(t *testing.T) {
 	}
 }
 
-// "make acceptance" runs every example that has no "# page:" comment. If an example has one, a test in test/e2e must run the docs page that it names.
+// "make acceptance" skips an example whose "# page:" comment names a docs page. A test in test/e2e must run that page instead.
 func TestEveryExampleIsRunAndListed(t *testing.T) {
 	pages := sources(t, ".md")
 	var clusterTests strings.Builder

@@ -91,7 +91,7 @@ func TestEveryListedAPIFieldCitesATestThatCoversIt(t *testing.T) {
 	}
 }
 
-// readGoldenCase returns the input and expected output of a golden-file test case. A name that ends in .txt is the path of one file with both.
+// readGoldenCase returns the input and expected output of a golden-file test case. If name ends in .txt, that one file holds both.
 func readGoldenCase(name string) (text []byte, err error) {
 	if filepath.Ext(name) == ".txt" {
 		return os.ReadFile(filepath.Join("../..", name))

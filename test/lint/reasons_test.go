@@ -13,7 +13,7 @@ import (
 
 const reasonsPage = "docs/reference/reasons.md"
 
-// parsedProduct returns Millrace's parsed Go files, and the values of their string constants by qualified name, such as crds.ReasonQueued.
+// parsedProduct parses Millrace's Go files. It also returns their string constants, keyed by a name such as "crds.ReasonQueued".
 func parsedProduct(t *testing.T) (files []*ast.File, constants map[string]string) {
 	t.Helper()
 	all, constants := sources(t, ".go"), map[string]string{}

@@ -65,8 +65,8 @@ func (w *auditRecorder) record(r audit.Request) {
 	}
 }
 
-// creations counts the successful create requests in a namespace, by object name. If the controller is killed during a request, the log
-// does not show whether the request succeeded. An object that has only such requests counts as created once.
+// creations counts the successful create requests in a namespace, by object name. A request has no logged outcome if the controller
+// was killed during it. If all requests for an object have no outcome, the object's count is 1.
 func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,8 +100,8 @@ func (w *auditRecorder) writersOf(ns, run string) (users []string) {
 	return slices.Compact(users)
 }
 
-// next finds the first Lease renewal after the given time by an eligible pod, which is the new leader. It also finds that pod's first write
-// after the renewal. The last result is false until the audit log contains both requests.
+// next finds the new leader, which is the first eligible pod to renew the Lease after the given time. It returns that renewal, the
+// pod's next write, and whether the audit log contains both yet.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -137,7 +137,7 @@ func (w *auditRecorder) checkOnlyLeaderWrote(t *testing.T) {
 	logf("writes for runs: %d by the leader, %d by other replicas, %d before a leader was seen; %d failovers", l.held, len(l.others), l.before, max(l.led-1, 0))
 }
 
-// ownersSince returns, for each namespace, the replicas that have written to it since the given time. A replica that writes counts as an owner.
+// ownersSince returns, for each namespace, the replicas that have written to it since the given time.
 func (w *auditRecorder) ownersSince(from time.Time) audit.Owners {
 	w.mu.Lock()
 	defer w.mu.Unlock()

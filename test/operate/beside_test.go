@@ -125,8 +125,8 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	}
 }
 
-// checkTektonsWrites sends dry-run writes as Tekton's ServiceAccount. Admission must reject those that concern a run that Millrace
-// reconciles, and allow those that concern Tekton's own runs.
+// checkTektonsWrites sends dry-run writes as Tekton's ServiceAccount. Admission must reject the writes for Millrace's runs,
+// and allow the writes for Tekton's runs.
 func (b besideTest) checkTektonsWrites() {
 	b.t.Helper()
 	const as = "--dry-run=server --as=" + tekton
