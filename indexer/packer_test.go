@@ -123,7 +123,7 @@ func listed(x *indexer.Indexer, objects ...*wire.Object) {
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
 // Objects from the initial list may have been idle for a long time, so they are compressed without the usual idle period.
-// An object that was read only once, as in a new leader's first reconcile, is still compressed.
+// A single read, as in a new leader's first reconcile, does not prevent that.
 func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
@@ -148,7 +148,7 @@ func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testi
 	})
 }
 
-// startPipeline runs a FIFO, the indexer and a Packer. It returns the FIFO, and a function that adds objects to it as items of the initial list.
+// startPipeline runs a FIFO, the indexer and a Packer. The returned function item adds objects to the FIFO as part of the initial list.
 func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
 	t.Helper()
 	packer, q := startPacker(t, x, cfg), fifo.New(x, fifo.Config{})
@@ -163,7 +163,7 @@ func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, han
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
 // A large initial list is compressed as it arrives, so the whole list is never in memory uncompressed.
-// The indexer's own goroutine does the compression, so it needs no spare CPU.
+// This must work without a spare CPU, so the indexer's own goroutine does the compression.
 func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")

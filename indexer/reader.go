@@ -47,7 +47,7 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 	return decoded.Copy(), true, nil
 }
 
-// decodeChanges decodes o. If the argument other is a decoded copy of a different version of o, only the fields that differ are decoded.
+// decodeChanges decodes o. The argument other is nil, or another version of o that is already decoded. If possible, its unchanged fields are reused.
 func (r Reader[T]) decodeChanges(other *wire.Decoded[T], o *wire.Object) (*wire.Decoded[T], error) {
 	if other != nil {
 		if updated, ok := other.Update(o); ok {

@@ -26,8 +26,8 @@ func newRecentReads() recentReads {
 	return recentReads{byType: map[reflect.Type]map[types.NamespacedName]*list.Element{}, maxBytes: defaultDecodedBytes}
 }
 
-// scanDetector detects a scan, in which a caller reads many objects once each. During a scan, recentReads
-// caches few decoded values, because caching a value costs a copy and the value would not be read again.
+// scanDetector detects a scan, in which a caller reads many objects once each. During a scan, recentReads skips caching
+// most values, because caching costs a copy and they would not be read again.
 type scanDetector struct {
 	score  int // each eviction adds 1 if the evicted value never had a cache hit, and subtracts 1 otherwise
 	misses int
@@ -145,7 +145,7 @@ func readAt(e *list.Element) *recentRead {
 	return read
 }
 
-// forgetDecodedUnless drops cached decoded values. It keeps only those of uncompressed objects for which the function live returns true.
+// forgetDecodedUnless drops each object's cached decoded values, unless the object is stored uncompressed and live(object) is true.
 func (x *Indexer) forgetDecodedUnless(live func(*wire.Object) bool) {
 	for _, key := range x.recent.keys() {
 		if ref, _ := x.lookup(key); ref.stored.uncompressed == nil || !live(ref.stored.uncompressed) {

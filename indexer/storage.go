@@ -6,8 +6,8 @@ import (
 	"millrace/wire"
 )
 
-// objectStore behaves like a sorted map from key to object. Unlike a Go map, it stores no second copy of
-// the keys, and can be read through a snapshot. Indexer.mu guards every field except clock.
+// objectStore behaves like a sorted map from key to object. Unlike a Go map, it does not store the keys apart from
+// the objects, and it can be read through a snapshot. Indexer.mu guards every field except clock.
 type objectStore struct {
 	table     objectTable // the objects, by ID (objecttable.go)
 	idsByKey  keyTable    // the ID of each key (hashtable.go)

@@ -16,7 +16,7 @@ type interruptedError struct{ signal syscall.Signal }
 
 func (e interruptedError) Error() string { return "interrupted: " + e.signal.String() }
 
-// interruption returns the interruptedError that cancelled ctx. If ctx was cancelled with another cause, it assumes that the signal was SIGINT.
+// interruption returns the interruptedError that cancelled ctx. If something else cancelled ctx, it returns an interruptedError for SIGINT.
 func interruption(ctx context.Context) error {
 	if cause, ok := errors.AsType[interruptedError](context.Cause(ctx)); ok {
 		return cause
@@ -24,8 +24,8 @@ func interruption(ctx context.Context) error {
 	return interruptedError{syscall.SIGINT}
 }
 
-// interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes. Unlike a
-// second Ctrl-C, these events never force an immediate exit, because a closing terminal sends several SIGHUPs.
+// interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes. A second Ctrl-C
+// exits the process at once, but a second SIGHUP does not, because a closing terminal sends several.
 func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	signalled, stopSignals := signalContext(c.Context())
 	ctx, cancel := context.WithCancelCause(signalled)

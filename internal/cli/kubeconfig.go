@@ -64,8 +64,8 @@ func (a clusterFlags) restConfig() (*rest.Config, error) {
 	return rc, nil
 }
 
-// A warningPrinter prints each distinct warning of the API server as a "Warning: ..." line, with
-// control characters escaped. Without a handler, client-go logs warnings through klog.
+// A warningPrinter prints each distinct warning from the API server as a "Warning: ..." line, with control characters escaped.
+// It replaces client-go's default handler, which logs warnings through klog.
 type warningPrinter struct{ writer rest.WarningHandler }
 
 func newWarningPrinter(out io.Writer) warningPrinter {

@@ -44,7 +44,7 @@ func writeSchemas(out string) error {
 	return nil
 }
 
-// editorSchemas returns a schema for each kind, and the combined schema, by file name. No file refers to another.
+// editorSchemas returns the schemas by file name: one for each kind, and one that covers all kinds. No file refers to another.
 func editorSchemas() (map[string]jsonSchema, error) {
 	definitions, err := readCRDs()
 	if err != nil {
@@ -54,8 +54,7 @@ func editorSchemas() (map[string]jsonSchema, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Every pipelineSpec field reuses the schema of a Pipeline's spec, because the CRDs describe pipelineSpec incompletely.
-	// They omit the fields of a nested pipeline, and the PipelineRun CRD also omits many descriptions.
+	// Every pipelineSpec field reuses the schema of a Pipeline's spec, because the CRDs leave out many of pipelineSpec's subfields and descriptions.
 	pipelineSpec := convert(definitions["Pipeline"].Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], true)
 	shared := jsonSchema{"pipelineSpec": nullable(pipelineSpec)}
 
@@ -119,7 +118,7 @@ func kindSchema(definition apiextensionsv1.CustomResourceDefinitionSpec, annotat
 			continue
 		}
 		root := version.Schema.OpenAPIV3Schema
-		// A version that needs conversion, such as v1beta1, has fields that its CRD does not list. Its spec must therefore allow unknown fields.
+		// The CRD does not list every field of a version that needs conversion, such as v1beta1. So allow unknown fields in that version's spec.
 		strict := version.Storage || definition.Conversion == nil
 		spec := nullable(convert(root.Properties["spec"], strict))
 		if strict && definition.Names.Kind == "Pipeline" {
@@ -147,8 +146,8 @@ func pipelineSpecRef(props apiextensionsv1.JSONSchemaProps) jsonSchema {
 	return jsonSchema{"$ref": "#/definitions/pipelineSpec", "description": props.Description}
 }
 
-// convert translates a CRD's schema to JSON Schema, and drops the CEL rules. If strict is set, an object that declares fields rejects unknown ones.
-// The CRDs preserve unknown fields only so that the webhook can reject them with a better message.
+// convert translates a CRD's schema to JSON Schema, and drops the CEL rules. If strict is set, the result rejects unknown fields even where the
+// CRD preserves them, because the webhook would reject them anyway. An object whose schema lists no fields still accepts any field.
 func convert(props apiextensionsv1.JSONSchemaProps, strict bool) jsonSchema {
 	schema := constraints(props)
 	if props.Items != nil {

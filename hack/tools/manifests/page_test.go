@@ -59,7 +59,7 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 	}
 }
 
-// checkRunbookLinks checks that every alert has the full runbook URL, and that the output omits the ConfigMap that supplies the URL.
+// checkRunbookLinks checks that every alert in the built manifests has the full runbook URL. The ConfigMap that supplies the URL must not be among them.
 func checkRunbookLinks(t *testing.T, built []byte) {
 	t.Helper()
 	all := bytes.Count(built, []byte(" runbook_url: "))

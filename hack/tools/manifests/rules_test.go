@@ -97,7 +97,7 @@ func TestPromtoolTestsExpectTheConfiguredRunbookURL(t *testing.T) {
 	}
 }
 
-// Each alert needs one test in which it fires and one in which it does not, because a wrong expression could fire never or always.
+// Each alert needs one test in which it fires and one in which it does not, because a wrong expression might never fire, or always fire.
 func TestEachAlertHasFiringAndNonFiringTestCases(t *testing.T) {
 	fired, silent := map[string]bool{}, map[string]bool{}
 	for _, test := range tests(t).Tests {

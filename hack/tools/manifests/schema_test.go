@@ -350,7 +350,7 @@ func checkNetworkPolicy(t *testing.T, in overlays) {
 	}
 }
 
-// The millrace-debug ServiceAccount must be bound only to the ClusterRole that reads /debug/*, because `millrace why` users can request its tokens.
+// Users of `millrace why` can request tokens for the millrace-debug ServiceAccount, so its only permission must be to read /debug/*.
 func checkDebugAccount(t *testing.T, in overlays) {
 	t.Helper()
 	const name = "millrace-debug"

@@ -184,7 +184,7 @@ func (a *analysis) analyze(t reflect.Type) *copier {
 	return c
 }
 
-// fieldsOf lists the fields of the struct type t that an assignment does not copy deeply. If t is nested, the argument parent is the field that holds it.
+// fieldsOf lists the fields of the struct type t that need more than an assignment to copy. If t is inside another struct, parent is the field of type t.
 func (a *analysis) fieldsOf(t reflect.Type, parent field, exported bool) (fields []field) {
 	for f := range t.Fields() {
 		next := field{parent.offset + f.Offset, f.Type.Kind() != reflect.Struct, a.analyze(f.Type), slices.Concat(parent.index, f.Index)}

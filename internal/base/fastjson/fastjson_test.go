@@ -17,8 +17,8 @@ type holder[T any] struct {
 	A T `json:"a"`
 }
 
-// FuzzUnmarshal checks that this package returns the same values and errors as Kubernetes' decoder. It mostly uses types that the underlying
-// fast decoder would decode differently. Package test/oracle makes the same comparison for whole API objects.
+// FuzzUnmarshal checks that this package returns the same values and errors as Kubernetes' decoder. It mostly uses types on which the fast
+// decoder and Kubernetes' decoder disagree. Package test/oracle makes the same comparison for whole API objects.
 func FuzzUnmarshal(f *testing.F) {
 	for _, value := range []string{
 		`1`, `1.5`, `-0`, `4294967296`, `"1"`, `null`, `true`, `"YQ=="`, `"YR=="`, `[]`, `[1,null]`, `{ "a": 1 }`, `"\ud800"`, "\"\xff\"",

@@ -10,7 +10,7 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
-// Object decodes a JSON object into a map, as [Unmarshal] does. The value at opaquePath may be left undecoded, as a json.RawMessage.
+// Object decodes a JSON object into a map, as [Unmarshal] does. The value under the nested keys opaquePath may stay an undecoded json.RawMessage.
 func Object(raw []byte, opaquePath ...string) (object map[string]any, err error) {
 	fast := untypedValue{opaquePath: opaquePath}
 	if jsonv2.Unmarshal(raw, &fast) == nil {

@@ -22,8 +22,8 @@ type Document struct {
 	// Ignored lists the first few parts of the input that were left out of the JSON field:
 	// overridden duplicate keys, and a second document.
 	Ignored []*Error
-	// LostLists records the non-empty lists that were lost because their key appears again with a different value.
-	// It maps the duplicate key to the line on which that key introduced the lost list.
+	// LostLists records each duplicate key that overwrote a non-empty list with a different value.
+	// It maps the key to the line number of its earlier occurrence, which held the list.
 	LostLists map[string]int
 	// Respelt lists up to maxRespelt numbers and booleans that are spelled differently in JSON: `1.20` becomes `1.2`, and `no` becomes `false`.
 	// The change matters in a field that converts any scalar to a string, such as a param's value.

@@ -49,7 +49,7 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 }
 
 // lostLogHints suggests the feature flag keep-pod-on-cancel if a timeout or cancellation deleted a task's pod, and with it the log.
-// Call it after addLogs: if the user lacks permission to list pods, only the errors that addLogs records show which pods were deleted.
+// Call it after addLogs. If the pods could not be listed, it finds the deleted ones from the errors that addLogs recorded.
 func lostLogHints(s *Summary, snap *snapshot) []string {
 	kept := map[string]bool{}
 	for i := range snap.pods {

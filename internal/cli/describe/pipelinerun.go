@@ -181,8 +181,8 @@ func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
 	return candidates
 }
 
-// failFastCause returns the task whose failure made the run fail fast. The argument tasks may not contain that task, for example if
-// it holds the combinations of a matrix. The result is then the one among them that failed first, or nil.
+// failFastCause returns the task whose failure made the run fail fast, or nil. If that task is not in the list, it returns the
+// listed task that failed first. That happens, for example, when the list holds the combinations of a matrix.
 func (p *pipeline) failFastCause(tasks []*Task) *Task {
 	name := p.run.Status.Annotations[crds.StatusFailedFirst]
 	if name == "" {
@@ -241,8 +241,8 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	return t
 }
 
-// outliveRun updates t for a child run (the argument run) that is unfinished although its PipelineRun has completed. A PipelineRun that
-// times out or is cancelled does not wait for its children, and a custom task may never respond.
+// outliveRun updates t when its child run is still unfinished after the PipelineRun has completed. That can happen because
+// a PipelineRun that times out or is cancelled does not wait for its children.
 func (t *Task) outliveRun(run metav1.Object) {
 	if run, ok := run.(interface{ IsCancelled() bool }); !ok || !run.IsCancelled() {
 		t.Detail = joinNonEmpty("; ", t.Detail, "the run completed without cancelling it")

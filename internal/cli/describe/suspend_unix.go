@@ -13,8 +13,7 @@ import (
 
 // leaveOnSuspend handles Ctrl-Z by switching the terminal back to its main screen before suspending the process. Calling stop removes the handler.
 func (d *display) leaveOnSuspend() (stop func()) {
-	// Install no handler unless a shell with job control started the process. Without one, as under ssh -t, nothing would resume it.
-	// The kernel then ignores Ctrl-Z.
+	// Install the handler only under a shell with job control. Elsewhere, as under ssh -t, nothing would resume the suspended process.
 	if session, err := unix.Getsid(0); err != nil || session == syscall.Getpgrp() {
 		return func() {}
 	}

@@ -122,9 +122,8 @@ func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStat
 	t.Steps = steps(attempt, t.State, stepsStart, end)
 }
 
-// stopDeletedPod reports whether the controller deleted an attempt's pod in order to stop it. It does that on a cancellation or a TaskRun
-// timeout, unless keep-pod-on-cancel is set. The attempt ended with condition c. Its message is checked as well as its reason, because
-// "onError: continue" overwrites the reason, and because a step timeout must not count as a TaskRun timeout.
+// stopDeletedPod reports whether the controller deleted an attempt's pod because the TaskRun was cancelled or timed out. c is the attempt's
+// final condition. Its reason is not enough to decide: "onError: continue" overwrites the reason, and a step timeout must not count.
 func stopDeletedPod(tr *crds.TaskRun, c crds.Condition) bool {
 	if p := tr.Status.Provenance; c.Status != corev1.ConditionFalse || p != nil && p.FeatureFlags["enableKeepPodOnCancel"] == true {
 		return false

@@ -58,8 +58,8 @@ func (w *watcher) run(ctx context.Context, target Target) error {
 	return errors.Join(err, leaveErr, writeLines(w.out, frame))
 }
 
-// poll refreshes the summary until the run completes. A watch would not help, because a summary spans four resources and its
-// durations change every second. Large runs are polled less often, to limit the load on the API server.
+// poll refreshes the summary until the run completes. A Kubernetes watch would not help, because a summary is built from four resource types and
+// shows durations that change every second. Large runs are polled less often, to limit the load on the API server.
 func (w *watcher) poll(ctx context.Context, target Target) error {
 	var last *Summary
 	var lastRead time.Time

@@ -54,7 +54,7 @@ func progressing(t *testing.T) (*cluster, []func()) {
 	}
 }
 
-// outage returns one callback per poll. Together they make requests to list TaskRuns fail for the given number of polls, and then succeed again.
+// outage returns callbacks to run one per poll. The first makes every TaskRun list request fail. The last ends the outage, after the given number of polls.
 func (c *cluster) outage(polls int) []func() {
 	var restore func()
 	events := slices.Repeat([]func(){func() {}}, polls)

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/base/yamlread"
 )
 
-// maxInvalidLines limits how many lines with invalid UTF-8 are reported per document. A few are enough, because one fix corrects them all.
+// maxInvalidLines limits how many lines with invalid UTF-8 are reported per document. A few are enough: saving the file as UTF-8 fixes them all.
 const maxInvalidLines = 10
 
 // replaceInvalidBytes replaces the bytes that are not UTF-8 with U+FFFD, so that the rest of the
@@ -36,8 +36,8 @@ func (d *document) replaceInvalidBytes() (errs []*yamlread.Error) {
 	return errs
 }
 
-// hasGarbledValue reports whether any string in value, except a description, contains the replacement character U+FFFD. Invalid
-// UTF-8 in a YAML comment or a description does not change what runs, so it is only a warning.
+// hasGarbledValue reports whether any string in value contains U+FFFD, which replaceInvalidBytes puts in place of invalid UTF-8.
+// It skips description fields, because they do not affect what runs.
 func hasGarbledValue(value any) bool {
 	switch value := value.(type) {
 	case string:

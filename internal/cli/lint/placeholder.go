@@ -34,8 +34,8 @@ func (d *document) maskPlaceholders(isPlaceholder func(name string) bool) {
 	})
 }
 
-// fillPlaceholders replaces the token that stands for {{ NAME }} with values[NAME], in the strings and map keys of tree. If NAME has no value,
-// the token stays.
+// fillPlaceholders replaces each token from maskPlaceholders with its placeholder's value, in the strings and map keys of tree.
+// A token stays if values has no entry for its placeholder.
 func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 	if len(d.placeholders) == 0 {
 		return tree
@@ -68,8 +68,8 @@ func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 // Placeholders returns the names of the placeholders in the object's document, in no fixed order.
 func (o *Object) Placeholders() []string { return slices.Collect(maps.Values(o.document.placeholders)) }
 
-// Unmask restores the {{ NAME }} placeholders that had no value. Load left a token in place of each one, and Unmask replaces those tokens in
-// text. It also returns the names of these placeholders, sorted.
+// Unmask turns the tokens in text back into {{ NAME }} placeholders, and also returns the sorted names.
+// A token is the generated word that Load leaves in place of a placeholder that has no value.
 func (in *Inputs) Unmask(text string) (restored string, missing []string) {
 	restored = tokenPattern.ReplaceAllStringFunc(text, func(token string) string {
 		for _, o := range in.Objects {

@@ -184,7 +184,7 @@ func (c portabilityChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *fiel
 
 const severalPVCs = "binds several PVCs, which Tekton rejects with coschedule: workspaces: use one PVC with subPaths, or set coschedule to pipelineruns"
 
-// checkClaims warns about each task that binds more than one PVC. The warning is located at the run's workspace bindings.
+// checkClaims warns about each task that binds more than one PVC. Each warning points at the run's workspace bindings, not at the task.
 func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[string]string, bindings *field.Path) {
 	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
 		bound := map[string]string{}
