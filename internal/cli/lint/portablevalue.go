@@ -155,8 +155,8 @@ func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds
 	}
 }
 
-// checkBindingDefaults warns if a run's workspace binding contains $(params.NAME) and relies on the Pipeline's default for NAME, which Tekton does
-// not use in a binding. There is no warning if the run passes NAME, or if each task that binds the workspace gets NAME or has its own default.
+// checkBindingDefaults warns if $(params.NAME) in a run's workspace binding can get its value only from the Pipeline's default.
+// Tekton does not use that default in a binding.
 func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
 	for i, binding := range run.Workspaces {
 		raw, err := json.Marshal(binding)

@@ -14,8 +14,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// backupName names the backup directory, which a download creates in its destination. It holds the file versions that the download would
-// otherwise destroy. Git skips it because it has its own .gitignore. Uploads and millrace lint skip it by name.
+// backupName is the directory in which a download saves the file versions that it would otherwise destroy. It is created in the download's
+// destination, with a .gitignore that hides it from git. Uploads and `millrace lint` skip it by name.
 const backupName = ".millrace-backup"
 
 const incomingPrefix = "incoming-"

@@ -31,7 +31,7 @@ const (
 	awaitingDownload = "awaiting-download"
 	released         = "released"
 
-	// keptFailures is how many failed runs with the same generateName keep the PVCs that hold their uploads, for use by "millrace rerun --failed".
+	// keptFailures is how many failed runs per generateName keep their PVCs, so that "millrace rerun --failed" can reuse the uploaded files.
 	keptFailures = 2
 )
 
@@ -221,8 +221,8 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, no
 	return expired
 }
 
-// deleteClaim deletes a PVC as the controller's cleanup does. It also removes the pvc-protection finalizer. Otherwise the
-// completed pods, which are kept for their logs, would block the deletion.
+// deleteClaim deletes a PVC and removes its pvc-protection finalizer. With the finalizer, the completed pods would block
+// the deletion, and those pods are kept for their logs.
 func (s *Session) deleteClaim(ctx context.Context, claim *metav1.PartialObjectMetadata) error {
 	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &claim.UID}}
 	if err := s.API.Delete().Namespace(s.Namespace).Resource(resourceClaims).Name(claim.Name).Body(options).Do(ctx).Error(); err != nil {

@@ -15,8 +15,8 @@ import (
 // This file handles a cluster that Millrace shares with Tekton. There, only a run with crds.LabelEngine is Millrace's, and
 // Tekton's webhook admits it.
 
-// awaitEngine checks that the run's controller is a Millrace that supports -w ./DIR, --out and --debug. That is certain if Millrace's webhook
-// admitted the run. Otherwise awaitEngine waits for the label crds.LabelEngine, which Millrace adds before it writes any status.
+// awaitEngine checks that the run's controller is Millrace, in a version that supports -w ./DIR, --out and --debug. That is certain if Millrace's
+// webhook admitted the run. Otherwise awaitEngine waits for the label crds.LabelEngine, which Millrace adds before it writes any status.
 func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	if run.GetLabels()[crds.LabelEngine] != "" || s.admittedByMillrace(ctx, run) {
 		return nil
@@ -37,8 +37,8 @@ func (s *Session) awaitEngine(ctx context.Context, run metav1.Object) error {
 	})
 }
 
-// admittedByMillrace reports whether Millrace's webhook admitted run. The test is whether the run still has crds.AnnotationChainsSigned, which the
-// webhooks of Tekton and of older Millrace releases remove. If run was submitted without that annotation, a dry-run TaskRun is tested instead.
+// admittedByMillrace reports whether Millrace's webhook admitted run. That webhook keeps crds.AnnotationChainsSigned, while those of Tekton and of older
+// Millrace releases remove it. Only a run with uploads or --debug has the annotation, so for other runs this function submits a dry-run TaskRun with it.
 func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) bool {
 	if len(s.plan.sources) > 0 || s.plan.debug {
 		return run.GetAnnotations()[crds.AnnotationChainsSigned] != ""

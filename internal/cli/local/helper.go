@@ -17,11 +17,11 @@ import (
 
 const (
 	helperStep = "copy"
-	// helperTimeout is the timeout of the TaskRun that copies files. It limits a transfer, and stops the TaskRun if the CLI fails to delete it.
+	// helperTimeout is the timeout of the helper TaskRun, which copies files. It also ends a helper that the CLI failed to delete.
 	helperTimeout = pure.TransferTimeout
 )
 
-// An identity holds the settings that the helper TaskRun copies from a step. They decide the pod's Unix user, its node, and whether admission accepts it.
+// An identity holds the settings that the helper TaskRun copies from a step. They determine the pod's Unix user and node, and whether the pod is admitted.
 type identity struct {
 	Step           crds.Step
 	PodTemplate    *crds.PodTemplate
@@ -78,8 +78,8 @@ func kindOf(run metav1.Object) string {
 	return crds.KindPipelineRun
 }
 
-// identities returns the identity of each step that is embedded in run and may use workspace. It skips steps whose image is not yet known.
-// The last element is always the default identity from the function fallback.
+// identities returns the identity of each step that may use workspace, followed by the result of the function fallback.
+// It covers only the steps that are embedded in run and whose image is already known.
 func identities(run metav1.Object, workspace string) []identity {
 	switch run := run.(type) {
 	case *crds.TaskRun:
@@ -163,7 +163,7 @@ func substitute[T any](value T, params map[string]crds.ParamValue) T {
 	return replaced
 }
 
-// fallback returns the identity that the helper TaskRun uses if the run embeds no suitable step. It meets the "restricted" Pod Security Standard.
+// fallback returns an identity for when there is no step to copy one from. Its security context meets the "restricted" Pod Security Standard.
 func fallback(pod identity) identity {
 	user := cmp.Or(cmp.Or(pod.PodTemplate, &crds.PodTemplate{}).SecurityContext, &corev1.PodSecurityContext{}).RunAsUser
 	pod.Step = crds.Step{Image: crds.ImageEntrypoint, SecurityContext: &corev1.SecurityContext{

@@ -14,7 +14,7 @@ import (
 
 // scan lists the files in dir to upload. It skips .git, .millrace-backup and the files that git ignores. It runs git to find the ignored files,
 // because only git applies all the rules: parent directories' .gitignore files, global excludes, and the exception for tracked files.
-// scan returns a warning if a .gitignore or other ignore rule from outside dir has no effect, because the user may be relying on it.
+// Rules from outside dir do not apply if dir is in no repository or is itself ignored. scan warns if the user may be relying on such rules.
 func scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := resolve(dir)
 	if err != nil {
@@ -64,8 +64,8 @@ func scanWithoutGit(dir, root string, missing error) (*uploads.Tree, error) {
 	})
 }
 
-// outerGitignore returns the nearest .gitignore in a parent directory of root, or "". It searches up to the nearest directory that has a .git.
-// If there is no such directory, it searches up to the working directory.
+// outerGitignore returns the nearest .gitignore above root, or "". The search stops at the top of the git repository.
+// Outside a repository, it stops at the working directory.
 func outerGitignore(root string) (found string) {
 	workingDir, _ := resolve(".")
 	inProject := ""

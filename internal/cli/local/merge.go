@@ -39,7 +39,7 @@ type history struct {
 	uploaded   map[string]*uploads.Entry
 	downloaded map[string]*uploads.Entry // files written for an earlier --out flag; they do not count as the user's edits
 	// moved holds the hashes of the files that this command moved to the backup directory. Moving a file changes the ctime of its other hard
-	// links, and the method edited must not mistake that for an edit by the user.
+	// links, which would otherwise look like an edit by the user.
 	moved map[[sha256.Size]byte]bool
 }
 
@@ -104,8 +104,8 @@ func (m *merge) close() {
 	}
 }
 
-// skip reports whether to leave an entry out of the download. It skips reserved names such as .git. It also skips a symlink that is
-// unchanged since the upload: the user's own link may point outside the directory, and should not cause a warning.
+// skip reports whether to leave an entry out of the download. It skips reserved names such as .git. It also skips a symlink that is unchanged
+// since the upload. Otherwise the user's own link would cause a warning if it points outside the directory.
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {

@@ -216,7 +216,7 @@ func (p *Plan) transfers(workspace string) bool {
 	return slices.Contains(p.uploaded(), workspace) || slices.Contains(p.downloaded(), workspace)
 }
 
-// isRerun reports whether run reuses tasks of an earlier run. A run that was copied from a rerun has crds.AnnotationRerunOf too, but does not count.
+// isRerun reports whether run reuses tasks of an earlier run. crds.AnnotationRerunOf alone does not show that, because a copy of a rerun has it too.
 func isRerun(run metav1.Object) bool {
 	pipelineRun, ok := run.(*crds.PipelineRun)
 	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)

@@ -116,7 +116,7 @@ func (e *editor) roundTrip() (outcome string) {
 	e.edit(tr.workspace, "step")
 	e.edit(".", "local")
 	ending := e.IntN(5)
-	// If the download will be truncated, add a large file so that it has several compressed blocks. A single truncated block delivers no files at all.
+	// Ending 0 truncates the download. Add a large file, so that the download has several compressed blocks and some files can arrive before the cut.
 	if ending == 0 {
 		large := make([]byte, 400<<10)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(large)

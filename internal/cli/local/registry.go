@@ -18,9 +18,9 @@ import (
 // This file handles workspaces whose files are stored in an OCI registry instead of a PVC. The helper TaskRun treats them as any task does:
 // its pod pulls the files before the step starts, and pushes the changes afterwards.
 
-// keepsInputs reports whether run should keep crds.AnnotationWorkspaceInputs, which names the files to pull from the registry. That is so for
-// a child run that was exported from a cluster, if its registry workspaces still have the emptyDir bindings that its parent set. The new run
-// then starts with the same files as the original, as it would with a PVC.
+// keepsInputs reports whether run should keep crds.AnnotationWorkspaceInputs, which names the files to pull from an OCI registry.
+// A user may export a PipelineRun's child run and run it again. It should then start with the same files as the original. So the
+// annotation stays, unless the user has replaced the emptyDir binding of a workspace that the annotation lists.
 func keepsInputs(run metav1.Object) bool {
 	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), nil)
 	return err == nil && len(registry.Workspaces) > 0 &&
@@ -55,7 +55,7 @@ type runState struct {
 const firstStatusTimeout = 30 * time.Second
 
 // registryOf returns the workspaces whose files will be stored in an OCI registry. Call it after creating run, because admission adds the cluster's
-// default OCI repository. If run may inherit a repository from its Pipeline or Task, registryOf waits until the run's status reports it.
+// default OCI repository to run. The run's Pipeline or Task may also name a repository, so registryOf may wait for the run's status to report that one.
 func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	if !crds.AwaitsRepository(run, nil) {
 		return crds.RegistryWorkspacesOf(run.GetAnnotations(), bindingsOf(run))
@@ -89,7 +89,7 @@ func (s *Session) registryOf(ctx context.Context, run metav1.Object) (crds.Regis
 	return crds.RegistryWorkspacesOf(labels.Merge(labels.Set{crds.AnnotationWorkspaceRepository: inherited}, run.GetAnnotations()), bindingsOf(run))
 }
 
-// useRegistry makes the helper TaskRun pull and push each of its workspaces that is listed in the argument registry. It reports whether there were any.
+// useRegistry makes the helper TaskRun use the OCI registry instead of a PVC for the workspaces that registry lists. It returns false if helper has none.
 func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	assigned := registry
 	assigned.Workspaces = nil
@@ -105,7 +105,7 @@ func useRegistry(helper *crds.TaskRun, registry crds.RegistryWorkspaces) bool {
 	return len(assigned.Workspaces) > 0
 }
 
-// push stops the helper TaskRun's step, and waits while its pod pushes the uploaded files. It returns registry with the digests of that push added.
+// push stops the helper TaskRun's step, and waits while its pod pushes the uploaded files. The result is the argument registry plus the pushed digests.
 func (s *Session) push(ctx context.Context, c container, registry crds.RegistryWorkspaces) (crds.RegistryWorkspaces, error) {
 	// Ignore the error: "stop" makes the container exit, which can break the exec call itself.
 	_ = s.call(ctx, c, nil, nil, "stop")
@@ -129,8 +129,8 @@ func (s *Session) push(ctx context.Context, c container, registry crds.RegistryW
 	return registry, err
 }
 
-// finalFiles returns the settings with which a helper TaskRun pulls the final files of a completed run from the registry. They let the pull
-// succeed even if some files are lost or in conflict, because users often need the files of a failed run.
+// finalFiles returns the settings that a helper TaskRun needs to pull a completed run's files from the OCI registry. The pull is allowed to
+// be incomplete, because users often need the files of a failed run.
 func (s *Session) finalFiles(ctx context.Context, run metav1.Object) (crds.RegistryWorkspaces, error) {
 	templates := slices.DeleteFunc(s.plan.downloaded(), func(name string) bool { return binding(run, name).VolumeClaimTemplate == nil })
 	if len(templates) == 0 {

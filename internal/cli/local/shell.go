@@ -62,7 +62,7 @@ func (w pauseWatcher) Log(ctx context.Context, pod types.NamespacedName, name st
 	return &pauseReader{ReadCloser: stream, onPause: func() { w.session.debug(ctx, container{pod: pod.Name, name: name}) }}, nil
 }
 
-// A pauseReader watches a log for the line with pauseMessage. It calls onPause at the start of the next Read after that line.
+// A pauseReader watches a log for a line that contains pauseMessage. It lets the caller read that line, and calls onPause in the next Read.
 type pauseReader struct {
 	io.ReadCloser
 

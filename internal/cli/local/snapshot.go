@@ -28,8 +28,8 @@ type snapshot struct {
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the other fields may be used
 
-	// spool is a temporary file that holds the compressed snapshot. It is already unlinked, so it disappears when the process exits. It is
-	// nil if the file could not be written. The method send then reads straight from the directory.
+	// spool is a temporary file that holds the compressed snapshot. It is already unlinked, so it disappears when the process exits.
+	// If it could not be written, spool is nil and the upload reads straight from the directory.
 	spool *os.File
 	tree  *uploads.Tree
 	grown []string

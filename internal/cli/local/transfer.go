@@ -19,8 +19,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// uploadAll uploads every local directory to its workspace. If only root can write to a new volume, it first runs a helper TaskRun as root, which
-// makes the volume world-writable like an emptyDir. If the files go to an OCI registry, it returns the run's new crds.AnnotationWorkspaceInputs value.
+// uploadAll uploads every local directory to its workspace. If the files go to an OCI registry, it returns the run's new crds.AnnotationWorkspaceInputs.
+// If the upload may not write to a new volume, a helper TaskRun that runs as root makes the volume world-writable, and the upload is repeated.
 func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) (inputs string, err error) {
 	if len(s.plan.sources) == 0 {
 		return "", nil
@@ -92,7 +92,7 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 	if readErr := <-written; readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
 		return readErr
 	}
-	// After a dropped connection, exec can still report success. So also check the number of files that the pod printed.
+	// After a dropped connection, exec can still report success. So also check the file count that the "unpack" command prints.
 	if err == nil && confirmed.String() != strconv.Itoa(snapshot.tree.Files) {
 		return errors.New("the connection closed before the pod confirmed the files")
 	}

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A workTree lists the files in a directory that git does not ignore. The opposite approach, skipping the files that git lists as ignored, could upload
-// ignored files: Git before 2.32 does not list those inside untracked directories, and Git on macOS converts names to Unicode NFC.
+// A workTree lists a directory's files, except those that git ignores. It asks git for the files to include, because git's list of ignored files is
+// unreliable: Git before 2.32 omits those inside untracked directories, and Git on macOS converts names to Unicode NFC.
 type workTree struct {
 	dir string
 	// standalone means that dir is in no repository, or is itself ignored. Only the .gitignore files inside it then apply.
@@ -138,8 +138,8 @@ func (w *workTree) includes(name string, entry fs.DirEntry) (bool, error) {
 	case spellings == nil && entry.Type()&^fs.ModeSymlink == 0:
 		return false, nil
 	}
-	// The list from git ls-files has no answer for a special file such as a socket, or for a name that differs from a listed one only in case or
-	// Unicode form. Run git check-ignore for those.
+	// Run git check-ignore for the cases that git ls-files does not settle: a special file such as a socket, or a name that differs from a
+	// listed name only in case or Unicode form.
 	ignored, err := w.ignores(name)
 	return !ignored, err
 }

@@ -205,7 +205,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	var order printOrder
 	var err error
 	for {
-		// A parallelism limit can make a child wait for a sibling that it does not depend on. So print the logs of completed siblings first.
+		// Under a parallelism limit, a child may start only after an unrelated sibling completes. Print that sibling's log before the child's.
 		hasCompleted := func(childRun) bool { return false }
 		if p.Follow && run.HasParallelismLimit() {
 			hasCompleted = p.completionCheck(ctx, key.Namespace)
