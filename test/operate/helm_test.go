@@ -18,8 +18,8 @@ import (
 
 const helmPage = "docs/operate/helm.md"
 
-// heldRun is a PipelineRun with two tasks, which append their TaskRun names to a file on the node. The first task then blocks until the
-// test creates an empty signal file, NAME.go.
+// heldRun is a PipelineRun with two tasks, which append their TaskRun names to a file on the node. The first task blocks until the
+// test creates the file NAME.go ("go ahead", not Go source).
 const heldRun = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -132,7 +132,7 @@ func (h *helmTest) installUpgradeAndUninstall() {
 	wantState("two", "tsk", "2h0m0s")
 }
 
-// leaveFullMode tests switching a Helm release away from mode=full, in which the release owns the CRDs, and back again.
+// leaveFullMode switches a Helm release from mode=full to another mode and back. In mode=full, the release owns the CRDs.
 func (h *helmTest) leaveFullMode() {
 	const upgrade = "helm upgrade millrace CHART --namespace tekton-pipelines --wait --set mode="
 	h.wantFailure(upgrade+"trial --values values.yaml", "that ConfigMap is Tekton's")
@@ -226,8 +226,8 @@ func (h *helmTest) finish(run string) {
 	h.checkCRDsKept()
 }
 
-// checkWebhooks waits until a new v1beta1 TaskRun gets the given default timeout. That shows that the API server trusts the conversion and
-// defaulting webhooks, and that the configured default timeout is in effect.
+// checkWebhooks waits until a new v1beta1 TaskRun gets the given default timeout. This needs both the conversion webhook and the
+// defaulting webhook to work.
 func (h *helmTest) checkWebhooks(timeout string) {
 	h.t.Helper()
 	testcluster.Eventually(h.t, time.Minute, "a v1beta1 run to get the timeout "+timeout, func() bool {

@@ -133,7 +133,7 @@ func (p *installTest) installAndUninstall() {
 }
 
 // checkInstalled checks that the installation is ready, and that applying it again changes nothing.
-// The argument what tells kubectl where the manifests are, for example "-k ../mine".
+// The string "what" holds the kubectl flags that select the manifests, such as "-k ../mine".
 func (p *installTest) checkInstalled(what string, replicas int) {
 	p.t.Helper()
 	sh(p.t, p.new.dir, "kubectl -n tekton-pipelines rollout status deployment/millrace-controller --timeout=180s")

@@ -18,7 +18,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// extraRounds is the number of failovers to measure for each failureMode other than "killed". The test repeats "killed" for $MINUTES minutes.
+// extraRounds is how often the test runs each failureMode except killed, which it repeats for $MINUTES minutes.
 const extraRounds = 5
 
 // underway is how long a killed leader's last request may take to reach the API server. A new leader cannot appear
@@ -154,8 +154,8 @@ func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h f
 	return h, line
 }
 
-// The test keeps $RUNS runs in flight, and kills the leader at intervals of $EVERY for $MINUTES minutes. It then stops the leader
-// in the other ways (see failureMode). Each failover must meet its time limit.
+// The test keeps $RUNS runs in flight. For $MINUTES minutes, it kills the leader once per interval $EVERY. It then stops the leader
+// with each other failureMode. Each failover must meet its time limit.
 func TestRunsExecuteExactlyOnceAcrossLeaderFailovers(t *testing.T) {
 	c := newCluster(t)
 	every, err := time.ParseDuration(cmp.Or(os.Getenv("EVERY"), "20s"))

@@ -76,8 +76,8 @@ func (m *migration) follow(section string) {
 	m.run(m.take(migrationPage, section, "kubectl"))
 }
 
-// expect waits for the next PipelineRun in each test namespace to complete. It checks that only engines[i] wrote to the second TaskRun of the
-// PipelineRun in namespace i. If signed is true, it also waits for Tekton Chains to sign the PipelineRun and that TaskRun.
+// expect waits for the next PipelineRun in each test namespace to complete. In namespace i, only the controller engines[i] may write to the
+// run's second TaskRun. If signed is true, expect also waits for Tekton Chains to sign the PipelineRun and that TaskRun.
 func (m *migration) expect(signed bool, engines ...string) {
 	m.t.Helper()
 	names := make([]string, len(m.teams))

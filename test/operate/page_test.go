@@ -96,7 +96,7 @@ func TestInstallDocSectionsEachContainCommands(t *testing.T) {
 	}
 }
 
-// The docs must show the same install and uninstall commands as the README that ships with a release, because the release test runs only the README's.
+// The release test runs only the install and uninstall commands in the release's README, so the docs must show the same commands.
 func TestReleaseReadmeAndManualShowTheSameInstallAndUninstallCommands(t *testing.T) {
 	for _, c := range []struct{ page, heading, releaseHeading string }{
 		{installPage, "From a release", "Install"},

@@ -208,7 +208,7 @@ func (c *cluster) replicas(t *testing.T) []corev1.Pod {
 	return pods.Items
 }
 
-// shardsAssigned reports whether there are exactly that many replicas, each replica owns a shard, and the shards together cover all namespaces.
+// shardsAssigned reports whether the given number of replicas exist and have divided all namespaces among them. Each must own a shard.
 func (c *cluster) shardsAssigned(t *testing.T, replicas int) bool {
 	t.Helper()
 	pods, all := c.replicas(t), 0.0

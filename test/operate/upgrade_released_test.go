@@ -64,8 +64,8 @@ func (p *installTest) loadStrayBundle() {
 	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" bundle:1")
 }
 
-// checkRollbackPreflight tests `millrace preflight`, which the docs say to run before a rollback. It starts a PipelineRun with a matrix parallelism
-// limit, which older releases lack. The command must fail and name that run while the run is in flight, and must pass after the run completes.
+// checkRollbackPreflight tests `millrace preflight`, which users run before a rollback. The test PipelineRun has a matrix parallelism limit,
+// which older releases do not support. The command must fail and name that run until the run completes, and must then pass.
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)

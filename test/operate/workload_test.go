@@ -221,8 +221,8 @@ func (w *workload) checkRuns(ctx context.Context) (there int, err error) {
 	return there + len(pods.Items), nil
 }
 
-// checkNotRecreated returns an error if an object with this name was seen earlier with another UID. Polling cannot miss
-// an object, because every object exists for longer than the polling interval.
+// checkNotRecreated returns an error if an object with this name was seen earlier with another UID. The workload sees
+// every object, because each exists for longer than the workload's polling interval.
 func (w *workload) checkNotRecreated(name, uid string) error {
 	if first, known := w.uids[name]; known && first != uid {
 		return fmt.Errorf("%s was created twice: %s and %s", name, first, uid)

@@ -14,16 +14,16 @@ const (
 	recreateIsNotUpdate exception = "a recreated object is not an update"
 
 	// The two informers relist at different times: backoff is jittered, and after most errors client-go relists while Millrace resumes the watch.
-	// One informer may therefore receive a watch event for a change that the other infers from a list. The informer that relists misses
-	// short-lived objects and the final state of deleted objects. If an object was created and then updated, that informer reports only an add.
+	// So one may get a change from a watch and the other from a list. A list misses short-lived objects and the final state of deleted objects.
+	// It also turns a create followed by an update into a single add.
 	differentRelistTimes exception = "one informer watched a change that the other listed"
 
 	// While the event handler is busy, Millrace merges the changes that are queued for one object. If the object is deleted, recreated and deleted
 	// again, Millrace reports only the first deletion, with a count of the merged changes. client-go delivers every event.
 	mergedWhileWaiting exception = "pending deltas are merged"
 
-	// If the informer's transform function fails, client-go drops the event. If an object's metadata is malformed, client-go's dynamic informer
-	// caches the object anyway, and its typed informer relists. In both cases, Millrace keeps the previous version and refetches only that object.
+	// If an object cannot be transformed or has malformed metadata, Millrace keeps the previous version and refetches only that object.
+	// On a transform error, client-go drops the event. On malformed metadata, its dynamic informer caches the object and its typed informer relists.
 	rejectedIsRefetched exception = "a rejected object is refetched"
 
 	// client-go clears kind and apiVersion when it decodes into a Go type. Millrace keeps both fields.
@@ -55,7 +55,7 @@ func matchException(ours, theirs handlerEvent, watched delivery) (exception, boo
 // observedDeletion reports whether the event is a deletion with a known final state.
 func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isListEquivalentOf reports whether an informer would emit t if it missed the given watch event and then found the change by relisting.
+// isListEquivalentOf reports whether a relist would produce event t in an informer that had missed the given watch event.
 func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
 	case seen.observedDeletion():

@@ -37,8 +37,8 @@ func add[K comparable](sum, counts map[K]int) {
 	}
 }
 
-// runScript runs a script against Millrace's informer and client-go's. It compares them after each settle step, which gives
-// both time to recover from faults. It returns the first mismatch, or "".
+// runScript runs a script against Millrace's informer and client-go's, and returns the first mismatch, or "". It compares the
+// informers after each "settle" step, which is a pause that lets them recover from faults.
 func runScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -104,7 +104,7 @@ func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 	return mismatch
 }
 
-// dropRejected handles objects that the test made fail to decode or transform. If the two snapshots disagree on such an object, it is removed from both.
+// dropRejected removes an object from both snapshots if they disagree on it and the test injected a decode or transform error for it.
 // The difference is expected, because Millrace refetches the object and client-go does not.
 func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
 	for key := range b.ours.rejected {
@@ -193,8 +193,8 @@ func shrink(s script, fails func(script) bool) script {
 	return s
 }
 
-// checkScript runs a script and fails the test on a mismatch. To save time, it shrinks only the first failing
-// script.
+// checkScript runs a script and fails the test on a mismatch. It reduces the first failing script to a smaller one that
+// still fails. To save time, it reports later failing scripts in full.
 func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) {
 	t.Helper()
 	mismatch := runScript(t, s, compare, r)

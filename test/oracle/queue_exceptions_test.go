@@ -23,8 +23,8 @@ const (
 	// AddUrgent shortens a backoff.
 	backoffIsAFloor queueException = "a backoff is not cut short by Add"
 
-	// In client-go, an extra Done enqueues a queued key again, so two workers can get it at once. Millrace counts
-	// the extra Done and ignores it.
+	// In client-go, calling Done on a key that is still queued adds the key again, so two workers can get it at once.
+	// Millrace ignores such a call, and counts it.
 	unpairedDone queueException = "an extra Done is ignored"
 
 	// If a key's AddAfter delay expires while a worker is processing the key, client-go requeues the key immediately.
@@ -134,8 +134,8 @@ func readOp(t *testing.T, words string) op {
 	return o
 }
 
-// client-go's ShutDownWithDrain returns while a dirty key is still queued. Millrace's Drain waits until that key
-// is processed too.
+// A key that is added during processing is requeued by Done. client-go's ShutDownWithDrain returns with that key still
+// queued. Millrace's Drain waits until it is processed.
 func TestDrainWaitsForKeyRequeuedDuringProcessingUnlikeClientGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueues()

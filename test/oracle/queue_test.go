@@ -166,7 +166,7 @@ func perform(t *testing.T, ops []op, skipped map[queueException]int) (mismatch s
 var queueKeys = []string{"a", "b", "c", "d"}
 
 // drainOps lists the operations that empty both queues: wait for all delays to expire, shut down, and get the remaining keys.
-// The test runs these operations to check that both queues return the remaining keys in the same order.
+// Both queues must return those keys in the same order.
 var drainOps = slices.Concat(
 	[]op{{Do: "wait", Delay: 2 * time.Second}}, forEachKey("Get"), forEachKey("Done"),
 	[]op{{Do: "wait", Delay: 2 * time.Second}, {Do: "ShutDown"}}, forEachKey("Get"), forEachKey("Done"), forEachKey("Get"),

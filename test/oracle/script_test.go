@@ -169,8 +169,8 @@ func (a *generator) changes(n int) {
 	}
 }
 
-// replayChanges appends n replay steps. Once the recording is used up it appends deletions, because the recording
-// contains none.
+// replayChanges appends n steps that replay recorded watch events. Once all events are replayed, it appends n deletions
+// instead, because the recording has no deletions.
 func (a *generator) replayChanges(n int) {
 	if a.left <= 0 {
 		for range n {

@@ -189,7 +189,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request) {
 	case "410 on a watch":
 		testserver.WriteError(w, apierrors.NewResourceExpired("too old resource version"))
 		return
-	case "a list": // Remove the resourceVersion so that the list is paginated. With one, the list could come from the watch cache, which does not paginate.
+	case "a list": // Remove the resourceVersion, so that the list bypasses the watch cache, which does not paginate.
 		query := r.URL.Query()
 		query.Del("resourceVersion")
 		query.Del("resourceVersionMatch")
@@ -285,7 +285,7 @@ func (s *server) Event(e apiserver.Event) (verdict apiserver.EventVerdict) {
 	defer s.mu.Unlock()
 	if e.Initial && e.Type == "BOOKMARK" && s.early {
 		s.responses["no end of a watch-list"]++
-		// client-go retries a truncated list at once, and would decode a large one hundreds of times. To slow it down, wait 2 ms per object before closing.
+		// Wait 2 ms per object before closing. client-go retries at once, so it would otherwise decode a large list hundreds of times.
 		verdict.End, verdict.Delay = apiserver.Close, time.Duration(e.N)*2*time.Millisecond
 	}
 	if e.Initial || e.Type == "BOOKMARK" {

@@ -33,7 +33,7 @@ func newCacheSnapshot() cacheSnapshot {
 }
 
 // A fieldsMemo memoizes decoded objects, because most objects do not change between two cache snapshots.
-// For client-go, the key is the immutable cached object. For Millrace, the key is the object's encoded bytes.
+// The map key is the cached object itself for client-go, and the object's encoded bytes for Millrace.
 type fieldsMemo[K comparable] map[K]map[string]any
 
 // get returns a shallow copy of the decoded object for key. It calls decode only the first time that it sees the key.

@@ -189,7 +189,7 @@ func (c checkout) checkSite() {
 		tar -xzf dist/schemas.tar.gz -C $TMP && diff -r $TMP/schemas .build/site/schemas`)
 }
 
-// checkSBOM checks that the SBOM names Go's standard library as the Trivy and OSV scanners expect, and that the SBOM's internal references resolve.
+// checkSBOM checks that the SBOM lists Go's standard library as "stdlib", the name that the Trivy and OSV scanners expect.
 func (c checkout) checkSBOM() {
 	type component struct {
 		Ref                 string `json:"bom-ref"`

@@ -109,8 +109,8 @@ func TestGeneratedPipelineHasParallelTaskChains(t *testing.T) {
 	}
 }
 
-// kwok.yaml defines the pod statuses that the simulated nodes report. All its YAML documents must parse. The termination message of a succeeded pod
-// must contain the task result and the start time that the controller reads.
+// kwok.yaml defines the pod statuses that the simulated nodes report. The controller must be able to read a task result and a
+// start time from a succeeded pod's termination message.
 func TestKwokPodsReportTerminationMessagesThatTheControllerCanParse(t *testing.T) {
 	raw, err := os.ReadFile("kwok.yaml")
 	if err != nil {

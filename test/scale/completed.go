@@ -104,7 +104,7 @@ func (s benchEnv) awaitReconciled(ctx context.Context, c *controller, n int) err
 // measureIdle measures the controller's memory after the cached objects have been compressed and the freed memory returned to the OS.
 func (s benchEnv) measureIdle(ctx context.Context, c *controller, m benchmark.Sample) error {
 	const (
-		// quiet is how long the controller's RSS must go without a drop of over 1 MiB before the controller counts as idle. It is longer than
+		// The controller counts as idle once its RSS has not dropped by more than 1 MiB for this long. The duration exceeds
 		// the interval at which the controller compresses cached objects.
 		quiet = 70 * time.Second
 		// scrapeInterval is long, because each scrape allocates memory in the controller.

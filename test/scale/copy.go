@@ -25,8 +25,7 @@ const (
 	recordedUID       = "2d27d1eb-ed57-43a7-9e13-2cefeff751b3"
 )
 
-// A copier makes randomized copies of the TaskRun and pod in testdata. Its fields list the strings to randomize: hex values (digests, commits and
-// container IDs) and timestamps.
+// A copier makes randomized copies of the TaskRun and pod in testdata. Its fields list the hashes and timestamps to randomize.
 type copier struct{ hexes, times []string }
 
 func newCopier() copier {

@@ -21,8 +21,8 @@ const (
 	stalled = 2 * time.Minute
 )
 
-// load creates a batch of runs at once, and measures throughput until the last one completes. It measures CPU time for longer, to include the
-// Kubernetes Events and conversion webhook calls that follow the last run.
+// load creates a batch of runs at once, and measures throughput until the last run completes. The CPU time also covers the
+// Kubernetes Events and conversion webhook calls that come after that.
 func (s benchEnv) load(ctx context.Context, b batch) (benchmark.Sample, error) {
 	where := spread(b.name)
 	if err := s.createNamespaces(ctx, where); err != nil {
@@ -103,8 +103,8 @@ func (s benchEnv) awaitCompleted(ctx context.Context, c *controller, b batch) er
 		if done >= b.taskRuns() && (!b.pipelines || int(m.Sum("tekton_pipelines_controller_pipelinerun_total")) >= b.runs) {
 			return true, nil
 		}
-		// One metrics scrape costs the controller more than one run does, so scrape rarely: sleep for 4 ms per remaining TaskRun.
-		// Up to 250 TaskRuns per second (one per 4 ms), the sleep ends before the last TaskRun completes, so it does not distort the measured rate.
+		// Scrape rarely, because one scrape costs the controller more than one run does. Sleep for 4 ms per remaining TaskRun.
+		// At rates below 250 TaskRuns per second, the sleep ends before the last TaskRun does, so it does not distort the measurement.
 		return false, testcluster.Sleep(ctx, min(5*time.Second, time.Duration(b.taskRuns()-done)*4*time.Millisecond))
 	})
 }

@@ -40,7 +40,7 @@ func (s benchEnv) restartController(ctx context.Context, old *controller, r rest
 	start := time.Now()
 	_ = old.cmd.Process.Signal(r.signal)
 	defer func() { <-old.exited }()
-	// Wait for the old controller to handle the signal, so that it does not start the new run. Once it has handled SIGTERM, it starts no more runs.
+	// Give the old controller time to handle the signal. Otherwise it could still start the run that is created below.
 	if err := testcluster.Sleep(ctx, testcluster.PollInterval); err != nil {
 		return old, 0, err
 	}

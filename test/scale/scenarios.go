@@ -19,7 +19,7 @@ const (
 	completed = "completed"
 )
 
-// workloads returns all scenarios in the order in which they run. Scenarios that are compared with each other share a Workload, which measures them in turn.
+// workloads returns all scenarios in the order in which they run. Scenarios that are compared with each other take turns in one Workload.
 // The "completed" scenario is last, because it leaves its runs in the cluster.
 func (s benchEnv) workloads() []benchmark.Workload {
 	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)

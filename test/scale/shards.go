@@ -143,7 +143,7 @@ func (b *shardingBenchmark) killOne(ctx context.Context, victim *controller) err
 	return nil
 }
 
-// runEverywhere creates one TaskRun in each namespace, waits until all have succeeded, and calls the function succeeded. It then
+// runEverywhere creates one TaskRun in each namespace, and calls the callback once all have succeeded. It then
 // deletes the runs, so that every measurement starts with the same objects.
 func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, succeeded func() error) (err error) {
 	runs := batch{name: fmt.Sprintf("%s-%d", prefix, time.Now().Unix()), runs: len(b.where)}
@@ -171,7 +171,7 @@ func (b *shardingBenchmark) runEverywhere(ctx context.Context, prefix string, su
 	return succeeded()
 }
 
-// ownersDuring calls the function do. It returns the replicas that wrote to each namespace during that call, according to the API server's audit log.
+// ownersDuring returns the replicas that wrote to each namespace while do() ran, according to the API server's audit log.
 func ownersDuring(ctx context.Context, auditLog string, do func() error) (audit.Owners, error) {
 	tail, err := audit.FromNow(auditLog)
 	if err != nil {

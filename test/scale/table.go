@@ -26,7 +26,7 @@ func rows(all benchmark.Results) []row {
 	}
 	return []row{
 		{"Samples", "", func(r benchmark.Result) float64 { return float64(r.Rounds) }},
-		// Only taskruns-few and the scenarios compared with it fill this row, so that the README shows a single throughput figure for Millrace.
+		// Fill this row only for the workload "taskruns-few", so that the README shows a single throughput figure for Millrace.
 		{"TaskRuns per second", "", func(r benchmark.Result) float64 { return onlyIf(r.Workload == few, r.Median("rate")) }},
 		{"Rate relative to bare pods", "", relative("rate")},
 		{"API server CPU per TaskRun", " ms", median("api-cpu-each")},

@@ -109,8 +109,8 @@ func corruptJSON(o *Object, how Corruption) []byte {
 	}
 }
 
-// appendToMetadata adds a JSON field at the end of an object's metadata. Because the field comes last, it overrides any field with the same key, and a decoder
-// reads it after metadata.name.
+// appendToMetadata adds a JSON field at the end of an object's metadata. A decoder therefore reads the field after metadata.name,
+// and after any existing field with the same key.
 func appendToMetadata(raw []byte, member string) []byte {
 	at := bytes.Index(raw, []byte(`"metadata":{`)) + len(`"metadata":`)
 	d := json.NewDecoder(bytes.NewReader(raw[at:]))

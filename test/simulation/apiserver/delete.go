@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// planDelete computes the effect of a delete request. An object with finalizers or a grace period only gets a deletionTimestamp; any other is removed.
-// A pod gets a deletionTimestamp even if it is removed at once, so watches see MODIFIED before DELETED.
+// planDelete computes the effect of a delete request. An object with finalizers or a grace period stays and gets a deletionTimestamp. Any other
+// object is removed. A removed pod first gets a deletionTimestamp too, so watches see MODIFIED before DELETED.
 func (s *Server) planDelete(w write, e *Exchange, before *Object) (writePlan, *apierrors.StatusError) {
 	if p := w.options.Preconditions; p != nil {
 		if p.UID != nil {

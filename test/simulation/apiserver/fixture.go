@@ -42,8 +42,8 @@ func (s *Server) Put(resource string, object any) *Object {
 	return stored
 }
 
-// Replay is like Put, but takes an object from another Server's store. The object's resourceVersion must be newer than this server's. The two servers share the
-// object's encoded forms, because encoding a large object is slow.
+// Replay is like Put, but takes an object from another Server. The object's resourceVersion must be newer than this server's.
+// Replay reuses the object's encoded bytes, because encoding a large object is slow.
 func (s *Server) Replay(o *Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
