@@ -21,7 +21,7 @@ type Batch struct {
 	Timeout time.Duration // if set, the worker prints its stacks and fails after this time
 }
 
-// Run runs the batch in a single-threaded worker process. Pass the test binary of the module's root package as binary, and that package's directory as root.
+// Run runs the batch in a single-threaded worker process. The argument binary is the test binary of the module's root package, which is in the directory root.
 //
 //nolint:musttag // both processes use the same Go types
 func (b Batch) Run(ctx context.Context, binary, root string, env ...string) (results []Summary, err error) {

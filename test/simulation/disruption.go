@@ -18,7 +18,7 @@ type disruption struct {
 	kind      string
 	chance    float64       // probability per disruptionInterval
 	low, high time.Duration // range of its duration
-	// trigger, if set, selects the API call that starts the disruption. The delay field is the longest time between that call and the start.
+	// trigger, if set, makes the disruption wait for a matching API call. The disruption then starts within the time in the field delay.
 	trigger func(apiserver.Exchange) bool
 	delay   time.Duration
 	// begin starts the disruption. It returns a function that ends the disruption, or nil if there is nothing to end.
@@ -183,8 +183,8 @@ func (e episode) damagePod(change func(*corev1.Pod)) bool {
 	return err == nil
 }
 
-// damageClaim modifies a PVC that a run still owns, and reports whether it did. Set collected if the change makes the garbage collector delete the PVC.
-// Only then may the run have an unexpected outcome.
+// damageClaim modifies a PVC that a run still owns, and reports whether it did. The argument collected says that the change makes the garbage collector delete
+// the PVC. In that case, the run is allowed to have an unexpected outcome.
 func (e episode) damageClaim(collected bool, change func(*corev1.PersistentVolumeClaim)) bool {
 	claim, ok := e.Server.Object("persistentvolumeclaims", e.trigger.Key)
 	if !ok || metav1.GetControllerOf(claim) == nil {
@@ -235,8 +235,8 @@ func (e episode) backUp() (restore func()) {
 	}
 }
 
-// isLastingWrite reports whether an API call is a write that an etcd restore must not undo. Either the invariant checks rely on
-// such a write, or the simulated client that sent it would never send it again.
+// isLastingWrite reports whether an API call is a write that an etcd restore must not undo. Undoing it would break the invariant checks, or lose an object or
+// change that its simulated sender never sends again.
 func isLastingWrite(e apiserver.Exchange) bool {
 	return e.Committed() && (work(e.Request) || slices.Contains([]string{"tasks", "serviceaccounts", "resolutionrequests"}, e.Resource))
 }
@@ -296,7 +296,7 @@ func (e episode) removeTasks() (restore func()) {
 	}
 }
 
-// stealLease gives the leader Lease to a fake holder. clock is the offset of that holder's clock from the true time.
+// stealLease gives the leader Lease to a fake holder. The argument clock is how far that holder's clock is ahead of the true time.
 func stealLease(clock time.Duration) func(episode) func() {
 	return func(e episode) func() {
 		now := time.Now().Add(clock).UTC().Format(metav1.RFC3339Micro)

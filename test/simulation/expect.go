@@ -57,7 +57,7 @@ func expectation(o *apiserver.Object) (x Expect) {
 	return x
 }
 
-// ofChild returns what is expected of a child run, given its resource, such as "taskruns". A child does not inherit its parent's parallelism limits.
+// ofChild returns what is expected of a child run of the given resource, such as "taskruns". A child does not inherit its parent's parallelism limits.
 func (x Expect) ofChild(resource string) (child Expect) {
 	if resource == "taskruns" {
 		child.Work = x.TaskWork

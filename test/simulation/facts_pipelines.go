@@ -110,7 +110,7 @@ func (r *Run) interruptedBy(t time.Time) bool {
 	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// sourcesOf returns the PipelineRuns that p may be a rerun of. These are all runs, even deleted ones, that have the name in p's rerun-of annotation.
+// sourcesOf returns the PipelineRuns that p's rerun-of annotation names. There can be several, because deleted runs with that name count too.
 func (f *Facts) sourcesOf(p *Run) []*Run {
 	key := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.pipelineRun().Annotations[crds.AnnotationRerunOf]}
 	return filtered(f.PipelineRuns, func(other *Run) bool { return other.Key == key })

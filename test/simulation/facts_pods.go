@@ -100,8 +100,8 @@ func (f *Facts) addPod(o *apiserver.Object) {
 	f.pods, f.podsByUID[o.GetUID()] = append(f.pods, pod), pod
 }
 
-// seePodDeletion records who deleted a pod. It also counts the controller's deletions of prestarted pods that no TaskRun has adopted. Such a pod counts as
-// "replaced" if its TaskRun still needs a pod, and otherwise as "discarded".
+// seePodDeletion records who deleted a pod. It also updates Facts.Counts if the controller deleted a pod that was created in advance and never adopted by a
+// TaskRun. The counter is "replaced" if an unfinished TaskRun needs a pod of that name, and otherwise "discarded".
 func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
 	needsIt := func(c *Run) bool { return !c.hasEnded() && podName(c.Key.Name, 0) == pod.key.Name }
 	switch {

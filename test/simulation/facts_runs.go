@@ -209,7 +209,7 @@ func (f *Facts) withoutTask() {
 	}
 }
 
-// needsTask reports whether the controller may still need to fetch a Task for the run. For a PipelineRun, it may fetch the Tasks again at any time.
+// needsTask reports whether the controller may still need to fetch a Task for the run. It may fetch the Tasks of a PipelineRun again at any time.
 func (r *Run) needsTask() bool {
 	if r.resource == "taskruns" {
 		return r.taskRun().Spec.TaskRef != nil && !r.state().resolved

@@ -12,15 +12,15 @@ import (
 type visibility struct {
 	// The first fields apply to a PipelineRun.
 	shownTo map[string]bool // processes that have received any version of the run
-	// failedUnobserved lists the tasks that failed before a restarted controller had seen the PipelineRun. In each case, the old process crashed right after it
-	// created the task's TaskRun, and the new process marked that TaskRun as failed.
+	// failedUnobserved lists the tasks for which this happened: a controller process created the task's TaskRun and crashed. The next process then marked the
+	// TaskRun as failed before it had seen the PipelineRun.
 	failedUnobserved []string
 
 	// The remaining fields apply to a child run.
 	creator         string
 	creatorSurvived bool     // the process that created this child later made another write for the parent PipelineRun
-	responseLost    bool     // the create response was lost, and the controller did not get or write the parent, or list its children, before the child ended
-	unlisted        bool     // the create response was lost, and the controller did not write the parent, or list its children, before the child was deleted
+	responseLost    bool     // the create response was lost, and the child ended before any get or write of the parent, or any list of its children
+	unlisted        bool     // like responseLost, but a get of the parent does not count, and the cutoff is the child's deletion
 	listFailed      bool     // the process that created this child later tried to list the PipelineRun's children, and the list failed
 	noticed         bool     // the child has been updated, or the process that created it has received a watch event for it
 	met             []string // the processes, other than its creator, that could have seen the child before it was deleted
@@ -37,7 +37,7 @@ func (f *Facts) seeCreation(child *Run, e apiserver.Exchange) {
 	f.forgetUnseenBy(child.parent, e.Actor)
 }
 
-// seeCompletion records which facts were hidden from the controller process that completes a run. Call it before recording the update that completes the run.
+// seeCompletion updates the fields forgotten and failedUnobserved when a controller process completes a run. Call it before recording the update e.
 func (f *Facts) seeCompletion(run *Run, e apiserver.Exchange) {
 	if !isController(e.Actor) {
 		return
@@ -96,8 +96,8 @@ func (r *Run) childrenListedBy(actor string, answered bool) {
 	}
 }
 
-// accessedBy records that a controller process accessed the PipelineRun, and assumes that the process has seen the existing child runs. The argument listed is
-// true if the process has certainly seen them, because it listed the children or wrote the PipelineRun.
+// accessedBy records that a controller process has probably seen the PipelineRun's children, because it accessed the PipelineRun. The argument listed is true
+// if that is certain: the process listed the children or wrote the PipelineRun.
 func (r *Run) accessedBy(actor string, listed bool) {
 	for _, c := range r.children {
 		c.responseLost = c.responseLost && c.hasEnded()
@@ -106,8 +106,8 @@ func (r *Run) accessedBy(actor string, listed bool) {
 	}
 }
 
-// writtenBy records that a controller process updated the PipelineRun or created one of its child runs. This proves that the process did not crash right after
-// it created the previous child.
+// writtenBy records that a controller process updated the PipelineRun or created a child run. This proves that the process did not crash right after creating
+// any of its earlier child runs.
 func (r *Run) writtenBy(actor string) {
 	for _, c := range r.children {
 		c.creatorSurvived = c.creatorSurvived || c.creator == actor
@@ -162,8 +162,8 @@ func (r *Run) excusedFromReferences() bool {
 	return r.forgotten || (r.responseLost && r.hasEnded() || r.late) && !r.referenced()
 }
 
-// excusedTasks returns the pipeline tasks that may lack a TaskRun. A task is excused if another task failed during a controller restart and so stopped the
-// pipeline. A finally task is never excused, because it must still run.
+// excusedTasks returns the pipeline tasks that are allowed to lack a TaskRun, because a task in failedUnobserved stopped the pipeline. It never returns a
+// finally task, because those must still run.
 func (r *Run) excusedTasks() (names []string) {
 	stopped := func(t crds.PipelineTask) bool {
 		return slices.Contains(r.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue

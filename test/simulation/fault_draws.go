@@ -29,7 +29,7 @@ func (l *faultDraws) happens(kind string, chance float64, name string) bool {
 	return l.chaos != 0 && l.seed.Happens(chance*l.chaos, kind+": "+name) && l.active() && l.fires(kind, name)
 }
 
-// fires reports whether a fault or user action is allowed: Plan.Only must be nil or contain it. It also records when each allowed one first happens.
+// fires reports whether Plan.Only allows a fault or user action. A nil Plan.Only allows all. It also records when each allowed one first happens.
 func (l *faultDraws) fires(kind, name string) bool {
 	name = kind + ": " + name
 	if l.only != nil && !l.only[name] {

@@ -98,8 +98,8 @@ func (w *World) restarts(at time.Duration) {
 	})
 }
 
-// crashesAfter schedules a possible crash. Once the argument at has elapsed, it waits for the controller's next matching write, and then for delay. It then
-// decides at random whether to kill the process that made the write. If downtime exceeds the Lease duration, another replica takes over.
+// crashesAfter may kill a controller process after a matching write. It picks the first such write after the time at. When delay has passed, it decides at
+// random whether to kill the writer. If downtime exceeds the Lease duration, another replica takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, delay, downtime time.Duration) {
 	w.Agenda.After(at, func() {
 		w.afterNext(func(e apiserver.Exchange) bool { return workWritten(e) && matches(e) }, delay, func(e apiserver.Exchange) {

@@ -9,7 +9,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// cachesConverge checks invariant I7 through the metrics: in the end, the caches match the server and the queues are empty.
+// cachesConverge checks invariant I7 in the final metrics: the caches match the API server, and the queues are empty.
 func cachesConverge(c checker) {
 	c.onFinalMetrics(func(pod string, m metrics) {
 		for resource := range c.objectCounts {
@@ -128,7 +128,7 @@ func (m metrics) leaderAwaitsFirstList() bool {
 	})
 }
 
-// checkSizes checks the sizes in a metrics sample. For each resource, the argument cacheable limits the cache, and queueable limits the work queue.
+// checkSizes checks the cache and queue sizes in a metrics sample. The maps cacheable and queueable give the maximum number of objects, by resource.
 func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
 	who := fmt.Sprintf("%s, %s after the start,", s.pod, s.at.Sub(c.start).Round(time.Second))
 	for queue, resource := range queues() {

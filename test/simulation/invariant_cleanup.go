@@ -94,8 +94,8 @@ func noKeptRunDeleted(c checker) {
 	})
 }
 
-// checkKeepMarks reports a violation if the deleted run or one of its children has a keep mark: a label or annotation that prevents cleanup. If the cleanup
-// policy overrides a mark, the mark protects the run only until an hour after the IgnoredSetting Event. Until then, the argument early returns true.
+// checkKeepMarks reports a violation if the deleted run or one of its children has a keep mark: a label or annotation that prevents cleanup. A mark that the
+// cleanup policy overrides counts only while the callback early returns true, which is until an hour after the warning Event.
 func (c checker) checkKeepMarks(e apiserver.Exchange, early func(types.UID) bool) {
 	deleted := c.runs[e.Before.GetUID()]
 	for _, run := range append(filtered(deleted.children, func(child *Run) bool { return !child.Deleted }), deleted) {

@@ -147,8 +147,8 @@ func (k successCheck) failedVisibly(p *Run, t crds.PipelineTask, c combination) 
 	return k.source[p] != nil && k.failedVisibly(k.source[p], t, c)
 }
 
-// requireAllRan reports a violation if any matrix combination of the task never ran. The argument claim goes into the violation message. It says what the
-// controller reported, such as "the run succeeds". If mayFail is true, a combination whose TaskRun failed counts as having run.
+// requireAllRan reports a violation if any matrix combination of the task never ran. If mayFail is true, a combination whose TaskRun failed counts as having
+// run. The argument claim is what the controller reported, such as "the run succeeds", for the violation message.
 func (k successCheck) requireAllRan(p *Run, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods
@@ -179,7 +179,7 @@ func (k successCheck) checkStart(_ apiserver.Exchange, p, child *Run) {
 
 var statusVariable = regexp.MustCompile(`^\$\(tasks\.(?:([^.]+)\.)?(?:status|reason)\)$`)
 
-// checkStatusesRead checks that a finally task receives the status Succeeded only for tasks that ran all their matrix combinations.
+// checkStatusesRead checks a finally task's params: $(tasks.NAME.status) may be Succeeded only if task NAME ran all its matrix combinations.
 func (k successCheck) checkStatusesRead(p *Run, finally crds.PipelineTask, run *crds.TaskRun) {
 	for _, written := range finally.Params {
 		i := slices.IndexFunc(run.Spec.Params, func(p crds.Param) bool { return p.Name == written.Name })

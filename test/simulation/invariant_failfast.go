@@ -156,8 +156,8 @@ func mentions(message, task string) bool {
 	return task != "" && strings.Contains(message, `"`+task+`"`)
 }
 
-// statusesSeen returns the values that this TaskRun received for $(tasks.status) and for the status of matrixTask. Only the finally task reportTask receives
-// them, in its first param. For any other task, both are empty.
+// statusesSeen returns the values that the TaskRun received for $(tasks.status) and for the status of the task matrixTask. Both are empty unless the TaskRun
+// belongs to the finally task reportTask.
 func (r *Run) statusesSeen() (all, matrix string) {
 	if r.task == reportTask {
 		all, matrix, _ = strings.Cut(r.taskRun().Spec.Params[0].Value.StringVal, " ")

@@ -39,8 +39,8 @@ func ancestorsFilesArrive(c checker) {
 type filesCheck struct {
 	checker
 
-	// known holds the pods that the controller knows to have run. Later tasks must receive the files of these pods. A pod is added when its TaskRun's status
-	// shows that all steps started, or that the pod was deleted. Any other pod is exempt, because it may have ended before the kubelet reported its start.
+	// known holds the pods whose TaskRun status shows that all steps started, or that the pod was deleted. Later tasks must receive the files of these pods.
+	// Other pods are exempt, because they may have ended before the kubelet reported their start.
 	known    map[*Pod]bool
 	mustFail map[*Run]string // why a PipelineRun must not succeed
 }

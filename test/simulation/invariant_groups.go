@@ -79,8 +79,8 @@ func oldestStartsFirst(c checker) {
 			arrived[o] = time.Now()
 		}
 	})
-	// overtook reports whether first.run, which has already started, is newer than the argument run. Both creationTimestamp and the order of watch events must
-	// say so, because injected faults can distort either one.
+	// overtook reports whether first.run, which has already started, is newer than the given run. It must be newer both by creationTimestamp and by the order
+	// of watch events, because injected faults can distort either one.
 	overtook := func(first observation, run *Run) bool {
 		known := arrived[observation{first.actor, run}]
 		return first.run != nil && isNewer(first.run.last, run.last) && !known.IsZero() && known.Before(arrived[first])
@@ -144,8 +144,8 @@ func (f *Facts) groupRunningIn(pod *apiserver.Object) string {
 	return ""
 }
 
-// releases reports whether the write e unblocks the queued run. An older run blocks it while that run is resolving a remote Task or Pipeline and might still
-// join the same concurrency group. The wait ends when the older run gets the label millrace.dev/queue or can no longer join the group.
+// releases reports whether the write e unblocks the queued run. A queued run waits for any older run that is resolving a remote Task or Pipeline and might join
+// its concurrency group. The wait ends when the older run gets the label millrace.dev/queue or can no longer join the group.
 func releases(e apiserver.Exchange, queued *apiserver.Object) bool {
 	const label = "millrace.dev/queue"
 	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]

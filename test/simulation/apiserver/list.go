@@ -250,8 +250,8 @@ func (p page) metadata(f form) []byte {
 	return must(json.Marshal(list))
 }
 
-// jsonList encodes a page as a real server does: built-in items omit kind and apiVersion, and a list of custom
-// resources always has a continue field.
+// jsonList encodes a page as a real server does. The items of a built-in resource omit kind and apiVersion. A list of custom resources always has a continue
+// field.
 func jsonList(a call, p page) []byte {
 	r := a.resource
 	meta := must(json.Marshal(p.ListMeta))

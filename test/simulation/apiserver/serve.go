@@ -40,8 +40,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// ServeHTTP serves a request that arrived through another HTTP server, as if this link's client had sent it. It works without [Server.Run].
-// Partitions and stalls of the link do not affect the request.
+// ServeHTTP lets another HTTP server, in place of [Server.Run], pass in a request from this Link's client.
+// The request bypasses the simulated network, so partitions and stalls do not affect it.
 func (l *Link) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l.server.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), linkKey{}, l)))
 }
@@ -253,7 +253,7 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, a call) {
 	respond(w, a, out, *unknown, refused)
 }
 
-// toWrite parses an HTTP request into a write operation. It also returns the object's unknown fields; for a patch, that list is filled when it is applied.
+// toWrite parses an HTTP request into a write. The result unknown lists the object's unknown fields. For a patch, it stays empty until the patch is applied.
 func (s *Server) toWrite(r *http.Request, a call) (act write, unknown *[]string, refused *apierrors.StatusError) {
 	act = write{
 		Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost(),

@@ -181,8 +181,7 @@ func (f *watcher) deadlines() *deadlines {
 	}
 }
 
-// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence. If the periodic
-// and the final bookmark are both due, only one is sent. The argument pause is the interval between periodic bookmarks.
+// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. The argument pause is the time between periodic bookmarks.
 func (a *deadlines) take(now time.Time, pause time.Duration) (over, bookmark bool) {
 	if !now.Before(a.over) {
 		return true, false
@@ -346,7 +345,7 @@ func (f *watcher) sendBookmark(version uint64, initialEventsEnd bool) bool {
 	return f.sendEvent(Event{Type: "BOOKMARK", Object: newObject(f.resource, u, version), Initial: initialEventsEnd})
 }
 
-// endBy ends the watch in the given way. The argument due is the next event, encoded; CloseMidEvent sends half of it before closing.
+// endBy ends the watch in the given way. The argument due is the next encoded event. If how is CloseMidEvent, the watch sends half of that event first.
 func (f *watcher) endBy(how WatchEnd, due []byte) {
 	switch how {
 	case Expire:

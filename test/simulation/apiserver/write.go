@@ -259,8 +259,7 @@ func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apier
 	return apierrors.NewInvalid(kind, u.GetName(), errs)
 }
 
-// admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. If the store has no Namespace objects at all, admitLocked accepts every
-// create.
+// admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. The check is off while the store has no Namespace objects.
 func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	if len(s.objects["namespaces"]) == 0 || w.resource.global || w.trusted {
 		return nil

@@ -27,8 +27,8 @@ type Server struct {
 	Pause func(context.Context) error
 }
 
-// exchangeTimeout limits how long one request is retried. It is long because a script may wait for the Kubernetes garbage collector,
-// which discovers new CRDs only every 30 s, or later on a slow machine.
+// exchangeTimeout limits how long one request is retried. It is long because a request may have to wait for the Kubernetes garbage collector, which takes up to
+// 30 s to discover a new CRD, and longer on a slow machine.
 const exchangeTimeout = 5 * time.Minute
 
 // Run sends the script's requests and returns the masked responses in order. The namespace must exist.

@@ -29,9 +29,8 @@ import (
 	"millrace/test/util/golden"
 )
 
-// TestRealAPIServerMatchesRecordedResponses checks that the recorded responses still match a real API server. Millrace must not be installed in the cluster:
-// its webhooks and CEL rules would change the responses, and the simulated server has neither. The test applies the CRDs itself, and runs the request scripts
-// in parallel because they mostly wait.
+// TestRealAPIServerMatchesRecordedResponses needs a cluster without Millrace. Millrace's webhooks and CEL rules would change the responses, and the simulated
+// server has neither. The request scripts run in parallel because they mostly wait.
 func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 	server := connect(t)
 	applyCRDs(t, server)
