@@ -26,7 +26,7 @@ import (
 	"millrace/test/util/race"
 )
 
-// bundles returns the caBundle fields of the four CRDs with a conversion webhook, and of the mutating and validating webhook configurations.
+// bundles returns the caBundle fields of both admission webhook configurations, and of the four CRDs that have a conversion webhook.
 func (i *installation) bundles() map[string][]byte {
 	i.t.Helper()
 	bundles := map[string][]byte{}
@@ -292,7 +292,7 @@ func TestShutdownDuringAPIOutageSucceeds(t *testing.T) {
 	installWith(t, apiserver.Config{}, func(i *installation) { i.link.Partition() }, func(*installation) { time.Sleep(time.Minute) })
 }
 
-// The helper install makes the actual check: it stops the controller at the end, and fails the test if the controller returns an error.
+// The check is in install(): it stops the controller at the end, and fails the test if the controller returns an error.
 func TestShutdownBeforeCachesHaveSyncedSucceeds(t *testing.T) {
 	for _, resource := range []string{"secrets", "customresourcedefinitions", "configmaps", "pods"} {
 		t.Run(resource, func(t *testing.T) {

@@ -98,7 +98,7 @@ func (f *realFiles) serve(pod types.UID) roundTripper {
 	}
 }
 
-// Transfer pulls or pushes a pod's workspace files, in place of the container that would run the program entrypoint/transfer.
+// Transfer pulls or pushes a pod's workspace files. It simulates a container that runs the program entrypoint/transfer.
 func (f *realFiles) Transfer(pod types.UID, c corev1.Container) (message string, ok bool) {
 	flag := func(name string) string { return c.Args[slices.Index(c.Args, name)+1] }
 	repository, err := name.NewRepository(flag("-repository"))

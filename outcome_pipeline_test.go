@@ -130,7 +130,7 @@ func (t *fileTask) drawBehaviour(r *rand.Rand, users []int) {
 		if t.readOnly || r.IntN(5) >= 2 {
 			continue
 		}
-		// A task with retries never appends. A failed attempt's appended line would stay on a shared volume, but could be lost with a registry.
+		// A task with retries never appends. A shared volume keeps the line that a failed attempt appended, but a registry workspace may lose it.
 		op := pick(r, "write", "write", "write", "append", "append", "append", "empty", "private", "remove")
 		if op == "append" && t.retries > 0 {
 			op = "write"
@@ -143,8 +143,8 @@ func (t *fileTask) visibleFiles() []string {
 	return slices.DeleteFunc([]string{"x/a", "x/b", "y/a"}, func(name string) bool { return !t.bound || t.subPath != "" && path.Dir(name) != t.subPath })
 }
 
-// parallelWrite reports whether a task that can run in parallel with t writes to the named file. The
-// predicate such(w) selects the writes that count. A matrix task runs in parallel with itself.
+// parallelWrite reports whether a task that can run in parallel with t writes to the named file.
+// A write w counts only if such(w) is true. A matrix task runs in parallel with itself.
 func (p *filePipeline) parallelWrite(t *fileTask, name string, such func(fileWrite) bool) bool {
 	return slices.ContainsFunc(p.leaves, func(other *fileTask) bool {
 		return (t != other || t.matrix) && !t.ancestors[other] && !other.ancestors[t] &&

@@ -67,7 +67,7 @@ func compareOutcomes(t *testing.T, p *filePipeline, seed schedule.Seed) (kind st
 		t.Fatalf("a run has not completed: %+v, %+v\n%s", volume, registry, p)
 	}
 	onVolume, inRegistry := volume.Status == corev1.ConditionTrue, registry.Status == corev1.ConditionTrue
-	// If parallel tasks append the same line to a new file, the merge takes that for two identical writes, and keeps the line only once.
+	// If parallel tasks append the same line to a new file, a registry workspace sees two identical files, and keeps the line only once.
 	// A shared volume would have the line twice. The test accepts this difference if the registry run warns about it.
 	if files.appendedToNewFile && warnsOfEqualChanges(server) {
 		return "equal appends to a new file, with a warning"

@@ -49,7 +49,7 @@ func unused() map[string]string {
 	}
 }
 
-// rbacPlans returns one simulation plan without random faults for each workload and each scenario. It adds six plans with random faults.
+// rbacPlans returns the simulations to run: each workload and scenario once without random faults, and six more with random faults.
 func rbacPlans() (plans []simulation.Plan) {
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
 		if w.Name != simulation.FloodScenario { // the flood scenario is slow and uses no additional permission

@@ -335,8 +335,8 @@ func TestSuccessfulWaitForTheCacheResetsTheTimeoutCount(t *testing.T) {
 	})
 }
 
-// The count of consecutive cache timeouts must restart when the cache catches up. This also applies to a key that is
-// flagged (by Gate.Doubt) because one of its API writes may or may not have succeeded.
+// The count of consecutive cache timeouts must restart when the cache catches up, even if Gate.Doubt has marked
+// the outcome of one of the key's API writes as unknown.
 func TestCountOfTimeoutsIsResetWhenCacheCatchesUpAfterAnUnconfirmedWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()

@@ -9,14 +9,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// addedByTektonsWebhook matches the fields that only Tekton's CRDs require. Millrace omits them if they are empty, and
-// Tekton's webhook adds them.
+// addedByTektonsWebhook matches the fields that Tekton's CRDs require and Millrace's CRDs do not. Millrace omits them if
+// they are empty, and Tekton's webhook adds them.
 var addedByTektonsWebhook = regexp.MustCompile(`^(status\.(podName|source|refSource|taskSpec\.(steps|sidecars)\[\d+\]\.name)|` +
 	`spec\.(taskRunSpecs\[\d+\]\.)?(step|sidecar)Specs\[\d+\]\.computeResources)$`)
 
 // asWebhookOutage turns a "required field" error into a retryable one (see WebhookAway) if Tekton's webhook should
-// have added the field. The API server does not call that webhook in the first seconds after its installation, when its
-// configuration has no rules yet. The webhook is also missing when it has been deleted but Tekton's CRDs are not yet replaced.
+// have added the field. This happens in the first seconds after that webhook is installed, while its configuration has
+// no rules. It also happens if the webhook has been deleted and Tekton's CRDs are still installed.
 func asWebhookOutage(err error) error {
 	var status apierrors.APIStatus
 	if !apierrors.IsInvalid(err) || !errors.As(err, &status) || status.Status().Details == nil {

@@ -178,8 +178,8 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 	return d.wait, nil
 }
 
-// noteRejectedCancel records that cancelling a superseded run failed, so that Admit waits a second before it retries with the same resourceVersion.
-// Otherwise each reconcile of the group's newest run would repeat the rejected request, for as long as the cache is stale.
+// noteRejectedCancel records a failed request to cancel a superseded run. Admit then waits a second before it retries, unless the run changes.
+// Otherwise each reconcile of the group's newest run would repeat the request for as long as the cache is stale.
 func (g *Groups) noteRejectedCancel(group groupKey, rejected member) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

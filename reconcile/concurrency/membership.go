@@ -84,8 +84,8 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	})
 	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
 	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
-	// This annotation says why a run was cancelled. No parent or group can have cancelled this run yet, so the annotation was copied
-	// from another run. Clear it. The admission webhook normally does that, but may have been unavailable.
+	// AnnotationStatusMessage says why a parent or a group cancelled a run. This run has no parent and is only now joining its group, so
+	// the value was copied from another run. The admission webhook normally clears it, but may have been unavailable.
 	if runAnnotations[crds.AnnotationStatusMessage] != "" && !hasParent(run) {
 		annotations[crds.AnnotationStatusMessage] = ""
 	}

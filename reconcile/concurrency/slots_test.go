@@ -24,7 +24,7 @@ func ownedBy(run *crds.TaskRun, kind, name string) metav1.ObjectMeta {
 	}
 }
 
-// child creates a child of parent. The parent is a TaskRun standing in for a PipelineRun, which this package treats the same.
+// child creates a child of parent. The fixture uses a TaskRun as the parent, because this package treats it like a PipelineRun.
 func (r *fixture) child(parent, name string) {
 	run := &crds.TaskRun{ObjectMeta: ownedBy(r.runs[parent], crds.KindPipelineRun, name)}
 	Inherit(run.Labels, run.Annotations, r.runs[parent])

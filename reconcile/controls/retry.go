@@ -8,8 +8,8 @@ import (
 	"millrace/crds"
 )
 
-// A RetryPolicy holds the values of a TaskRun's retry annotations. Its methods ignore an invalid value. A new run
-// with such a value fails validation, but an older release may have started the run without that check.
+// A RetryPolicy holds the values of a TaskRun's retry annotations. Its methods ignore an invalid value, which is possible
+// if an older Millrace release started the run without validating the annotations.
 type RetryPolicy struct{ On, Backoff string }
 
 // A Cause is what a retry policy knows about a failed attempt.

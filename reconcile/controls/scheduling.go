@@ -51,8 +51,8 @@ func Of(run *crds.PipelineRun) (s Scheduling) {
 	return s
 }
 
-// Inherit edits the annotations that a child run of the given kind has copied from its parent, run. It removes the fail-fast
-// and parallelism settings, except that a nested PipelineRun gets its parent's fail-fast setting.
+// Inherit removes the fail-fast and parallelism settings from the annotations that a child run has copied from its parent.
+// If the child's kind is PipelineRun, it keeps the parent's fail-fast setting. The argument run is the parent.
 func Inherit(annotations map[string]string, kind string, run *crds.PipelineRun) {
 	for _, name := range schedulingAnnotations() {
 		delete(annotations, name)

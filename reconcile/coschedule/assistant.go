@@ -46,7 +46,7 @@ type Config struct {
 	Template *Template
 	NonRoot  bool // the assistant runs as non-root even if its pod template specifies root
 
-	// OpenShift omits the affinity assistant's seccomp profile, which OpenShift's pipelines-scc forbids. It has no effect if NonRoot is true.
+	// OpenShift, if true, omits the assistant pod's seccomp profile, because the SCC pipelines-scc forbids one. It has no effect if NonRoot is true.
 	OpenShift bool
 }
 

@@ -175,9 +175,9 @@ func touch(file string, nanoseconds int64) {
 	_ = unix.UtimesNanoAt(unix.AT_FDCWD, file, []unix.Timespec{at, at}, unix.AT_SYMLINK_NOFOLLOW)
 }
 
-// draw performs random file operations and records them for replay. The operations ignore errors, because in a replay a parallel task may
-// already have made the same change. A task renames files or undoes its own operations only if chain is true, which means that the
-// pipeline has no parallel tasks. On a shared volume, such operations would affect parallel tasks.
+// draw performs random file operations and records them for replay. They ignore errors, because in a replay a parallel task may
+// already have made the same change. If chain is true, the pipeline has no parallel tasks. Only then does a task rename files or
+// undo its own operations, because on a shared volume that would affect parallel tasks.
 func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index int, chain bool) {
 	t.Helper()
 	files := filetest.Describe(t, dir, false)
@@ -185,7 +185,7 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 		before := files
 		op(filepath.Join(dir, name))
 		files = filetest.Describe(t, dir, false)
-		// With parallel tasks, do not record an operation that changed nothing. In a replay, it could undo another task's change.
+		// With parallel tasks, do not record a no-op. Replaying that operation could undo another task's change.
 		if task.paths = append(task.paths, name); chain || !maps.Equal(before, files) {
 			task.ops = append(task.ops, func(dir string) { op(filepath.Join(dir, name)) })
 		}

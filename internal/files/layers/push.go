@@ -19,8 +19,8 @@ import (
 	"millrace/internal/files/archive"
 )
 
-// Push uploads what has changed in the workspace since the Pull, and returns the digest of the new manifest. If nothing has changed, it
-// returns "", and the task passes on the manifests that it pulled. If there are more than maxInputs of those, Push merges them into one instead.
+// Push uploads the workspace's changes since the Pull, and returns the new manifest's digest. If nothing has changed, it returns "".
+// But if Pull read more than maxInputs manifests, Push merges them into a new one even if nothing has changed.
 func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task string) (digest string, _ error) {
 	err := w.withTempFile(func(file *os.File) (err error) {
 		var descriptor v1.Descriptor

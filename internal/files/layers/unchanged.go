@@ -14,7 +14,7 @@ import (
 )
 
 // restoreUnchanged finds files whose stat has changed but whose content has not, as happens with a new hard link or a chown to the same owner.
-// It resets their entries in the map after to the old stat. Those files are then not uploaded and cannot conflict.
+// It sets after[name] back to the old stat, so that the file is not uploaded and cannot conflict.
 func restoreUnchanged(root *archive.Dir, before *State, after snapshot) {
 	for name, is := range after {
 		was := before.Files[name]
@@ -34,8 +34,8 @@ func isGitIndex(name string) bool {
 	return path.Base(name) == "index" && strings.Contains("/"+name, "/.git/")
 }
 
-// readChecksum returns a file's checksum. For a Git index, the checksum omits the inode numbers and times that Git caches there. They differ
-// in each pod, so "git status" rewrites the index. "go build" runs "git status", so any two parallel builds would otherwise conflict.
+// readChecksum returns a file's checksum. For a Git index, it ignores the cached inode numbers and times, which differ in each pod.
+// Otherwise any two parallel Go builds would conflict: "go build" runs "git status", which rewrites those values.
 func readChecksum(root *archive.Dir, name string, size int64) (checksum, error) {
 	file, err := root.Open(name)
 	if err != nil {
@@ -52,7 +52,7 @@ func readChecksum(root *archive.Dir, name string, size int64) (checksum, error) 
 	}
 	h, rest := sha256.New(), raw.Bytes()
 	for _, e := range staged.Entries {
-		// go-git does not expose the assume-unchanged flag, so read it from the raw index. The flag and the merge stage are in the byte after the hash.
+		// go-git does not expose the assume-unchanged flag. Read the raw byte after the hash, which holds that flag and the entry's merge stage.
 		_, rest, _ = bytes.Cut(rest, e.Hash[:])
 		_, _ = fmt.Fprintf(h, "%q %s %s %.1x %t %t\n", e.Name, e.Mode, e.Hash, rest, e.SkipWorktree, e.IntentToAdd)
 	}

@@ -64,7 +64,7 @@ func TestTaskWithoutChangesMergesManyInputs(t *testing.T) {
 	if must(t, err); len(merged) != 1 || !cmp.Equal(merged, same) {
 		t.Fatalf("got the outputs %v and %v, want one digest", merged, same)
 	}
-	// The task "edit" runs after the merge, and so after the task that wrote the file "0". Overwriting that file is therefore not a conflict.
+	// The task "edit" pulls the merged manifest, so it comes after the task that wrote the file "0". Overwriting that file is not a conflict.
 	_, got, err := r.script("check", "cat 0 8; ls | wc -l", r.write("edit", "0", "new", merged...)...)
 	if must(t, err); got != "newold9" {
 		t.Errorf("got %q, want newold9", got)

@@ -94,9 +94,9 @@ func restrictMode(header *tar.Header) {
 	}
 }
 
-// pointsInside reports whether a symlink's target is inside the directory being extracted to. It rejects a target such as "a/../b", because
-// a may be a symlink, and "a/.." could then lead anywhere. A leading ".." can be checked: the extractor creates nothing below a symlink,
-// so the link's parents are real directories.
+// pointsInside reports whether a symlink's target is inside the destination directory. It rejects a target such as "a/../b", because "a" may
+// be a symlink, and "a/.." could then lead anywhere. It allows "../b" if that stays inside. The link's parents are real directories,
+// because the extractor creates nothing below a symlink.
 func pointsInside(link *tar.Header) bool {
 	target := strings.TrimSuffix(strings.TrimPrefix(link.Linkname, "./"), "/")
 	return !path.IsAbs(link.Linkname) && path.Clean(target) == target && filepath.IsLocal(path.Join(path.Dir(link.Name), target))

@@ -64,8 +64,8 @@ func (e *Entry) ModTime() time.Time { return time.Unix(0, e.modified) }
 // ChangedAfter reports whether the file was created, written, renamed or given another mode after t.
 func (e *Entry) ChangedAfter(t time.Time) bool { return e.changed > t.UnixNano() }
 
-// Scan lists a directory's contents, or a single file. It resolves symlinks in path, but follows none inside the directory.
-// skip receives each slash-separated name relative to the directory, and may be nil.
+// Scan lists a directory's contents, or a single file. It follows symlinks in the argument path, but none inside the directory.
+// The optional callback skip excludes entries. It receives slash-separated names relative to the directory.
 func Scan(path string, skip func(name string, entry fs.DirEntry) (bool, error)) (*Tree, error) {
 	resolved, err := filepath.EvalSymlinks(path)
 	if err != nil {

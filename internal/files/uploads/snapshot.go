@@ -16,8 +16,8 @@ const timestampResolution = 3 * time.Second
 // WriteSnapshot streams the tree, and sets each file's Sum. After the last file it calls rescan, and returns a
 // *ChangedError if any file has changed since it was listed.
 //
-// If allowGrowth is true, an append to a file is not an error. The stream then holds the file up to its listed size, and
-// the result grown lists the file's path.
+// If allowGrowth is true, an append to a file is not an error. The stream omits the appended bytes, and
+// WriteSnapshot returns the paths of the files that grew.
 func (t *Tree) WriteSnapshot(w io.Writer, rescan func() (*Tree, error), allowGrowth bool) (grown []string, err error) {
 	err = archive.Write(w, archive.Options{}, func(stream *archive.Writer) error {
 		if err := t.writeEntries(stream, func(e *Entry, file *os.File) error {

@@ -69,7 +69,7 @@ func (e *Entry) header() *tar.Header {
 
 func (t *Tree) file(e *Entry) string { return filepath.Join(t.dir, e.Name) }
 
-// read opens a regular file and passes it to the callback use. It returns a *ChangedError if the file is gone or has become shorter.
+// read opens a regular file and passes it to the callback. It returns a *ChangedError if the file is gone or has become shorter.
 func (t *Tree) read(e *Entry, use func(*Entry, *os.File) error) error {
 	// The flags are needed because the file may have been replaced by a symlink or a named pipe since it was listed.
 	file, err := os.OpenFile(t.file(e), os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)

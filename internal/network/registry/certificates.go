@@ -10,7 +10,7 @@ import (
 const MaxCertificateBytes = 32 << 10
 
 // PrivateCertificates returns, as PEM, the certificates of a bundle that are not among the public roots. It drops everything else,
-// such as a private key. The result omitted is the number of certificates that did not fit into MaxCertificateBytes.
+// such as a private key. It also returns how many certificates it omitted to stay within MaxCertificateBytes.
 func PrivateCertificates(bundle, publicRoots []byte) (certificates string, omitted int) {
 	seen := map[string]bool{}
 	for block, rest := pem.Decode(publicRoots); block != nil; block, rest = pem.Decode(rest) {

@@ -50,8 +50,8 @@ func helperFor(dir string, repository name.Repository) string {
 	return config.CredHelpers[repository.RegistryStr()]
 }
 
-// runHelper gets a login from a Docker credential helper. It does not use go-containerregistry, which cannot stop a helper and holds
-// a global lock while one runs. With that library, one hung helper would block the credential lookups for every registry.
+// runHelper gets a login from a Docker credential helper. go-containerregistry could do that, but it cannot stop a helper, and it holds
+// a global lock while one runs. One hung helper would then block the credential lookups for every registry.
 func runHelper(ctx context.Context, helper, host string) (authn.Authenticator, error) {
 	cmd := exec.CommandContext(ctx, "docker-credential-"+helper, "get")
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(host), os.Stderr, time.Second

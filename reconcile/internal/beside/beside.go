@@ -23,8 +23,8 @@ type Run interface {
 
 func isShared(run metav1.Object) bool { return run.GetLabels()[crds.LabelEngine] != "" }
 
-// SigningAnnotations returns the annotation that stops Tekton Chains from signing the run, or nil if the run does not need it
-// (see crds.PreventSigning). The controller must add that annotation, because Tekton's webhook removes it from every new run.
+// SigningAnnotations returns the annotation that stops Tekton Chains from signing the run, or nil if none is needed (see crds.PreventSigning).
+// Tekton's webhook removes that annotation from every new run, so the controller must add it afterwards.
 func SigningAnnotations(run metav1.Object) map[string]string {
 	if !isShared(run) || run.GetAnnotations()[crds.AnnotationChainsSigned] != "" {
 		return nil
@@ -37,8 +37,8 @@ func SigningAnnotations(run metav1.Object) map[string]string {
 	return nil
 }
 
-// RejectsStartTime reports whether Tekton's webhook would reject a startTime in the run's status, as it does for a pending run.
-// If such a run fails, it must complete without a startTime.
+// RejectsStartTime reports whether Tekton's webhook would reject a startTime in the run's status. The webhook rejects
+// it for a pending run, so a run that fails while pending must complete without a startTime.
 func RejectsStartTime(run Run) bool { return isShared(run) && run.IsPending() && !run.HasStarted() }
 
 // WithContainerTimes returns status with each missing container time set to the Unix epoch. Otherwise Tekton's webhook would

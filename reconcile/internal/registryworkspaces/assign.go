@@ -17,7 +17,7 @@ type Files struct {
 }
 
 // Store decides which workspaces of a starting run pass through a registry, and writes that decision to the run's status.
-// A rerun that reuses tasks of an earlier run keeps that run's decision, because the files of those tasks are already in that run's registry.
+// It writes nothing for a rerun, which keeps the original run's decision: the reused tasks' files are in that run's registry.
 func Store(run *crds.PipelineRun, isRerun bool) error {
 	registry, err := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces)
 	if registry.Repository != "" && !isRerun {
@@ -26,8 +26,8 @@ func Store(run *crds.PipelineRun, isRerun bool) error {
 	return err
 }
 
-// Assign adds crds.AnnotationWorkspaceInputs to a child run's annotations. It lists the child's registry workspaces and the digests to pull.
-// A child without such workspaces gets an empty list. The parent then knows that the child had nothing to push, and lost no files.
+// Assign sets a child run's crds.AnnotationWorkspaceInputs, which lists the child's registry workspaces and the digests to pull.
+// A child without such workspaces gets an empty list, which later tells the parent that the child had no files to push or lose.
 func Assign(annotations map[string]string, parent crds.RegistryWorkspaces, files Files, bindings []crds.WorkspacePipelineTaskBinding, isFinally bool) {
 	if parent.Repository == "" {
 		return

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// Author returns how messages name a TaskRun: "PIPELINE-TASK (TASKRUN)", or only the TaskRun's name if it has no pipeline task.
+// Author returns a TaskRun's name for use in messages: "PIPELINE-TASK (TASKRUN)", or "TASKRUN" if it has no pipeline task.
 func Author(run *crds.TaskRun) string {
 	if task := run.Labels["tekton.dev/pipelineTask"]; task != "" {
 		return task + " (" + run.Name + ")"
@@ -33,7 +33,7 @@ func Lose(task, cause string, registry crds.RegistryWorkspaces, writable Paths) 
 	return lost
 }
 
-// maxLosses is how many LostFiles entries Compact keeps with their exact paths. Each further entry is widened to its whole workspace.
+// maxLosses is how many LostFiles entries Compact keeps with their exact paths. Any further entry marks its whole workspace as lost.
 const maxLosses = 64
 
 // Compact drops each entry whose paths are already covered by an earlier entry. This keeps the list small enough for

@@ -135,7 +135,7 @@ func (k hostKeys) algorithms() (names []string) {
 	return slices.Compact(names)
 }
 
-// withoutAlgorithmsOf returns a copy of the list without the algorithms for this type of key, so that the server must present another type.
+// withoutAlgorithmsOf returns a copy of algorithms without those for key's type, so that the server must present a key of another type.
 func withoutAlgorithmsOf(key ssh.PublicKey, algorithms []string) []string {
 	keyType := strings.NewReplacer(ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA)
 	return slices.DeleteFunc(slices.Clone(algorithms), func(name string) bool { return keyType.Replace(name) == key.Type() })
