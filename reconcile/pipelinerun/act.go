@@ -93,7 +93,7 @@ func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, 
 	if err := r.inFlight.Check(key, o.Run.UID); err != nil {
 		return false, err
 	}
-	// A watch event may have added the child to the record after this reconcile read the children. Creating it could run the task twice.
+	// A watch event that arrived after this reconcile read the children may show that the child was already created. Do not run the task twice.
 	if existed && !o.hasChild(c.ID()) {
 		return true, r.observeUnrecordedChildren(ctx, key, o)
 	}

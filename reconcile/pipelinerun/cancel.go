@@ -34,9 +34,9 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 	return cancels
 }
 
-// cancelChildren cancels children concurrently, and returns the first failure in plan order. After a failure it sends
-// no more requests, and waits for those in flight. If pastConflicts is true, it keeps sending after a Conflict error,
-// so that the other cancellations do not have to wait for the next reconcile just because one child has changed.
+// cancelChildren cancels children concurrently, and returns the first failure in the order of cancels. After a failure it sends
+// no more requests, and waits for those in flight. If pastConflicts is true, a Conflict error does not stop it, so
+// one changed child does not delay the other cancellations until the next reconcile.
 func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedName, cancels []*cancellation, pastConflicts bool,
 ) (failed planner.Action, err error) {
 	returned := make(chan *cancellation)
@@ -57,8 +57,8 @@ func (r *Reconciler) cancelChildren(ctx context.Context, key types.NamespacedNam
 	return r.recordCancels(key, cancels)
 }
 
-// recordCancels reports each successful cancellation to the Gate, which delays the next reconcile until the cache shows it. It returns the
-// first failure. If a request panicked, recordCancels panics again on the worker's goroutine, where the worker pool can recover.
+// recordCancels reports each successful cancellation to the Gate, so that the next reconcile waits until the cache shows the cancellation.
+// It returns the first failure. If a request panicked, it panics again on the worker's goroutine, where the worker pool can recover.
 func (r *Reconciler) recordCancels(key types.NamespacedName, cancels []*cancellation) (failed planner.Action, err error) {
 	var panicked string
 	for _, c := range cancels {

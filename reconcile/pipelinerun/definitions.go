@@ -148,7 +148,7 @@ func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observat
 
 func referenceID(ref planner.RemoteRef) string { return fmt.Sprintf("%s %#v", ref.Kind, ref.Ref) }
 
-// suppliedByReference returns the params and workspaces that pipeline tasks pass to each Task or Pipeline in refs. The map's key is the referenceID.
+// suppliedByReference returns, keyed by referenceID, the params and workspaces that pipeline tasks pass to each Task or Pipeline in refs.
 func (o *observation) suppliedByReference(refs []planner.RemoteRef) map[string]map[string]bool {
 	spec := o.Run.Spec.PipelineSpec
 	if o.Pipeline != nil {

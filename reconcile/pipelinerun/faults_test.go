@@ -16,7 +16,7 @@ func TestTranscriptsEndTheSameIfAnyRequestFails(t *testing.T) {
 		return newHarness(t).Cluster
 	}
 	reconciletest.PlayWithFaults(t, "testdata/faults/*.txt", start, "lost-request", "lost-response")
-	// Inject the next three errors into one test file only, because they can change how the others end. For example, a forbidden cleanup is not retried.
+	// These three errors can change how the other transcripts end, so inject them into this one only. For example, a forbidden cleanup is not retried.
 	reconciletest.PlayWithFaults(t, "testdata/faults/one-child-per-task.txt", start, "conflict", "overloaded", "forbidden")
 }
 

@@ -414,8 +414,8 @@ func pipelineResults(ctx context.Context, client Client, run *crds.PipelineRun) 
 	return registryworkspaces.WithRecord(results, record, run.IsFailed()), nil
 }
 
-// lostFilesOfChildren collects the workspace changes that a nested run's children failed to push. It is needed if an
-// older release completed the nested run, and so did not list them in the run's status.
+// lostFilesOfChildren collects the workspace changes that a nested run's children failed to push. Older Millrace
+// releases did not list those changes in the nested run's status.
 func lostFilesOfChildren(ctx context.Context, client Client, run *crds.PipelineRun) (lost []crds.LostFiles, _ error) {
 	for _, ref := range run.Status.ChildReferences {
 		child, err := getChild(ctx, client, types.NamespacedName{Namespace: run.Namespace, Name: ref.Name}, ref.Kind)

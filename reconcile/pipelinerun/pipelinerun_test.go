@@ -67,7 +67,7 @@ func TestCachedDecodedRunMatchesAFreshDecode(t *testing.T) {
 	}
 }
 
-// A live read shows that the child completed. Meanwhile an older version, which has no results, reaches the cache.
+// A read from the API server shows that the child completed. Meanwhile the cache gets an older copy of the child, without results.
 func TestResultsComeFromTheLiveReadWhenTheCachedChildIsStale(t *testing.T) {
 	h := newHarness(t, twoTasks)
 	h.Do("reconcile")

@@ -41,7 +41,7 @@ type runStore struct {
 	records map[types.NamespacedName]*runRecord
 }
 
-// with calls the function use on a run's record while holding s.mu. It deletes the record if the record is then empty.
+// with runs a callback on a run's record while holding s.mu. It deletes the record if the record is then empty.
 func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

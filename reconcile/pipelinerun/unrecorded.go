@@ -23,7 +23,7 @@ type createdChild struct {
 	createConfirmed bool
 }
 
-// addChild remembers a child that may be missing from the run's status. It returns the child's createConfirmed, which is false for a new entry.
+// addChild remembers a child that may be missing from the run's status. It reports whether the child was already known to have been created.
 func (r *runRecord) addChild(parent types.UID, child dag.Child) (confirmed bool) {
 	if i := slices.IndexFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }); i >= 0 {
 		return r.unrecorded[i].createConfirmed
@@ -70,8 +70,8 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	}
 }
 
-// DeletedChildren tells a Reconciler about deleted children, in case the replica that created a child stopped before adding it to
-// status.childReferences. Its methods are safe for concurrent use and do not block.
+// DeletedChildren tells a Reconciler about deleted children, so that their tasks do not run twice. status.childReferences may
+// lack such a child if the replica that created it stopped. The methods are safe for concurrent use and do not block.
 type DeletedChildren struct {
 	records  *runStore
 	inFlight *shell.InFlight

@@ -55,8 +55,8 @@ spec:
 	}
 }
 
-// A workspace binding refers to a param that a nested Pipeline's tasks might not define. The parent run passes the
-// outer Pipeline's default for that param to the nested run in an annotation.
+// A workspace binding refers to a param. The parent run passes its Pipeline's default to the nested run in an annotation.
+// The default applies only if neither the nested Pipeline nor its task has a value for the param.
 func TestNestedPipelineWorkspaceBindingsUseTheParentsParamDefaults(t *testing.T) {
 	for name, c := range map[string]struct{ nested, task, want string }{
 		"outer default":  {want: "outer"},

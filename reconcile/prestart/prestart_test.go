@@ -210,7 +210,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	})
 }
 
-// Guarantee 5: a prestarted pod is deleted when a pending pod needs its CPU. The test adds the pods to the cache without calling event handlers.
+// Guarantee 5: a prestarted pod is deleted when a pending pod needs the CPU that it holds. The test caches the pods without calling event handlers.
 func TestPrestartedPodIsDeletedToFreeCPUEvenIfItsRunsReconcileFails(t *testing.T) {
 	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
 		withFixture(t, func(r *fixture) {

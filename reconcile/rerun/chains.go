@@ -13,9 +13,9 @@ import (
 // reused tasks.
 const AnnotationWithheld = crds.StatusWithheld
 
-// ChainsWatches reports whether Tekton Chains handles a run. It looks for the finalizer that Chains adds to each run in the namespaces that
-// it watches, which needs no extra RBAC permission. A new rerun may not have the finalizer yet, so the result is also true if Chains
-// handled the run that it repeats.
+// ChainsWatches reports whether Tekton Chains handles a run. It looks for the finalizer that Chains adds to runs, because that
+// check needs no extra RBAC permission. A new rerun may not have the finalizer yet, so the result is also true if Chains
+// handled the original run.
 func ChainsWatches(run *crds.PipelineRun) bool {
 	return slices.ContainsFunc(run.Finalizers, func(name string) bool { return strings.HasPrefix(name, "chains.tekton.dev") }) ||
 		run.Annotations["chains.tekton.dev/signed"] == "true" || run.Status.Annotations[crds.StatusSourceHadChains] != ""

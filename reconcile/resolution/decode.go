@@ -23,8 +23,8 @@ type decodedDocument[T any] struct {
 	warnings []string // the parts of the document that have no effect
 }
 
-// decodeDocument parses a resolver's output. It ignores, with a warning, unknown fields, extra YAML documents and all but the last of duplicate keys.
-// It returns an error if an unknown field looks like a misspelling, or if a duplicate key would discard a when or runAfter list.
+// decodeDocument parses a resolver's output. It warns about and ignores unknown fields and extra YAML documents. For a duplicate key, it warns
+// and uses the last value. It fails if an unknown field looks like a misspelling, or if a duplicate key would discard a when or runAfter list.
 //
 // Errors quote the document only if it is a Tekton object. Otherwise they could leak the response of any server that the controller can reach.
 func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err error) {

@@ -17,8 +17,8 @@ import (
 	"millrace/internal/base/pure"
 )
 
-// Hold returns the status of a run that is waiting to retry. The argument failed is the status of the attempt that just failed.
-// The argument conditions replaces the run's conditions, and must have the reason ToBeRetried.
+// Hold returns the status of a run that is waiting to retry. It is the failed attempt's status with the given
+// conditions, whose reason must be ToBeRetried. [FailedAttempt] recovers the original status.
 func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
 	condition.LastTransitionTime = *failed.CompletionTime

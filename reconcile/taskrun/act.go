@@ -67,8 +67,8 @@ func (r *Reconciler) rereadPod(ctx context.Context, key types.NamespacedName, o 
 	return nil
 }
 
-// readPodEvents reads the pod's latest warning event. Events are polled, so a failed request keeps
-// the previous warning until the next read is due, and does not fail the reconcile.
+// readPodEvents polls for the pod's latest warning event. A failed request does not fail the reconcile:
+// the previous warning is kept until the next poll.
 func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) {
 	warning, err := r.deps.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
 	if err != nil {

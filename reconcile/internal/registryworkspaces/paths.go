@@ -42,8 +42,8 @@ func MountedPaths(registry crds.RegistryWorkspaces, volumeName func(crds.Registr
 	return mounted, writable
 }
 
-// WritablePaths returns the paths that a pipeline task may change, judging only by the Pipeline's spec. The argument referenced lists the
-// workspaces that an embedded task names in $(workspaces.NAME...). runSubPath returns the subPath with which the PipelineRun binds a workspace.
+// WritablePaths returns the paths that a pipeline task may change, judging only by the Pipeline's spec. If the task is embedded, `referenced`
+// holds the NAME of each $(workspaces.NAME...) in it. runSubPath returns the subPath with which the PipelineRun binds a workspace.
 func WritablePaths(registry crds.RegistryWorkspaces, task *crds.PipelineTask, referenced []string, runSubPath func(workspace string) string) Paths {
 	bindings := slices.Clip(task.Workspaces)
 	var spec *crds.TaskSpec

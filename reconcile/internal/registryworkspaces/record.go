@@ -42,8 +42,8 @@ func RecordOf(run metav1.Object) (r Record, ok bool) {
 	return r, ok
 }
 
-// DescribeFailure returns a message if a child run has a workspace problem that must fail its PipelineRun, and otherwise "". The argument
-// interrupted means that the child was cancelled but its parent was not. An unfinished pull or push then does not count as a failure.
+// DescribeFailure returns a message if a child run has a workspace problem that must fail its PipelineRun, and otherwise "".
+// Set `interrupted` if the child was cancelled but its parent was not. An unfinished pull or push is then not a failure.
 func (r Record) DescribeFailure(task string, interrupted bool) string {
 	switch {
 	case r.Failure != "" && !interrupted:
@@ -88,7 +88,7 @@ func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool
 	})
 }
 
-// startedItsSteps reports whether a step may have run its command. No step does until all step containers have started.
+// startedItsSteps reports whether any step may have run its command. Commands run only after all step containers have started.
 func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool {
 	started := func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.StartedAt.Unix() > 0 }
 	switch crds.TaskRunReason(condition.Reason) {

@@ -15,9 +15,9 @@ import (
 // AnyRun is a wildcard UID for [InFlight.Invalidate]. It matches every run that has the given namespace and name.
 const AnyRun types.UID = ""
 
-// InFlight keeps a reconcile from repeating the work of a run that has just completed or been deleted. On those
-// events, a watch handler frees the in-memory record of the work that the run has started. A reconcile in progress
-// would then find no record, and start the work again. So a reconcile must call Check after it reads the record and
+// InFlight keeps a reconcile from repeating the work of a run that has just completed or been deleted. Reconcilers remember in
+// memory which work they have started for a run. A watch handler frees that record when the run completes or is deleted, so a
+// reconcile in progress would start the work again. A reconcile must therefore call Check after it reads the record and
 // before it starts any work.
 //
 // The zero value is ready to use. InFlight is safe for concurrent use.

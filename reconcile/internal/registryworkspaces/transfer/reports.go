@@ -35,8 +35,8 @@ func parsePullReport(message string) (report pullReport) {
 	return report
 }
 
-// WithPullReport adds the pull container's warnings and merge conflicts to the status annotations. The argument missing describes changes
-// that earlier tasks failed to push. A retry keeps the problems of the previous attempt, because it starts from that attempt's files.
+// WithPullReport adds the pull container's warnings and merge conflicts to the status annotations. `missing` describes changes that earlier
+// tasks failed to push. If the previous attempt ran on incomplete files, a retry keeps that report, because it starts from those files.
 func WithPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) crds.TaskRunStatus {
 	terminated := PullStatus(pod).State.Terminated
 	if terminated == nil || terminated.ExitCode != 0 {

@@ -39,7 +39,7 @@ func PushStarted(pod *corev1.Pod) bool { return PushStatus(pod).State.Running !=
 // PushDone reports whether the push container has terminated, or the pod has no push container.
 func PushDone(pod *corev1.Pod) bool { return PushStatus(pod).State.Terminated != nil || !UsedBy(pod) }
 
-// SavesWhenStopped reports whether, if the pod is stopped, its push container waits for the steps to exit and then pushes their files.
+// SavesWhenStopped reports whether stopping the pod makes its push container wait for the steps to exit and then push their files.
 // It is false for pods that an older Millrace release created.
 func SavesWhenStopped(pod *corev1.Pod) bool {
 	if !UsedBy(pod) {
@@ -88,9 +88,9 @@ func (u Unfinished) Interrupted(cause string) string {
 	return text + " yet; if it needs too long, check the registry or raise the timeout"
 }
 
-// Failed returns the reason and message for an attempt whose pull or push failed or was interrupted. The argument c is the attempt's
-// final condition. The reason becomes a pull or push failure, which `onError: continue` does not ignore. Failed keeps c's reason after
-// a cancellation or an eviction. For a push, it replaces the reason only after a timeout or an ignored failure.
+// Failed returns the reason and message for an attempt whose pull or push failed or was interrupted. c is the attempt's final condition.
+// For a pull, the reason becomes a pull failure, unless c says that the attempt was cancelled or evicted. For a push, it becomes a push
+// failure only if c is a timeout or an ignored failure. `onError: continue` ignores neither of the new reasons.
 func (u Unfinished) Failed(c crds.Condition) (crds.TaskRunReason, string) {
 	reason := crds.TaskRunReason(c.Reason)
 	switch {

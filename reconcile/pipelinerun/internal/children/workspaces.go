@@ -182,8 +182,8 @@ func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.Work
 	return binding
 }
 
-// embeddedWorkspaces returns t's workspaces, plus those that its embedded task uses or requires. The argument
-// references holds the names of the $(...) variables in spec.
+// embeddedWorkspaces returns t's workspaces, plus those that its embedded task uses or requires.
+// `references` holds the names of the $(...) variables in spec.
 func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec, references []string) ([]crds.WorkspacePipelineTaskBinding, error) {
 	used, optional, legacy := map[string]bool{}, map[string]bool{}, runinfo.IsLegacy(b.scope.Run)
 	switch {

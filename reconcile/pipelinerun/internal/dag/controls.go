@@ -71,8 +71,8 @@ func (t *Task) firstFailedRun() int {
 	return slices.IndexFunc(t.Runs, t.triggersFailFast)
 }
 
-// stoppedEarly reports whether the task `from` was cancelled by fail fast, or left some matrix combinations
-// unstarted. t uses results of `from`. If `from` stopped early, a missing result does not make t invalid.
+// stoppedEarly reports whether the task `from` was cancelled by fail fast, or left some matrix combinations unstarted.
+// If so, and t needs a result that `from` did not produce, t is skipped instead of failing the run.
 func stoppedEarly(d *DAG, from, t *Task) bool {
 	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
 	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
@@ -158,8 +158,8 @@ func mayStartNext(d *DAG, t *Task) bool {
 	return t.State == Ready || t.State == Waiting && !t.Final && !d.anyDependency(t, unstarted)
 }
 
-// DescribeHolds returns text for the run's condition: how many children wait for each parallelism limit. The numbers
-// change only when a task becomes ready, starts or is skipped, so the text causes no extra status writes.
+// DescribeHolds returns text for the run's condition: how many children wait for each parallelism limit. The text causes no
+// extra status writes: it changes only when a task becomes ready, starts or is skipped.
 func DescribeHolds(d *DAG) string {
 	const maxMatrices = 5 // keeps the message short
 	var parts []string

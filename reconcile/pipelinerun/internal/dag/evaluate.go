@@ -84,9 +84,9 @@ func (d *DAG) resumeState(t *Task) State {
 	return Ready
 }
 
-// recordWithoutStarting is called when the run is stopping and t has children that the status does not list. It marks t as Recorded,
-// unless t has several matrix combinations. A quota or a crash may have left some of those without a child, so their number is stored first,
-// and t is later evaluated as a limitedMatrix. If that number cannot be computed, t stays Ready, and Start reports the error.
+// recordWithoutStarting handles a task whose children are missing from the status of a stopping run. It normally marks t as Recorded.
+// If t has several matrix combinations, a quota or a crash may have left some without a child. Their number is then stored in the status
+// first, and a later pass evaluates t as a limitedMatrix. If the number cannot be computed, t stays Ready, and Start reports the error.
 func recordWithoutStarting(d *DAG, t *Task) {
 	size := 1
 	if t.Matrix != nil {

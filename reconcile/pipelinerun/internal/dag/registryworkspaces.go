@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/failure"
 )
 
-// WorkspaceInputs returns what the workspaces stored in an OCI registry contain when t starts, or when the run ends if t is nil.
+// WorkspaceInputs returns the contents of the run's registry workspaces when t starts. If t is nil, it returns their final contents.
 // If d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceInputs again.
 func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure.Failure) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
@@ -51,7 +51,7 @@ func WorkspaceInputs(d *DAG, t *Task) (none registryworkspaces.Files, _ *failure
 	return registryworkspaces.Files{Digests: inputs, Lost: registryworkspaces.Compact(lost)}, nil
 }
 
-// predecessors returns the tasks that come directly before t, or before the end of the run if t is nil.
+// predecessors returns the tasks that come directly before t. If t is nil, it returns the last tasks of the run.
 func predecessors(d *DAG, t *Task) (tasks []*Task) {
 	if t != nil && !t.Final {
 		for _, i := range t.Needs {
@@ -72,7 +72,7 @@ func predecessors(d *DAG, t *Task) (tasks []*Task) {
 	return tasks
 }
 
-// workspaceOutputs returns the OCI digests of a workspace's contents after t's children ran. The result used is false if
+// workspaceOutputs returns the OCI digests of a workspace's contents after t's children ran. `used` is false if
 // the children do not bind the workspace, or if they ended before their steps started.
 func workspaceOutputs(d *DAG, t *Task, workspace string) (digests []string, used bool, _ *failure.Failure) {
 	for _, r := range t.Runs {
@@ -150,8 +150,8 @@ func HasUnsavedFiles(d *DAG) bool {
 	})
 }
 
-// WorkspaceFailure describes the first task that failed to pull or push its workspace files, or ran on incomplete files. It returns "" if there is
-// none. Such a task must fail the run. If d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceFailure again.
+// WorkspaceFailure describes the first task that must fail the run, because its pull or push failed or it ran on incomplete workspace files.
+// It returns "" if there is none. If d.NeededResults is not empty afterwards, the caller must read those results and call WorkspaceFailure again.
 func WorkspaceFailure(d *DAG) (first string) {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	if len(registry.Workspaces) == 0 {
@@ -168,8 +168,8 @@ func WorkspaceFailure(d *DAG) (first string) {
 				d.neededResults[r.Name] = true
 			}
 			record, _ := registryworkspaces.RecordIn(results)
-			// An unfinished pull or push is not a failure if only the child was cancelled. It is one if this PipelineRun was cancelled
-			// too, because an outer PipelineRun may have timed out.
+			// An unfinished pull or push is not a failure if only the child was cancelled. If this PipelineRun was cancelled too,
+			// it is a failure, because the cancellation may come from an outer PipelineRun's timeout.
 			interrupted := r.Child.wasCancelled() && !r.Child.TimedOut && !d.Scope.Run.IsCancelled()
 			first = cmp.Or(first, record.DescribeFailure(t.Name, interrupted))
 		}

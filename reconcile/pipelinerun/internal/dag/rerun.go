@@ -65,8 +65,8 @@ func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
 	return nil
 }
 
-// reusedDescendantOutputs returns the workspace digests of the reused tasks that come after t. Such tasks exist if t failed in the original run and the
-// failure was ignored. Their digests include the files that t wrote then. t must start from those digests, or its old and new changes would conflict.
+// reusedDescendantOutputs returns the workspace digests of the tasks after t that a rerun reuses. Such tasks exist if the original run ignored
+// t's failure. Their digests include the files that t wrote in that run. t must start from them, or its old and new changes would conflict.
 func reusedDescendantOutputs(d *DAG, t *Task, workspace string) (digests []string) {
 	if t == nil || len(d.Rerun.Reused) == 0 {
 		return nil

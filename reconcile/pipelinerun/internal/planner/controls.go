@@ -41,7 +41,7 @@ func (p *planner) afterStatusWrite(actions []Action) []Action {
 	return slices.Insert(actions, 0, Action(PatchStatus{p.Run.Status}))
 }
 
-// lookUpAllChildren returns a Plan that lists the children from the API server, if plan depends on knowing all of them.
+// lookUpAllChildren returns a Plan that lists the children from the API server, or an empty Plan if that is not needed.
 // The cache may lack a child that a previous leader created. Parallelism limits must count that child, and fail fast
 // must cancel it. If the run ends early, finally tasks must wait for that child instead of treating its task as skipped.
 func (p *planner) lookUpAllChildren(plan Plan) Plan {

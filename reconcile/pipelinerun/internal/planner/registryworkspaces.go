@@ -9,8 +9,8 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// reportRepository writes to a pending run's status the OCI repository that the Pipeline specifies for workspaces. The command
-// "millrace run" uploads local files there. The argument left is how much longer the run waits for that upload.
+// reportRepository tells the command "millrace run" where to upload local files. It writes the Pipeline's OCI repository
+// for workspaces to the pending run's status. `left` is the time that remains for the upload.
 func (p *planner) reportRepository(left time.Duration) Plan {
 	if p.Lookup.Pending {
 		waiting := *p

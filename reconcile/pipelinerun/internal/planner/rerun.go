@@ -123,7 +123,7 @@ func Substituted(run *crds.PipelineRun, spec *crds.PipelineSpec) *crds.PipelineS
 	return substituted
 }
 
-// mayBecomeSource reports whether the run can be rerun later. If so, its resolved Pipeline must be stored. A nested run cannot be rerun.
+// mayBecomeSource reports whether a user can later rerun this run, which requires storing its resolved Pipeline.
 func mayBecomeSource(run *crds.PipelineRun) bool { return !runinfo.IsNested(run) }
 
 // ShareClaim adds a rerun to the owners of a PVC, so that the PVC outlives the source run.

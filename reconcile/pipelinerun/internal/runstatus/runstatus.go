@@ -119,8 +119,8 @@ func (b *Builder) withWorkspaceOutputs(status crds.PipelineRunStatus) (crds.Pipe
 	return status, f
 }
 
-// withWorkspaceFailure turns the final condition c into a failure if status records that a workspace stored in an OCI registry
-// failed. Unless it was cancelled, a nested run gets a reason that fails its parent despite onError: continue.
+// withWorkspaceFailure turns the final condition c into a failure if status records a registry workspace failure. A nested run that
+// was not cancelled gets PipelineRunReasonWorkspaceFailed, which fails the parent run despite onError: continue.
 func (b *Builder) withWorkspaceFailure(status crds.PipelineRunStatus, c crds.Condition) crds.Condition {
 	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
 	if problems.Failure == "" {

@@ -13,9 +13,9 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// BindingParams decides, for each task, which params in the run's workspace bindings are left for the child run to substitute.
-// It returns the decision as status annotations, because Tasks are read only when the run starts. As in Tekton, a param takes the first
-// of these values: the PipelineRun's, the child's (from the pipeline task, its matrix or the Task's default), the Pipeline's default.
+// BindingParams decides, for each task, which params in the run's workspace bindings the child run will substitute. It returns the
+// decision as status annotations, because Tasks are read only once, when the run starts. As in Tekton, the PipelineRun's value takes
+// precedence, then the child's (from the pipeline task, its matrix or the Task's default), then the Pipeline's default.
 // If taskSpec returns nil, as for a nested Pipeline, the child gets the Pipeline's default as a fallback; see BindingDefaults.
 func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[string]string {
 	defaulted := s.defaultedBindingReferences()
@@ -46,7 +46,7 @@ func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[str
 	return annotations
 }
 
-// defaultedBindingReferences returns the references in the run's workspace bindings to params that the Pipeline has a default for and the run does not set.
+// defaultedBindingReferences returns the param references in the run's workspace bindings. It keeps only Pipeline params that the run does not set.
 func (s *Scope) defaultedBindingReferences() []string {
 	names := expand.References(s.RunSpec.Workspaces)
 	if len(names) == 0 {
@@ -68,8 +68,8 @@ func isString(v variables.Set, name string) bool {
 	return v.Known(name) && !isArray && !isObject
 }
 
-// ForBindings returns a copy of v for substituting workspace bindings. The copy does not substitute the references that
-// BindingParams left to the child run of any of the given tasks.
+// ForBindings returns a copy of v for substituting workspace bindings. The copy leaves a reference unchanged if
+// a child run of one of the given tasks will substitute it (see BindingParams).
 func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set {
 	unchanged := map[string]string{}
 	for _, t := range tasks {

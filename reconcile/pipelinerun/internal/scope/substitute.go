@@ -218,8 +218,8 @@ func variableValue(v variables.Set, name string) crds.ParamValue {
 	return crds.NewString(v.Strings[name])
 }
 
-// OuterReferences returns the $(...) references in a nested pipeline that the outer pipeline may substitute. It omits a param
-// reference inside an embedded task or pipeline that has its own value for that param. An outer param must not override that
+// OuterReferences returns the $(...) references in a nested pipeline that the outer pipeline may substitute. If an embedded task or
+// pipeline has its own value for a param, its references to that param are omitted. An outer param must not override that
 // value, because in Tekton outer params do not reach a nested pipeline.
 func OuterReferences(spec crds.PipelineSpec) []string {
 	tasks := slices.Concat(spec.Tasks, spec.Finally)
@@ -242,8 +242,8 @@ func OuterReferences(spec crds.PipelineSpec) []string {
 	return names
 }
 
-// unresolved returns the references that have no value in values. A param with a string value resolves even an indexed
-// reference such as params.p[0], because the string may be a reference to a whole array or object.
+// unresolved returns the references that have no value in values. If p is a string, params.p[0] counts as
+// resolved, because the string may be a reference to a whole array or object.
 func unresolved(references []string, values map[string]crds.ParamValue) []string {
 	v := variables.New()
 	v.SetParams(values)
