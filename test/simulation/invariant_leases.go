@@ -24,7 +24,7 @@ func (m *monitor) onLeaseWrite(prefix string, do func(e apiserver.Exchange, hold
 // writesHavePreconditions checks part of invariants I8 and I8s: the controller writes with UID or resourceVersion preconditions.
 func writesHavePreconditions(c checker) {
 	c.on(workWritten, func(e apiserver.Exchange) {
-		// Deleting a prestarted pod needs a resourceVersion precondition too. A TaskRun may have just adopted the pod, and adoption does not change the UID.
+		// A TaskRun may adopt a pod that was created in advance, which does not change the pod's UID. So deleting such a pod needs a resourceVersion too.
 		needsVersion := isReconciled(e.Resource) || e.Verb == "delete" && isWaiting(e.Before)
 		switch {
 		case e.Verb == "create":
@@ -127,8 +127,8 @@ func noUnexpectedExit(c checker) {
 					sent = stall.from
 				}
 			}
-			// The leader may exit once it has not renewed the Lease for RenewDeadline. Allow an exit up to RetryPeriod plus one second sooner: after a
-			// delayed request or a lost response, the leader's own timer starts earlier than the renewal time recorded here.
+			// The leader may exit RenewDeadline after its last renewal. Tolerate an exit that is early by up to RetryPeriod plus one second. After a delayed
+			// request or a lost response, the leader's own timer starts before the renewal time recorded here.
 			held := len(earlier) > 0 && earlier[len(earlier)-1].holder == replicaOf(x.actor)
 			if age := x.at.Sub(sent); held && age < c.config.RenewDeadline-c.config.RetryPeriod-time.Second {
 				c.reportf("%s exited %s while it held the Lease, %s after its last renewal", x.actor, exitStatus(x.err), age)

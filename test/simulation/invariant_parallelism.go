@@ -7,8 +7,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// slotsTaken counts the siblings of the child run r that count towards a parallelism limit. These were unfinished at some time between the argument since and
-// the creation of r. The result inRun counts all of them, and inTask only those of r's pipeline task.
+// slotsTaken counts the siblings of r that count towards a parallelism limit: those that were unfinished at any point from the given time until r was created.
+// The result inRun counts all of them, and inTask only those of r's pipeline task.
 func (r *Run) slotsTaken(since time.Time) (inRun, inTask int) {
 	takes := func(other *Run) bool {
 		return other != r && !other.created.After(r.created) && other.unfinishedAfter(since)
@@ -76,8 +76,7 @@ func (r *Run) waitedForQuota() bool {
 	})
 }
 
-// overtook reports whether two sibling runs started out of order. That is so if the run first started while the run second, which comes earlier in the
-// pipeline, was ready and waiting.
+// overtook reports whether the first run started while the second, a sibling that comes earlier in the pipeline, was ready and waiting.
 func (f *Facts) overtook(first, second *Run) bool {
 	p, before := first.parent, first.created.Add(-promptly)
 	if !f.recoveredBy(before) || second.created.Sub(first.created) < promptly || !second.readyAt(before) {

@@ -48,7 +48,7 @@ func (r *Run) stopping() bool {
 }
 
 // finallyTimesOut checks invariant I30: timeouts.finally expires on time. The timeout starts when the controller first tries to create a run for a finally
-// task. A rejected request counts too, because a quota may reject every request.
+// task, even if the request is rejected. Otherwise a full quota could keep the timeout from ever starting.
 func finallyTimesOut(c checker) {
 	const slack = 3 * promptly // allows for one-second timestamp precision and for the time to cancel the child runs
 	c.onEnd(func() {

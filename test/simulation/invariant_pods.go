@@ -55,7 +55,7 @@ func startedPodNotRecreated(c checker) {
 		}
 	})
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
-		if run.attemptOf(pod) < 0 { // the pod is for a future attempt; a pod for an earlier attempt is allowed, because its create request can arrive late
+		if run.attemptOf(pod) < 0 { // reject only a pod for a future attempt, because the create request for an earlier attempt can arrive late
 			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
 		}
 		for _, earlier := range run.earlierPods() {
@@ -152,8 +152,8 @@ func (r *Run) wasStoppedIn(pod *Pod) bool {
 	return c.Reason == cancelled || outcomeOf(c) == timedOut
 }
 
-// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Such a run must keep waiting. It may fail only if
-// the rejection is permanent, and its message must then quote the error. It may also be cancelled or time out. runsComplete detects a run that waits forever.
+// rejectionsAreAwaitedOrReported checks that a TaskRun whose pod the API server rejects keeps waiting (fault 17 in README.md). The run may be cancelled or time
+// out. It may also fail if the rejection is permanent and the run's message quotes the error.
 func rejectionsAreAwaitedOrReported(c checker) {
 	rejected := map[types.NamespacedName]string{} // the last pod creation error of each run that has no pod
 	pods := map[types.NamespacedName]int{}        // number of existing pods, with an entry for each run that ever had one

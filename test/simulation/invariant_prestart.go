@@ -32,8 +32,8 @@ func noEarlyStep(c checker) {
 	})
 }
 
-// noEarlyDeadline checks part of invariant I21: a prestarted pod's activeDeadlineSeconds must include the time that the pod waited for its TaskRun,
-// because the kubelet counts from the start of the pod.
+// noEarlyDeadline checks part of invariant I21: if a pod was created before its TaskRun, its activeDeadlineSeconds must include the time that it waited. This
+// is because the kubelet counts from the start of the pod.
 func noEarlyDeadline(c checker) {
 	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
 		seconds, timeout, start := pod.last.Spec.ActiveDeadlineSeconds, run.taskRun().Spec.Timeout, run.taskRun().Status.StartTime
@@ -65,7 +65,7 @@ func sameValues(c checker) {
 	})
 }
 
-// expectedInputs computes the trailing arguments and the environment of a step from its TaskRun. Both are nil if the TaskRun lacks the step.
+// expectedInputs computes from a TaskRun what a step must receive: its args followed by the words of its script, and its env. Both are nil for an unknown step.
 func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env map[string]string) {
 	steps := cmp.Or(run.Spec.TaskSpec, run.Status.TaskSpec, &crds.TaskSpec{}).Steps
 	i := slices.IndexFunc(steps, func(step crds.Step) bool { return "step-"+step.Name == s.Container })
@@ -90,8 +90,8 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 	return append(kubelet.Expand(args, env), strings.Fields(substitute(step.Script))...), env
 }
 
-// noRepeatedStep checks invariant I23: a step that ran in a prestarted pod does not run again in the same attempt. It ignores pods that a client other than the
-// controller deleted; startedPodNotRecreated checks those.
+// noRepeatedStep checks invariant I23: a step that ran in a prestarted pod (one created before its TaskRun) does not run again in the same attempt. If someone
+// other than the controller deleted the pod, startedPodNotRecreated checks it instead.
 func noRepeatedStep(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
 		ranItBefore := func(other *Pod) bool {
@@ -116,8 +116,8 @@ func noLeakedPod(c checker) {
 	})
 }
 
-// waitingPodsGiveWay checks invariant I25: the controller promptly deletes an idle prestarted pod that holds quota or node capacity needed by a TaskRun's pod.
-// The check applies once faults have stopped. It treats namespaces separately, because each has its own quota or node.
+// waitingPodsGiveWay checks invariant I25, once faults have stopped. If a TaskRun's pod lacks quota or a node, the controller must promptly make room by
+// deleting a pod that is still waiting for its TaskRun. Each namespace has its own quota or node, and is checked on its own.
 func waitingPodsGiveWay(c checker) {
 	const maxDelay = 20 * time.Second
 	blocked := map[string]apiserver.Exchange{} // by namespace: the API call that first showed a TaskRun's pod lacking quota or a node

@@ -23,9 +23,8 @@ func noWritesWhenIdle(c checker) {
 	})
 }
 
-// reconcilesAreBounded checks invariant I6b: without faults, the total number of reconciles, including resyncs, stays within a budget. The budget is 20 for
-// each TaskRun attempt, ResolutionRequest, nested PipelineRun and PipelineRun in a concurrency group. Extra watch events add to the budget: four per sidecar
-// restart, four per prestarted pod (one created before its TaskRun), and two per status update that records stopped sidecars.
+// reconcilesAreBounded checks invariant I6b: without faults, the total number of reconciles, including resyncs, stays within a budget. The budget grows with
+// the work, such as TaskRun attempts, and with whatever causes extra watch events, such as sidecar restarts.
 func reconcilesAreBounded(c checker) {
 	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	budget, restarted := 0, false
@@ -108,8 +107,8 @@ func (c checker) limitRejections() func(apiserver.Exchange, retriedRequest) {
 	}
 }
 
-// backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. Each label selector counts
-// separately, because list requests for different runs back off independently. backsOff also limits the connection attempts during an API server outage.
+// backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. The limit is per label selector,
+// because the lists for different runs back off independently. backsOff also limits the connection attempts during an API server outage.
 func backsOff(c checker) {
 	rejected := c.limitRejections()
 	c.onExchange(func(e apiserver.Exchange) {
@@ -129,8 +128,7 @@ func backsOff(c checker) {
 
 // retriesAreRateLimited checks invariant I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
 //
-// One case is exempt. For its first three seconds, a run waits for a missing Task or Pipeline. Each edit of the run in that time causes a reconcile and a new
-// lookup, which does not count as a retry.
+// If a run's Task or Pipeline is missing, the run waits three seconds for it. Editing the run in that time causes a new lookup, which is not a retry.
 func retriesAreRateLimited(c checker) {
 	rejected := c.limitRejections()
 	edited := map[string]bool{} // namespaces where a client edited a new run, and the controller has not yet looked up its Task or Pipeline again

@@ -9,8 +9,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// reusedOnce checks invariant I19: a rerun reuses the original run's PVC and succeeded tasks. It may run a succeeded task again only if it says so in its
-// status.
+// reusedOnce checks invariant I19: a rerun reuses the original run's PVC and succeeded tasks. If it repeats such a task, its status must say so.
 func reusedOnce(c checker) {
 	reusable := map[*Run]map[workKey]bool{} // for each rerun, the tasks and matrix combinations that succeeded in the original run
 	c.onPipelineRunUpdate(func(p *Run, _, after *crds.PipelineRun) {

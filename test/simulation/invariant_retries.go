@@ -11,10 +11,9 @@ import (
 	"millrace/test/simulation/kubelet"
 )
 
-// retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
+// retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists the cause of the failure.
 //
-// An attempt need not be retried if it failed because its pod lost its owner reference. The controller is not allowed to stop such a pod, so the retry's pod
-// could run at the same time.
+// The exception is an attempt whose pod lost its owner reference. The controller must not stop that pod, so it could still be running during a retry.
 func retriesListedCauses(c checker) {
 	c.onTaskRunUpdate(func(_ apiserver.Exchange, run *Run, before, after *crds.TaskRun) {
 		if run.expect.Controls == nil {

@@ -15,7 +15,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// runsComplete checks invariant I2: every run completes soon after the faults stop. A nested PipelineRun must complete, but only its parent is timed.
+// runsComplete checks invariant I2: every run completes soon after the faults stop. A nested PipelineRun must complete, but has no time limit of its own.
 func runsComplete(c checker) {
 	c.onEnd(func() {
 		for _, run := range slices.Concat(c.TaskRuns, c.PipelineRuns) {

@@ -151,7 +151,7 @@ var scripts = map[string][]string{
 		// childReferences may omit a child whose create request was in flight when the PipelineRun completed.
 		afterA + "set p children=a; " + succeeds + "{slow:|} create b",
 		// If task a fails during a controller restart, task b need not start. But b must start if the new leader had already seen the PipelineRun, or if the
-		// old leader made another write after creating task a.
+		// old leader made another write after creating the TaskRun of task a.
 		beforeFailover + "{|successor: show p}; " + afterFailover,
 		beforeFailover + "{|successor: list-pipelines}; " + afterFailover,
 		beforeFailover + "{|set p is=Running}; " + afterFailover,

@@ -25,8 +25,7 @@ type manifest struct {
 // A template builds the manifest of one kind of run. It gets the run's random durations from its draw argument.
 type template func(draw) manifest
 
-// A draw returns a random duration between low and high. The argument what labels the duration's purpose. The result depends only on the seed, the run's name
-// and that label.
+// A draw returns a random duration between low and high. The result depends only on the seed, the run's name and the label in the last argument.
 type draw func(low, high time.Duration, what string) time.Duration
 
 // taskRun returns a TaskRun with an embedded Task.

@@ -26,9 +26,8 @@ func newWithholder(p Plan, note func(string, ...any)) *withholder {
 	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see is called for each API request. It gives each committed change a sequence number, and may resume the stalled watch. The watch normally resumes when the
-// controller receives the change that MissedEvent.Until names. If that change would arrive on the stalled watch itself, the controller cannot receive it. In
-// that case, the watch resumes as soon as the change is committed.
+// see is called for each API request, and numbers each committed change. It also resumes the stalled watch as soon as MissedEvent.Until is committed, if that
+// change would arrive on the stalled watch itself. In all other cases, seeEvent resumes the watch.
 func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -38,7 +37,7 @@ func (b *withholder) see(e apiserver.Exchange) {
 	}
 }
 
-// seeEvent returns the Change that a watch event carries. It resumes the stalled watch if the event delivers MissedEvent.Until to MissedEvent.Actor.
+// seeEvent returns the Change that a watch event carries. It resumes the stalled watch when the process MissedEvent.Actor gets the change MissedEvent.Until.
 func (b *withholder) seeEvent(e apiserver.Event) Change {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -65,8 +64,8 @@ func (b *withholder) resumeLocked() {
 	}
 }
 
-// hides decides whether to withhold a watch event. For the event that Plan.MissedEvent selects, it blocks until the stalled watch resumes. The verdict v tells
-// the server to skip that event, and the events for any changes to the same object during the stall. For all other events, the result due is false.
+// hides reports whether the server must skip a watch event, and returns the verdict that says so. It skips MissedEvent.Event, after blocking until the stalled
+// watch resumes. It also skips the changes that were made to the same object during the stall.
 func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// An invariant limits the connection attempts per outage. If overlapping outages were recorded separately, attempts could count against the wrong one.
+// Invariant I11 limits the connection attempts per outage. If overlapping outages were recorded separately, attempts could count against the wrong outage.
 func TestOverlappingAPIServerOutagesAreRecordedAsOne(t *testing.T) {
 	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Config{})
 	first, second := w.takeDown(), w.takeDown()

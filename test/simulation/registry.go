@@ -15,8 +15,8 @@ import (
 // filesWorkspace names the workspace that is added to pipelines when Plan.Registry is set.
 const filesWorkspace = "files"
 
-// A user is the API client that creates a workload's objects. If Plan.Registry is set, the user configures each run to pass its workspaces through an OCI
-// registry. It then also sets the reserve-largest-step annotation to true on about half of the runs.
+// A user is the API client that creates a workload's objects. If Plan.Registry is set, the user makes each run pass its workspaces through an OCI registry, and
+// also turns on the reserve-largest-step annotation for about half of the runs.
 type user struct {
 	apiserver.Actor
 
@@ -59,7 +59,7 @@ func (u user) annotate(run *metav1.ObjectMeta) {
 	metav1.SetMetaDataAnnotation(run, crds.AnnotationReserveLargestStep, strconv.FormatBool(u.seed.Happens(0.5, "reserve", run.Name)))
 }
 
-// bindFiles binds filesWorkspace to a random 70% of the embedded tasks. The choice depends only on the seed and the task's name, so a rerun gets the same spec.
+// bindFiles adds filesWorkspace to a random 70% of the embedded tasks. The choice depends only on the seed and the task's name, so a rerun gets the same spec.
 func (u user) bindFiles(spec *crds.PipelineSpec) {
 	spec.Workspaces = append(spec.Workspaces, crds.PipelineWorkspaceDeclaration{Name: filesWorkspace})
 	for _, tasks := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {

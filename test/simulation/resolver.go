@@ -21,8 +21,8 @@ const (
 	resolutionFailed = `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"ResolutionFailed","message":"no such file"}]}}`
 )
 
-// resolves fakes a remote resolver. It handles each ResolutionRequest that names ref.Resolver and has a param with the value of ref.Params[0]. The callback
-// returns a delay, and the status patch to apply after that delay.
+// resolves fakes the remote resolver that ref names. It answers each ResolutionRequest in which some param has the same value as ref's first param. The
+// callback returns a delay, and the status patch to apply after that delay.
 func (w *World) resolves(ref crds.ResolverRef, answer func(*crds.ResolutionRequest) (time.Duration, string)) {
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource != "resolutionrequests" || !created(e) {

@@ -57,8 +57,8 @@ func waitsAndSaysWhy(why string) func(checker) {
 	}
 }
 
-// failsAndSaysWhy checks that a run whose pod keeps being rejected fails with the given text in its message. The run must keep trying for the duration grace,
-// and then fail within ten seconds.
+// failsAndSaysWhy checks that a run whose pod keeps being rejected fails with the given text in its message. The run must keep trying for the given grace
+// period, and then fail within ten seconds.
 func failsAndSaysWhy(why string, grace time.Duration) func(checker) {
 	return func(c checker) {
 		c.onEnd(func() {
@@ -266,8 +266,8 @@ func stallsPodHandlers(w *World) {
 }
 
 // progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created promptly,
-// because the TaskRun informer still works. Runs may complete at most a minute late, because a worker does not wait forever for the cache. If a pod that the
-// worker wrote has not reached the cache after 30 s, the worker reads the pod from the API server.
+// because the TaskRun informer still works. Runs must complete at most a minute late, because a worker that has written a pod waits only 30 s for the cache to
+// show that write. It then reads the pod from the API server.
 func progressesWithoutPodEvents(c checker) {
 	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
 		if took := e.At.Sub(run.created); took > 5*time.Second {

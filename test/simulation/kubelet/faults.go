@@ -145,7 +145,7 @@ func deleteFor(reason, message string) func(*Kubelet, *podState) {
 	}
 }
 
-// oomKillStep kills the running step together with its entrypoint. The next step is therefore never told that it can start.
+// oomKillStep kills the running step's container, including the entrypoint process that would tell the next step to start.
 func (k *Kubelet) oomKillStep(m *podState) {
 	for _, c := range m.main {
 		if c.commandStarted && c.running != nil && !m.over() {
@@ -244,7 +244,7 @@ func (k *Kubelet) firstOf(m *podState) bool {
 	return k.lives[m.key] == 1
 }
 
-// delete deletes the pod through the API server as a separate client, so the kubelet handles it like any other deletion.
+// delete deletes the pod through the API server, as an outside client would. The kubelet then handles the deletion like any other.
 func (k *Kubelet) delete(m *podState) {
 	user := k.cfg.Server.Actor("cluster")
 	_, _ = user.Delete("pods", m.key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &m.uid}})

@@ -19,8 +19,7 @@ import (
 
 var key = types.NamespacedName{Namespace: "default", Name: "p"}
 
-// runSteps simulates a pod with the given steps, and runs the callback five seconds into the simulation. It returns the final pod and the history of its
-// states.
+// runSteps simulates a pod with the given steps, and calls the callback after five seconds. It returns the final pod and the history of its states.
 func runSteps(t *testing.T, fault kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), steps ...[]string) (pod *corev1.Pod, history string) {
 	t.Helper()
 	return runPod(t, fault, lasts, do, podOf(steps))

@@ -79,8 +79,8 @@ func (k *Kubelet) deleteNode(m *podState) {
 	}
 }
 
-// collectOrphan deletes the Node. The pod garbage collector then fails the pod, without changing the
-// states of its containers, and deletes it.
+// collectOrphan deletes the pod's Node. Like the pod garbage collector, it later marks the pod as Failed and deletes the pod. The container states do not
+// change.
 func (k *Kubelet) collectOrphan(m *podState) {
 	_, _ = k.actor.Delete("nodes", types.NamespacedName{Name: m.node}, metav1.DeleteOptions{})
 	k.later(m, 40*time.Second, 60*time.Second, "collect", func(m *podState) {

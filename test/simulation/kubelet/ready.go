@@ -17,8 +17,8 @@ func (k *Kubelet) projectReady(m *podState) {
 	})
 }
 
-// gated reports whether a step is still blocked. A step can wait for the pod's ready annotation, or for another step's container to start. In a pod that was
-// created before its TaskRun, a step also waits for the controller to send its final arguments.
+// gated reports whether a step is still blocked. A step can wait for the pod's ready annotation, or for another step's container to start. If the pod was
+// created before its TaskRun, a step also waits until the controller supplies the step's arguments.
 func (m *podState) gated(s step) bool {
 	return s.held || s.awaitsReady && !m.ready || slices.ContainsFunc(m.main, func(c *container) bool {
 		return c.waiting() && slices.Contains(s.steps, c.spec.Name)

@@ -21,7 +21,7 @@ func awaitsRelease(c corev1.Container) bool {
 	return len(c.Command) == 4 && c.Command[0] == entrypointPath && c.Command[1] == "await"
 }
 
-// projectLateValues makes the late-values annotation (the steps' final arguments) visible in the downward API volume, after the kubelet's sync delay.
+// projectLateValues passes the steps their arguments from the late-values annotation, after the delay with which a kubelet updates a downward API volume.
 func (k *Kubelet) projectLateValues(m *podState, values string) {
 	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *podState) {
 		m.release(values)
@@ -29,7 +29,7 @@ func (k *Kubelet) projectLateValues(m *podState, values string) {
 	})
 }
 
-// release gives the waiting steps their final arguments. The argument values is the pod's late-values annotation. If it is empty, the steps keep waiting.
+// release gives the waiting steps their actual arguments, which are in values, the pod's late-values annotation. If values is empty, the steps keep waiting.
 func (m *podState) release(values string) {
 	for _, c := range m.main {
 		if c.step.held && values != "" {

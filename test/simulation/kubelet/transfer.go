@@ -20,8 +20,8 @@ const (
 	PushIsSlow    = "pushes slowly"
 )
 
-// TransferError is the termination message of a failed workspace pull or push. (A push that fails while its pod is being stopped has a different message.)
-// Conflict is the termination message of a pull that finds two versions of a file but succeeds because of -allow_conflicts.
+// TransferError is the termination message of a failed workspace pull or push, except for a push that fails while its pod is being stopped.
+// Conflict is the termination message of a pull that finds two versions of a file but succeeds because of the flag -allow_conflicts.
 const TransferError, Conflict = "the registry refuses the transfer", "parallel tasks changed a path differently"
 
 // A slow transfer takes between slowFrom and slowTo, so it may outlast the pod's termination grace period.
@@ -91,8 +91,8 @@ func (k *Kubelet) pushTime(m *podState) time.Duration {
 	return k.cfg.Seed.Between(10*time.Millisecond, time.Second, "push", m.name)
 }
 
-// awaitPush schedules the exit of the push container once the last step has written its post file, which marks the step as finished. A killed entrypoint writes
-// no post file, so in that case the push container runs until the pod is stopped.
+// awaitPush schedules the exit of the container that pushes the workspaces, once the last step's entrypoint has signaled that the step has finished. A killed
+// entrypoint never signals, so that container then runs until the pod is stopped.
 func (k *Kubelet) awaitPush(m *podState) {
 	push := m.runningPush()
 	lastStep := slices.IndexFunc(m.main, func(c *container) bool { return c.sidecar || c.spec.Name == pushContainer }) - 1
