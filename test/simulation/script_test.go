@@ -105,7 +105,7 @@ func (s *script) userCommands(name, arg string, _ []string) map[string]func() {
 			edit(`{"spec":{"params":[{"name":"p","value":"a$$b"}],` +
 				`"taskSpec":{"steps":[{"name":"only","args":["$(params.p)"],"env":[{"name":"LATE","value":"$(params.p)"}]}]}}}`)
 		},
-		"edit-often": func() { // edits the run 40 times; after each edit, the controller sends GETs for a missing Task, and arg is their number
+		"edit-often": func() { // edits the run 40 times; after each edit, the controller GETs a missing Task arg times
 			for i := range 40 {
 				edit(fmt.Sprintf(`{"metadata":{"annotations":{"edit":"%d"}}}`, i))
 				for range number(arg) {
@@ -145,7 +145,7 @@ func pipelines() map[string]manifest {
 	}
 }
 
-// runCommands returns the commands with which the controller writes runs. See statusOf for the arguments that set a status.
+// runCommands returns the script commands that simulate the controller's writes to runs. statusOf parses their status arguments.
 func (s *script) runCommands(name, arg string, words []string) map[string]func() {
 	now := text(metav1.Now())
 	failure := func() map[string]any { return statusOf(append([]string{"is=" + failed}, words...)) }
@@ -268,7 +268,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		},
 		"grant": func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
 		"lease": func() { s.lease(leaseName, "") },
-		// "assign" acquires a shard Lease. The shard includes the namespace blue only if the command's first argument (subject) is "blue".
+		// "assign" acquires a shard Lease. Only "assign blue" puts the namespace blue in that shard.
 		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
 		"stall": func() { // records a 20 s network stall and renews the Lease; "stall 5s" means that the stall ended 5 s ago
 			s.stalls = []period{{time.Now().Add(-d - 20*time.Second), time.Now().Add(-d)}}
@@ -290,7 +290,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 	}
 }
 
-// cleanupCommands returns the commands for cleanup and for backups. The cleanup commands use the namespace "overruled", whose own cleanup ConfigMap is ignored.
+// cleanupCommands returns the script commands for cleanup and backups. In the namespace "overruled", the controller must ignore the cleanup ConfigMap.
 func (s *script) cleanupCommands(_, _ string, _ []string) map[string]func() {
 	user := s.server.Actor("user")
 	return map[string]func(){

@@ -23,8 +23,8 @@ func Shrink(ctx context.Context, failing *Result, violation Violation, breaks Re
 	return restricted(s.plan, s.needed)
 }
 
-// guesses returns subsets of the faults and user actions, smallest first. Each subset is likely to reproduce the violation. It keeps what happened
-// before the violation, or what can affect the runs that the violation's message names.
+// guesses returns subsets of the faults and user actions that are likely to reproduce the violation, smallest first. For example, one subset
+// holds only those that happened before the violation. Another holds only those that involve the runs named in the violation.
 func (s *shrinking) guesses(failing *Result, violation Violation) [][]string {
 	about := failing.runsNamedBy(violation)
 	others := slices.DeleteFunc(failing.runs(), func(run string) bool { return slices.Contains(about, run) })

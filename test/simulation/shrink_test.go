@@ -17,7 +17,7 @@ type history struct {
 	plays int
 }
 
-// newHistory fakes a simulation of n runs. Each run has one user action, which creates it, and four or five faults. These happen one second apart.
+// newHistory fakes a simulation of n runs. For each run, it records the creation and then four or five faults, all one second apart.
 func newHistory(n int) *history {
 	h := &history{first: map[string]time.Duration{}}
 	for i := range n {

@@ -84,7 +84,7 @@ func unobserved(base Plan, t *Trace) []Plan {
 	return plans
 }
 
-// samplePlans returns evenly spaced plans, no more than the argument most. The seed of plans[0] determines which plan is picked first.
+// samplePlans picks evenly spaced plans. The argument most limits their number. The seed of plans[0] determines the first pick.
 func samplePlans(plans []Plan, most int) []Plan {
 	if len(plans) <= most {
 		return plans

@@ -40,8 +40,8 @@ func newControlledPipeline(d dice) *controlledPipeline {
 	return &controlledPipeline{manifest: pipelineRun().expecting(expect), dice: d, controls: map[string]string{}}
 }
 
-// drawControlled returns a random pipeline that can mix every kind of task. The argument endless allows a task that runs until it is cancelled.
-// Such a task is added only if fail-fast is certain to cancel it.
+// drawControlled returns a random pipeline that can mix every kind of task. If endless is true, the pipeline may get a one-hour task,
+// but only if fail-fast is certain to cancel that task.
 func drawControlled(d dice, endless bool) *controlledPipeline {
 	p := newControlledPipeline(d)
 	p.drawLimits()
@@ -67,8 +67,7 @@ func drawControlled(d dice, endless bool) *controlledPipeline {
 	return p
 }
 
-// drawMatrixPipeline returns a random pipeline with a matrix task and a later task that depends on it. Finally tasks and pipeline results may also use the
-// matrix's outcome.
+// drawMatrixPipeline returns a random pipeline with a matrix task and a later task that depends on the matrix task.
 func drawMatrixPipeline(d dice) *controlledPipeline {
 	p := newControlledPipeline(d)
 	if d.happens(0.5, "has controls") {
@@ -133,7 +132,7 @@ func (p *controlledPipeline) add(t taskBuilder, fails bool) {
 	p.push(t)
 }
 
-// addRetried adds a task with a retry policy. The policy annotations go on the whole pipeline, on the embedded task or in taskRunSpecs.
+// addRetried adds a task with a retry policy. The policy's annotations go in one of three places, chosen at random.
 func (p *controlledPipeline) addRetried() {
 	policy := drawRetryPolicy(p.dice)
 	words, fails := flakyWords(p.dice, policy, 0)
@@ -159,7 +158,7 @@ func drawRetryPolicy(d dice) RetryPolicy {
 	}
 }
 
-// flakyWords returns the arguments of a step that fails a random number of times. The result fails is true if the TaskRun will fail despite its retry policy.
+// flakyWords returns the arguments of a step that fails a random number of times. It also reports whether the TaskRun will fail despite its retries.
 func flakyWords(d dice, policy RetryPolicy, work time.Duration) (words []string, fails bool) {
 	failure, until := pick(d, "failure", "exit=75", "exit=75", "exit=1", "oom"), 1+d.below(flakyRetries+1, "failed attempts")
 	causes := []string{string(crds.TaskRunReasonStepOOM)}
@@ -221,7 +220,7 @@ func (p *controlledPipeline) addOtherKinds() {
 	}
 }
 
-// addFinally adds up to two finally tasks. Their params use $(tasks.status). If there is a matrix task, they also use its status and reason.
+// addFinally adds up to two finally tasks. Their params refer to $(tasks.status), and to the status and reason of the matrix task, if any.
 func (p *controlledPipeline) addFinally() {
 	status, notify := "$(tasks.status)", pipelineTask("f-notify", "sleep=6s")
 	if p.expect.Runs[matrixTask] > 0 {

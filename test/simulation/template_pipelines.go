@@ -131,7 +131,7 @@ func failureBeforeTwoTasks(draw draw) manifest {
 		expecting(Expect{Reason: "Failed", Work: work, Runs: once("bad")})
 }
 
-// retriedSuccessor returns a PipelineRun whose pods are created in advance. One task fails and is retried while the next task's pod is waiting.
+// retriedSuccessor returns a PipelineRun in which a task fails and is retried. Meanwhile the next task's pod, created in advance, waits.
 func retriedSuccessor(draw draw) manifest {
 	return secondTry(draw).between(consumer("last", "$(tasks.shaky.results.r)", 0))
 }
@@ -140,7 +140,7 @@ func matrixSuccessor(draw draw) manifest {
 	return smallMatrix(draw).between(pipelineTask("last").after("each"))
 }
 
-// between puts the only task of a pipeline between two new tasks. The task "top" runs before it, and the argument last is appended after it.
+// between turns a one-task pipeline into three tasks: a new task "top", the existing task, and the task passed as last.
 func (m manifest) between(last taskBuilder) manifest {
 	middle := taskBuilder{m.spec().Tasks[0]}.after("top")
 	m.spec().Tasks, m.expect.Runs = nil, merged(m.expect.Runs, once("top", last.Name))

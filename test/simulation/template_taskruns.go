@@ -200,7 +200,7 @@ func sidecarThatNeverComes(draw) manifest {
 		expecting(Expect{Reason: string(crds.TaskRunReasonSidecarFailed), Work: 45 * time.Second})
 }
 
-// stubbornSidecar has a sidecar that ignores SIGTERM. The pod takes 30 s longer to stop, but the run must complete without delay.
+// stubbornSidecar returns a TaskRun whose sidecar ignores SIGTERM. The run must complete without waiting 30 s for the pod to stop.
 func stubbornSidecar(draw draw) manifest {
 	work := draw(0, 4*time.Second, "work")
 	return taskRun(stepOf("try", sleeping(work), "exit=2")).withSidecar("stubborn", "ready=100ms").withRetries(1, 1).

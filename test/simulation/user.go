@@ -67,7 +67,7 @@ func (w *World) creates(at time.Duration, ns, name string, what template) userRu
 	return w.submits(at, ns, name, w.drawn(ns, name, what))
 }
 
-// submits schedules the creation of a run. The optional callbacks are called right after the run is created. The namespace is set up now, not later.
+// submits sets up the namespace immediately, and schedules the creation of a run in it. The callbacks are called once the run is created.
 func (w *World) submits(at time.Duration, ns, name string, m manifest, then ...func()) userRun {
 	w.namespace(ns)
 	w.does(at, "user run", ns+"/"+name, func() {
@@ -155,8 +155,7 @@ func (r userRun) deletesPod(at time.Duration) {
 	})
 }
 
-// afterUpdate calls do once, after the controller next updates the run. Updates for which matches returns false are skipped.
-// The argument wait is the delay between the update and the call.
+// afterUpdate waits for the controller to update the run in a way that satisfies matches. It then calls do once, after the given delay.
 func (r userRun) afterUpdate(matches func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
 	r.w.afterNext(func(e apiserver.Exchange) bool {
 		return e.Resource == r.resource && e.Key == r.key && runUpdated(e) && matches(e)
@@ -219,7 +218,7 @@ func (w *World) configMap(ns, name string, data map[string]string) {
 	_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{ObjectMeta: named(ns, name), Data: data})
 }
 
-// flag creates the feature-flags ConfigMap with one flag, before the controller starts. Later calls have no effect, even for another flag.
+// flag creates the feature-flags ConfigMap with one flag. Only the first call has an effect, because the ConfigMap is never updated here.
 func (w *World) flag(name, value string) {
 	w.configMap(namespace, "feature-flags", map[string]string{name: value})
 }

@@ -141,7 +141,7 @@ func keepUsers(w *World) {
 	w.creates(w.creationTime(late, overruled, "run"), overruled, "run", oneStep)
 }
 
-// createsKept creates a TaskRun with the label or annotation k, which is meant to prevent cleanup. At random, the run gets a finalizer or is copied.
+// createsKept creates a TaskRun with the label or annotation k, which is meant to prevent cleanup. It may also add a finalizer, and may copy the run.
 func (w *World) createsKept(at time.Duration, ns string, k keepMark) {
 	m, d := w.drawn(ns, k.name, oneStep), w.dice(ns+"/"+k.name)
 	if k.label {

@@ -115,9 +115,9 @@ func (w *World) createsControlled(at time.Duration, ns string, d dice) {
 	}
 }
 
-// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases,
-// the fail-fast, parallelism and retry annotations go on the Pipeline. Sometimes the run also gets these annotations, and the Pipeline gets
-// different values. This tests that the run's annotations override the Pipeline's.
+// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver.
+// If the pipeline is not inline, the Pipeline gets the fail-fast, parallelism and retry annotations. Sometimes the run
+// sets them too, with different values, to test that the run's values win.
 func (w *World) publishes(ns string, p *controlledPipeline) manifest {
 	m, source, ofPipeline := p.manifest, p.below(4, "source"), p.controls
 	if source > 1 {

@@ -106,8 +106,8 @@ func (w *World) prestartsInTight(at time.Duration, name string, m manifest, pods
 	w.submits(at, tight, name, m.annotated(prestarting()))
 }
 
-// competesWithWaitingPod uses up a namespace's pod capacity with two pods. One runs a long task. The other is prestarted: it was created in advance
-// for the next task. After fault injection ends, a new TaskRun arrives, which can start only if the controller deletes the prestarted pod.
+// competesWithWaitingPod fills a namespace's pod capacity with two pods. One runs a long task. The other was created in advance for the next task,
+// and waits. After fault injection ends, a new TaskRun arrives. It can start only if the controller deletes the waiting pod.
 func (w *World) competesWithWaitingPod(at time.Duration, pods *crds.PodTemplate) {
 	const long = 6 * time.Minute
 	m := pipelineRun(pipelineTask("a", sleeping(long)), pipelineTask("b").after("a"))

@@ -52,8 +52,8 @@ func (w *World) reruns(at time.Duration, ns, name string, annotations map[string
 	})
 }
 
-// mixedPipeline returns a pipeline for testing reruns. Its first three tasks are a matrix whose failure is ignored, a task that is retried, and one that
-// uses a remote resolver. After those, a nested pipeline and an ordinary task both fail.
+// mixedPipeline returns a pipeline for testing reruns. It has a matrix whose failure is ignored, a retried task and a remotely resolved task.
+// It ends with two tasks that fail, one of which is a nested pipeline.
 func mixedPipeline(resolverFails bool) manifest {
 	remote := remoteTask("remote", unsteadyResolver)
 	remote.TaskRef.Params = append(remote.TaskRef.Params, params("fails", strconv.FormatBool(resolverFails))...)
@@ -67,8 +67,8 @@ func mixedPipeline(resolverFails bool) manifest {
 		expecting(Expect{Work: 3 * time.Minute, Runs: map[string]int{"lint": 2, "publish": 1, "remote": 1, "within": 1, "notify": 1, "clean": 1}})
 }
 
-// rerunsMixed creates a PipelineRun and reruns it. When the rerun completes, it deletes the original run and creates two more: a copy of the rerun, as
-// the Tekton Dashboard would, and a rerun of the rerun. If deletesChild is set, it deletes a succeeded TaskRun before the first rerun.
+// rerunsMixed creates PipelineRun A, and then its rerun B. When B completes, it deletes A, reruns B, and copies B as the Tekton Dashboard would.
+// If deletesChild is set, it deletes a succeeded TaskRun of A before creating B.
 func (w *World) rerunsMixed(ns, name string, m manifest, deletesChild bool) {
 	d, first, again := w.dice(name), m, name+"-again"
 	if d.happens(0.5, "finalizer") {

@@ -11,7 +11,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// recovered is a time by which the controller is running again, even if it crashed at one of its first API writes.
+// recovered is late enough that the controller has restarted, even if it crashed at one of its first API writes.
 const recovered = soon + 45*time.Second
 
 // oneTaskRun returns a Workload.Users function that creates the single run blue/a and the definitions that the run may refer to.

@@ -77,7 +77,7 @@ type World struct {
 	mayOrphan  bool // an API write may have given the garbage collector something to delete
 	downs      int  // number of active disruptions that keep the server down
 
-	lastingWrites int // counts the changes that a restore from backup must not undo: earlier restores, and API calls that match isLastingWrite
+	lastingWrites int // counts restores, and writes that match isLastingWrite; a restore that would undo one of them is skipped
 }
 
 // Simulate runs the simulation that p describes. It must be called in a testing/synctest bubble.

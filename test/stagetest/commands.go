@@ -10,7 +10,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// A verb implements one command of a test script. The text that it returns is printed after the lines that the informers and the work queue print.
+// A verb implements one command of a test script. Its returned text is printed after the output of the informers and the work queue.
 type verb func(context.Context, transcript.Command) (string, error)
 
 // verbs returns the commands that scripts can use.

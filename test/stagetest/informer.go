@@ -183,7 +183,7 @@ func (w *World) printPending(name string, c *informer, of func(types.NamespacedN
 	}
 }
 
-// note records the reflector's state and resourceVersion. Print any lines about the change before calling note, because
+// note records the reflector's state and resourceVersion. Callers must print their output first, because
 // World.CaughtUp can return true as soon as the state is recorded.
 func (w *World) note(c *informer, state reflector.State) {
 	version := c.source.Status().ResourceVersion

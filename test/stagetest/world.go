@@ -105,8 +105,8 @@ func (w *World) Start(t *testing.T) transcript.Player {
 	return func(c transcript.Command) (string, error) { return w.Do(t.Context(), c) }
 }
 
-// Unavailable reports whether the fake API server is down. While it is down, an interactive program such as examples/tour should not pause
-// for user input, because the reflectors keep retrying during the pause.
+// Unavailable reports whether the fake API server is down. The program examples/tour does not pause for user input
+// during an outage, because the reflectors would keep retrying during the pause.
 func (w *World) Unavailable() bool { return w.down }
 
 // printf adds a line to the current command's output.

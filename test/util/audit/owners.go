@@ -14,7 +14,7 @@ func (r Request) IsWrite() bool {
 // Owners maps each namespace to the controller replicas that wrote to it, in order of time. Consecutive writes by one replica count as one entry.
 type Owners map[string][]string
 
-// OwnersOf returns the replicas that owned each namespace, given the write requests in an audit log. The function replica names the sender of a request.
+// OwnersOf infers from an audit log's write requests which replicas owned each namespace. The callback returns the replica that sent a request.
 func OwnersOf(writes []Request, replica func(Request) string) Owners {
 	owners := Owners{}
 	for _, r := range slices.SortedStableFunc(slices.Values(writes), func(a, b Request) int { return a.Received.Compare(b.Received) }) {

@@ -94,7 +94,7 @@ type Workload struct {
 	Mirrored bool
 }
 
-// Run measures each Side once per round, and returns one Result per Side. The Sides take turns, so that changes in the machine's speed affect all equally.
+// Run measures each Side once per round, and returns one Result per Side. The Sides take turns, so that a slow period on the machine affects them all.
 func (w Workload) Run(ctx context.Context) (Results, error) {
 	results := make(Results, len(w.Sides))
 	for i, side := range w.Sides {

@@ -45,7 +45,7 @@ func (o Options) Save(measured Results, section Section) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	// Drop the entries that the new results replace. Also drop entries without samples, because they were stored in a different format.
+	// Drop the entries that the new results replace. Also drop entries without samples, which are in an incompatible format.
 	stored = slices.DeleteFunc(stored, func(old Result) bool {
 		return len(old.Samples) == 0 || slices.ContainsFunc(measured, func(r Result) bool { return r.Cluster == old.Cluster && r.Workload == old.Workload })
 	})
@@ -76,7 +76,7 @@ func Load(path string) (stored Results, err error) {
 	return stored, nil
 }
 
-// Check returns an error if this section of the Markdown file "page" does not match the results stored in resultsFile.
+// Check returns an error if the section's text does not match the results in resultsFile. The argument page is the Markdown file's path.
 func (s Section) Check(page, resultsFile string) error {
 	stored, err := Load(resultsFile)
 	if err != nil {

@@ -18,7 +18,7 @@ type cache struct {
 	scanner *wire.Scanner
 }
 
-// NewCache returns a cache for the objects of one kind. From then on, each write to the API server reaches the cache at once, unless the caches are paused.
+// NewCache returns a cache for the objects of one kind. Later writes to the API server reach the cache at once, unless a test pauses the caches.
 func (c *Cluster) NewCache(kind string, facets ...wire.Facet) *indexer.Indexer {
 	c.caches[kind] = cache{indexer.New(kind), wire.NewScanner(facets...)}
 	return c.caches[kind].store

@@ -13,7 +13,7 @@ import (
 	"millrace/test/util/transcript"
 )
 
-// checkCommand returns an error for mistakes in a test script's command, such as an unknown option, that would otherwise be silently ignored.
+// checkCommand rejects mistakes in a script command, such as an unknown option. Without this check, they would be silently ignored.
 func (c *Cluster) checkCommand(command transcript.Command) error {
 	handler, ok := c.Commands[command.Verb]
 	if !ok {

@@ -28,8 +28,8 @@ type Handler struct {
 	Run        func(transcript.Command) error
 	Options    []string // the keys that the command accepts as key=value
 	TakesInput bool
-	// InputIsCommand allows a line of this command's input to start with the name of a command. By default that is an error, because it suggests
-	// that the script lacks a "----" line between two commands.
+	// InputIsCommand allows an input line to start with a command name. By default that is an error, because it usually
+	// means that the script lacks a "----" line between two commands.
 	InputIsCommand bool
 	Reconciles     bool // the command calls the reconciler, so injected faults change its output
 }
