@@ -163,8 +163,8 @@ func podOf(t *testing.T, run, phase string) *wire.Object {
 		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%[1]q,"uid":%[1]q,"controller":true}]},"status":{"phase":%[2]q}}`, run, phase)
 }
 
-// During a backlog, a run whose pod has just finished must not wait for all new runs to start. Other pod updates keep
-// normal priority, so that they coalesce into one reconcile.
+// During a backlog, a run whose pod has just finished must not wait for all new runs to start. Other pod updates get
+// no priority, so that several can coalesce into one reconcile.
 func TestRunWithFinishedPodIsDequeuedBeforeNewRuns(t *testing.T) {
 	s := newTestApp(t, nil)
 	s.TakeOver()
@@ -362,7 +362,7 @@ func TestResyncOfCompletedTaskRunsDecodesNothingAndSendsNoAPIRequests(t *testing
 	})
 }
 
-// Besides what its name says, this test checks that a resync of the child TaskRuns does not enqueue the PipelineRuns.
+// This test also checks that a resync of the child TaskRuns does not enqueue the PipelineRuns.
 func TestResyncOfCompletedPipelineRunsDecodesNothingAndSendsNoAPIRequests(t *testing.T) {
 	const runs = 10_000
 	runHarness(t, func(w *harness) {

@@ -123,7 +123,7 @@ func (req admissionRequest) canSkipChecks() bool {
 }
 
 // isNamedAfterSpec reports whether the object's name contains the digest of its spec (see validation.UnmutatedName). The controller
-// uses such names in dry-run requests. If the digest no longer matches, a mutating webhook or policy has changed the spec.
+// uses such names in dry-run requests, to find out whether a mutating webhook or policy changes the spec.
 func (req admissionRequest) isNamedAfterSpec() bool {
 	var object partialObject
 	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil &&

@@ -12,7 +12,7 @@ import (
 var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as )`)
 
 // dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
-// For example, when the Dashboard or tkn copies a cancelled run, it clears spec.status but keeps the cancellation message.
+// For example, the Dashboard and tkn clear spec.status when they copy a cancelled run, but leave the cancellation message.
 func dropCopiedState(object any) {
 	switch run := object.(type) {
 	case *crds.TaskRun:

@@ -13,8 +13,8 @@ import (
 	"millrace/crds"
 )
 
-// setEngine adds the label crds.LabelEngine to a new run if the argument millrace is true, which means that Millrace, not Tekton, executes the run.
-// Otherwise it removes the label. A new run can already have the label if it is a copy of a run that Millrace executed.
+// setEngine records whether Millrace or Tekton executes a new run. For Millrace, it adds the label crds.LabelEngine.
+// For Tekton, it removes that label, which the run may have if it was copied from a Millrace run.
 func setEngine(req admissionRequest, millrace bool) admissionResult {
 	var run metav1.PartialObjectMetadata
 	if req.isUpdate || json.Unmarshal(req.object, &run) != nil {
@@ -34,8 +34,8 @@ func setEngine(req admissionRequest, millrace bool) admissionResult {
 	}
 }
 
-// guardDependent rejects a PVC, ResolutionRequest or Event that Tekton's controller creates for a run that is assigned to Millrace.
-// An admission policy cannot do this, because the assignment is a label on the run, and these objects do not inherit it.
+// guardDependent stops Tekton's controller from creating a PVC, ResolutionRequest or Event for a run that Millrace executes.
+// An admission policy cannot do this, because only the run has the label crds.LabelEngine. These objects do not inherit it.
 func guardDependent(req admissionRequest, getRun func(kind string, key types.NamespacedName) (metav1.Object, error)) admissionResult {
 	var object struct {
 		metav1.ObjectMeta `json:"metadata"`

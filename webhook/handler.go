@@ -52,8 +52,8 @@ type Config struct {
 	//
 	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
 	SidecarPolicyInstalled func() bool
-	// GetRun reads a run's metadata from the API server. If Tekton runs in the same cluster, the webhook uses GetRun to reject objects, such
-	// as PVCs, that Tekton creates for a run that is assigned to Millrace. If GetRun is nil, those objects are admitted.
+	// GetRun reads a run's metadata from the API server. If Tekton is installed too, the webhook uses GetRun to stop Tekton from
+	// creating objects, such as PVCs, for a run that Millrace executes. If GetRun is nil, those objects are admitted.
 	GetRun func(kind string, key types.NamespacedName) (metav1.Object, error)
 	// Trace holds optional hooks.
 	Trace Trace

@@ -12,8 +12,8 @@ import (
 	"millrace/crds/validation"
 )
 
-// defaultWorkspaceRepository records the cluster's default OCI repository for workspace files in an
-// annotation on a new run. The run then keeps using that repository even if the default changes.
+// defaultWorkspaceRepository annotates a new run with the cluster's default OCI repository, which stores workspace
+// files. The run then keeps using that repository even if the default changes.
 func defaultWorkspaceRepository(repository string, object any) {
 	var meta *metav1.ObjectMeta
 	var bindings []crds.WorkspaceBinding
@@ -32,8 +32,8 @@ func defaultWorkspaceRepository(repository string, object any) {
 	}
 }
 
-// repositoryWarnings returns admission warnings about the OCI repository in which a new object would store its workspace
-// files. It returns none for a child run, because the parent PipelineRun already got the same warnings.
+// repositoryWarnings returns admission warnings about the OCI repository that would store a new run's workspace files.
+// It skips a child run, because the same warnings were returned when its parent PipelineRun was created.
 func repositoryWarnings(object any, o validation.Options) []string {
 	meta, ok := object.(metav1.Object)
 	if !ok || o.RepositoryWarning == nil {
@@ -49,8 +49,8 @@ func repositoryWarnings(object any, o validation.Options) []string {
 	return nil
 }
 
-// withDefaultRepository appends a patch to result. The patch annotates a new run with the default OCI repository for workspace files. The
-// function is for clusters where Tekton's webhook sets all other defaults. It reads only fields that are the same in v1 and v1beta1.
+// withDefaultRepository adds the changes of defaultWorkspaceRepository to result, as a patch. It is used if Tekton is installed too,
+// and Tekton's webhook sets all other defaults. It reads only fields that are the same in v1 and v1beta1.
 func withDefaultRepository(result admissionResult, req admissionRequest, o validation.Options) admissionResult {
 	var written struct {
 		metav1.ObjectMeta `json:"metadata"`

@@ -15,8 +15,8 @@ import (
 // namedPod is a pod with kind and apiVersion, as in a watch event or a GET response.
 const namedPod = `{"kind":"Pod","apiVersion":"v1",` + podMembers
 
-// forEachBorrowed reads one pod as a watch event and as a list item, in JSON and in protobuf. It passes each
-// resulting object to the callback while the object is borrowed, that is, still points into the read buffer.
+// forEachBorrowed reads one pod as a watch event and as a list item, in JSON and in protobuf. It calls the callback with each
+// object while the object still points into the read buffer (is "borrowed").
 func forEachBorrowed(t *testing.T, see func(way string, o *wire.Object)) {
 	t.Helper()
 	sent := podOf(t, []byte(pod))

@@ -77,7 +77,7 @@ func TestMetadataWithOnlyIgnoredFieldsEqualsAbsentMetadata(t *testing.T) {
 	check(t, "a name less", wire.Changed(name, version), true)
 }
 
-// Guarantee 5: wire.Changed detects content changes without decoding. It must agree with comparing the decoded pods without the ignored fields.
+// Guarantee 5: wire.Changed detects content changes without decoding. It must agree with DeepEqual on two pods whose ignored fields were cleared.
 func TestProtobufChangeDetectionAgreesWithComparingDecodedPods(t *testing.T) {
 	status := wire.Path{"status"}
 	changed := 0

@@ -9,7 +9,7 @@ import (
 	"millrace/wire"
 )
 
-// The copy that Cut returns shares parsed metadata with the original object. The original must still be garbage collected.
+// The copy that Cut returns shares parsed metadata with the original object. That must not keep the original in memory.
 func TestOriginalObjectCanBeGarbageCollectedAfterFieldsAreStripped(t *testing.T) {
 	two := strings.Replace(pod, `"ownerReferences":[`, `"ownerReferences":[{"kind":"Job","name":"j","uid":"u"},`, 1)
 	for _, raw := range []string{pod, two, `{"metadata":{"name":"a","managedFields":[]}}`} {

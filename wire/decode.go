@@ -14,7 +14,7 @@ import (
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
 
-// decodeInto decodes o into *into, which must hold T's zero value. It returns false if it fails, or if it used T's own DecodeJSON method.
+// decodeInto decodes o into *into, which must hold T's zero value. The result ordinary is true if it succeeded without T's DecodeJSON method.
 func decodeInto[T any](o *Object, into *T) (ordinary bool, err error) {
 	custom, isCustom := any(into).(jsonDecoder)
 	_, onlyForUnknownFields := any(into).(unknownFieldDecoder[T])

@@ -22,8 +22,8 @@ type Decoded[T any] struct {
 
 type jsonDecoder interface{ DecodeJSON(raw []byte) error }
 
-// unknownFieldDecoder marks a type that needs its DecodeJSON method only if the JSON has unknown fields. Otherwise standard decoding gives the
-// same result. The marker method takes a *T, so that a struct that embeds T does not count as marked.
+// unknownFieldDecoder marks a type whose DecodeJSON method differs from standard decoding only if the JSON has unknown fields.
+// The marker method takes a *T, so that a struct that embeds T does not count as marked.
 type unknownFieldDecoder[T any] interface{ DecodesKnownFieldsNormally(self *T) }
 
 // Reusable reports whether T can be used with [NewDecoded]. Ordinary API structs can. Types with

@@ -85,7 +85,7 @@ func TestExtractedFieldIsSameInJSONAndProtobuf(t *testing.T) {
 	}
 }
 
-// sameFacets checks that the facets (fields extracted during a scan) of the protobuf object o equal those of the pod p encoded as JSON.
+// sameFacets checks that a scan extracts the same field values (facets) from the protobuf object o as from the JSON encoding of p.
 func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, counts map[string]int) {
 	t.Helper()
 	raw, err := stdjson.Marshal(p)

@@ -131,7 +131,7 @@ func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 			objects[i] = o
 		}
 		held, reported := int(heap()-before)/n, objects[0].Size()
-		// Size counts a string in full even if objects share it, and ignores allocator rounding, so allow some error.
+		// Allow a margin: Size counts a string in full even if objects share it, and ignores allocator rounding.
 		if held < reported*80/100 || held > reported*115/100 {
 			t.Errorf("a %s uses %d bytes, but Size() = %d", name, held, reported)
 		}

@@ -96,7 +96,7 @@ func TestCompressionRoundTrips(t *testing.T) {
 	}
 }
 
-// Guarantee 13: compression is lossless. Many small random objects do not shrink, so the test allows them to stay uncompressed.
+// Guarantee 13: compression is lossless. The test skips objects that Pack leaves uncompressed, as small ones often are.
 func TestCompressionRoundTripsRandomObjects(t *testing.T) {
 	var objects []*wire.Object
 	for seed := range uint64(4000) {
@@ -138,8 +138,8 @@ func TestIncompressibleObjectStaysUncompressed(t *testing.T) {
 	}
 }
 
-// Decompression parses an object's labels and owners from its encoded metadata. An object whose metadata was stripped
-// would lose its labels and owners, so it must stay uncompressed.
+// After a field such as labels is stripped from an object's bytes, only the parsed metadata has it. Decompression
+// parses the bytes again, so it would lose that field.
 func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	for _, path := range []string{"labels", "ownerReferences", "generation", "uid"} {

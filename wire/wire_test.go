@@ -189,7 +189,7 @@ func TestReadBufferShrinksAfterSmallFrames(t *testing.T) {
 	}
 }
 
-// After sending one large object, such as a CRD, a watch may send only one bookmark per minute. The large read buffer must be freed at the first bookmark.
+// A watch may send one large object, such as a CRD, and then only bookmarks, a minute apart. The first bookmark must free the large read buffer.
 func TestReadBufferShrinksWhenStreamPausesAfterBookmark(t *testing.T) {
 	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 1<<20) + `"}}` + "\n"
 	bookmark := `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7"}}}` + "\n"

@@ -89,8 +89,7 @@ func TestOverdueRequeueIsListedAsAReasonForTheNextReconcile(t *testing.T) {
 }
 
 // Guarantee 6: backoffs are bounded and never overflow.
-// Counters saturate instead of overflowing. Keys that are due together stay in order when the sequence number
-// wraps around.
+// Failure and event counts stop at their maximum. Keys with the same due time stay in order when delayed.seq wraps around.
 func TestQueueWorksWhenItsCountersReachTheirMaximum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{Limiter: Exponential(time.Millisecond, time.Second)})

@@ -52,8 +52,8 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 	return causes
 }
 
-// recordCauseLocked records why a key was enqueued. The cause of a delay or backoff is stored separately, because Get reports
-// it only if the delay expires. That cause is dropped if the request changed neither the key's state nor its due time.
+// recordCauseLocked records why a key was enqueued. The cause of a delay or backoff goes in e.delayCause, because Get reports
+// it only if the delay expires. The argument rescheduled says whether the request changed the key's state or due time.
 func (q *Queue[K]) recordCauseLocked(e *keyEntry[K], request schedule, c *Cause, rescheduled bool, now int64) {
 	if request.state == Ready {
 		q.causePool.addToList(&e.causes, c, now)

@@ -140,8 +140,8 @@ func (f *flood) times() floodTimes {
 }
 
 // Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
-// A run whose pod has finished must not wait behind runs that have yet to start. The test enqueues finished runs with Add, and then with
-// AddUrgent. AddUrgent must cut the median completion time by 20%, and may increase the longest one by at most 5%.
+// A run whose pod has finished must not wait behind runs that have yet to start. The test simulates a backlog twice: once it enqueues such
+// runs with Add, and once with AddUrgent. AddUrgent must cut the median completion time by 20%, and may raise the maximum by at most 5%.
 func TestCompletedRunsAreReconciledBeforeBacklogOfNewRuns(t *testing.T) {
 	for _, n := range []int{2_000, 10_000} {
 		synctest.Test(t, func(t *testing.T) {

@@ -171,7 +171,7 @@ func TestReschedulingRetriesAfterOutageNeverPostponesARetry(t *testing.T) {
 	})
 }
 
-// Queue.Release does not shorten a key's backoff twice in a row. It may do so again after a successful reconcile or an AddUrgent.
+// If Queue.Release retries a key early and the retry fails, the key gets no more early retries until a success or an AddUrgent.
 func TestAnotherEarlyRetryIsAllowedAfterASuccessOrAnUrgentEnqueue(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.addAndFailWithServerError("ns/a", 0)

@@ -294,8 +294,8 @@ func TestDelayedRequeueIsReportedAsAReconcileReasonOnlyOnceItIsDue(t *testing.T)
 	})
 }
 
-// Guarantee 15: Add and AddAfter are both called during one reconcile, in either order. The key is ready again at once,
-// so Get must report only the Add as the reason for the next reconcile.
+// Guarantee 15: Get reports why a key is reconciled. Here one reconcile calls both Add and AddAfter, in either order.
+// The Add cancels the delay, so the next Get must report only the Add.
 func TestCancelledRequeueIsNotReportedAsAReconcileReason(t *testing.T) {
 	for _, first := range []string{"event", "delay"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {

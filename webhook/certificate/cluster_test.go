@@ -92,7 +92,7 @@ func (c *cluster) overwrite(name string, pem []byte) {
 	}
 }
 
-// loadedBundle returns the caBundle of the object named holder, as seen by an API server whose cache is out of date by the duration lag.
+// loadedBundle returns the caBundle that the object named holder had at the time c.clock - lag. That simulates an API server with a stale cache.
 func (c *cluster) loadedBundle(holder string, lag time.Duration) (pem []byte) {
 	for _, b := range c.history {
 		if b.holder == holder && !b.from.After(c.clock.Add(-lag)) {

@@ -29,8 +29,8 @@ type fault struct {
 	onFail  func() // optional
 }
 
-// err returns the error to inject for a request, and whether f.name is a known error name. For "garbled" it returns nil, because that fault
-// only corrupts the response body.
+// err returns the error to inject for a request. The second result is false if f.name is unknown. The fault "garbled" has no error,
+// because it only corrupts the response body.
 func (f *fault) err(r *Request) (injected error, known bool) { //nolint:revive // the error is the value
 	switch f.name {
 	case "already-exists":

@@ -52,8 +52,8 @@ func (c *Cluster) doGet(command transcript.Command) error {
 	return nil
 }
 
-// printFields prints the object's value at each path, one per line. A line includes the object's name unless oneName is set.
-// It includes the path only if there are several paths.
+// printFields prints the object's value at each path, one per line. The argument oneName means that the command names
+// a single object, so the lines omit the object's name.
 func (c *Cluster) printFields(raw []byte, paths []string, oneName bool) error {
 	object := decode(raw)
 	for _, path := range paths {

@@ -70,8 +70,8 @@ func (c *Cluster) Settle(names ...string) error {
 	return fmt.Errorf("the reconciler has not settled after %d rounds; the last one did: %q", maxRounds, previous)
 }
 
-// reconcileRound reconciles each named run once, or every run if names is empty. It returns a description of each API request, and "requeue" for each
-// reconcile that failed or set Requeue.
+// reconcileRound reconciles each named run once, or every run if names is empty. The result has one entry per API request,
+// plus the entry "requeue" for each reconcile that failed or set Requeue.
 func (c *Cluster) reconcileRound(names []string, printResult bool) (round []string) {
 	if len(names) == 0 {
 		names = slices.Sorted(maps.Keys(c.runs))
@@ -117,8 +117,8 @@ func describeResult(result reconcile.Result, err error) string {
 	}
 }
 
-// reportRequest prints an API request. Unless the command has the option show=requests, it omits reads, patches of a run's
-// metadata or status, and failures that it has already printed.
+// reportRequest prints an API request. Reads, repeated failures and patches of a run's metadata or status
+// are printed only if the command has the option show=requests.
 func (c *Cluster) reportRequest(r *Request) {
 	line := r.String()
 	if c.Detail != nil {

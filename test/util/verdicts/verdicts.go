@@ -19,11 +19,11 @@ const (
 	Begins  Verdict = "begins"
 )
 
-// minCases is the minimum number of cases per verdict. It keeps the test from passing on empty test data.
+// minCases is how many test cases must have each Verdict. It keeps a test from passing on empty test data.
 const minCases = 10
 
-// Play calls judge with each YAML object in crds/validation/testdata/NAME.txt, for each NAME in tables. It also passes the recorded verdict.
-// The map except lists objects to skip: a key is a prefix of their YAML, and its value is the reason. A key that matches no object fails the test.
+// Play calls judge with each YAML object and its expected Verdict. It reads crds/validation/testdata/NAME.txt for each NAME in tables.
+// An object is skipped if its YAML starts with a key of the map except. The map's values say why. An unused key fails the test.
 func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}

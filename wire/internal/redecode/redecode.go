@@ -50,8 +50,8 @@ func (s *schema) updateJSON(v reflect.Value, before, after []byte, strict bool) 
 	return true
 }
 
-// splitJSON stores the bytes of each field of a JSON object in the array "into". It returns false for a duplicate field, because a full
-// decode would merge the duplicates.
+// splitJSON splits a JSON object into its fields. It returns false for a duplicate field, which a full decode would merge.
+// The argument expected holds guesses for jsonscan.Members.
 func (s *schema) splitJSON(object []byte, into, expected *encodedFields, strict bool) bool {
 	var n int
 	var known bool
