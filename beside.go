@@ -18,7 +18,7 @@ import (
 	"millrace/workqueue"
 )
 
-// ownSelector adds crds.LabelEngine to a label selector, so that it skips Tekton's objects. In config.ModeFull, where Millrace
+// ownSelector extends a label selector to require crds.LabelEngine, which Tekton's objects lack. In config.ModeFull, where Millrace
 // handles all runs, it returns selector unchanged.
 func (a *app) ownSelector(selector string) string {
 	switch {
@@ -75,7 +75,7 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	a.OthersSendCloudEvents = func() bool { return !tekton.Stopped("tekton-events-controller") }
 }
 
-// watchFacets adds an informer for Tekton's objects. It caches only their metadata and their facets, which are the fields that source.Facets selects.
+// watchFacets adds an informer for Tekton's objects. It caches only their metadata and the few fields ("facets") listed in source.Facets.
 func (a *app) watchFacets(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
 	cfg := a.InformerConfig("tekton/"+resource, source)
 	cfg.Reflector.Namespace, cfg.Reflector.Format = source.Namespace, wire.JSON

@@ -25,7 +25,7 @@ type metric struct {
 	peerOf string
 }
 
-// noTarget, as a metric's target, means that the metric is only reported. The ratio of Millrace's result to client-go's has no limit.
+// noTarget is the value of metric.target for a metric that is reported but has no limit.
 const noTarget = 0
 
 // An experiment measures one or more metrics for both Millrace and client-go.

@@ -23,7 +23,7 @@ import (
 type replay struct {
 	spec    server.Spec
 	watched []server.Resource
-	// sampleEvery is the sampling interval: the worker saves one in every sampleEvery objects that it reads from the cache.
+	// sampleEvery makes the worker save every Nth object that it reads from the cache.
 	// After the measurement, the saved objects are compared with those that the server sent.
 	sampleEvery int
 	// tolerance is the fraction by which the number of cache reads may differ from the expected number. There are fewer reads when the
@@ -47,7 +47,7 @@ func (r replay) experiment(name string, target float64) experiment {
 	return experiment{
 		name: "reconcile-cpu-" + name,
 		metrics: []metric{
-			// Report the median, not the minimum. On a busy machine, one wake-up can handle several events, which lowers the CPU time per event.
+			// Do not set noisy, which reports the fastest round. A busy machine handles several events per wake-up, so its CPU time per event is too low.
 			{id: "reconcile-cpu-" + name, unit: "µs/event", target: target},
 			{id: "reconcile-reads-" + name, unit: "reads/event"},
 		},

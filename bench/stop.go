@@ -126,7 +126,7 @@ func stopIn(ctx context.Context, who side, m stall) (time.Duration, error) {
 	return time.Since(from), nil
 }
 
-// waitForStall waits until the reflector is blocked: for 100 ms, it has sent no new request and in() has returned true.
+// waitForStall waits until the reflector has spent 100 ms in the expected state without a new request. The function in checks the state.
 func waitForStall(in func() bool, requests *atomic.Int64) error {
 	const tick, settled, maxTicks = 5 * time.Millisecond, 20, 1000
 	last, n := int64(0), 0
@@ -143,8 +143,8 @@ func waitForStall(in func() bool, requests *atomic.Int64) error {
 	return fmt.Errorf("the reflector did not reach the expected state after %d requests", requests.Load())
 }
 
-// newReflector returns two functions. The first runs a reflector, and the second reports whether the reflector is in m.state.
-// client-go does not expose its reflector's state, so for client-go the second function always returns true.
+// newReflector returns a function that runs a reflector, and a function that reports whether the reflector's state is m.state.
+// client-go does not expose that state, so for client-go the second function always returns true.
 func newReflector(who side, url string, m stall) (run func(context.Context), in func() bool, err error) {
 	if who == them {
 		run, err := peer.Reflector(url)

@@ -28,11 +28,11 @@ func TestDecodeJSONFixesFieldNameCaseAndRejectsMisspelledFields(t *testing.T) {
 		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
 		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
 		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
-		// The controller failed this run because of the unknown field "task", and set its startTime. Decoding must still fail, or a rerun
+		// This run has a startTime but never ran: the controller failed it because of the unknown field "task". Decoding must fail too, or a rerun
 		// would silently drop the field.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.task: Forbidden`},
 
-		// Unknown fields are tolerated in a run that has already started. They are also tolerated in places where earlier releases accepted them.
+		// Unknown fields are tolerated once a run has status.pipelineSpec or status.taskSpec, and wherever earlier releases accepted them.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {pipelineSpec: {description: d, hue: 1}}}`, `"pipelineSpec":{"description":"d"}`},
 		{new(TaskRun), `{spec: {taskSpec: {step: []}}, status: {taskSpec: {description: d}}}`, `"taskSpec":{"description":"d"}`},
 		{new(TaskRun), `spec: {hue: 1, taskSpec: {steps: [{workspaces: [{name: w, mountpath: /w, readOnly: true}]}]}}`, `[{"name":"w","mountPath":"/w"}]`},

@@ -125,14 +125,14 @@ const (
 	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces as JSON. When a PipelineRun starts, the controller also saves them under
 	// this key in status.annotations.
 	AnnotationWorkspaceInputs = "millrace.dev/workspace-inputs"
-	// AnnotationDefaultRepository holds the setting default-workspace-repository as it was when the run was created. It is a separate key so
-	// that an AnnotationWorkspaceRepository that the run later inherits from its Pipeline or Task can override it.
+	// AnnotationDefaultRepository holds the setting default-workspace-repository as it was when the run was created.
+	// AnnotationWorkspaceRepository overrides it, even if the run inherits that annotation later from its Pipeline or Task.
 	AnnotationDefaultRepository = "millrace.dev/default-workspace-repository"
-	// StatusWorkspaceOutputs holds the WorkspaceDigests of the files that a run left. Until a retry ends, they are those of the last failed attempt.
+	// StatusWorkspaceOutputs holds the WorkspaceDigests of a run's files when it ends. During a retry, it holds those of the last failed attempt.
 	StatusWorkspaceOutputs = "millrace.dev/workspace-outputs"
 	// StatusWorkspaceSeconds is how long a TaskRun's last pod took to pull and push files. "millrace describe" reads it.
 	StatusWorkspaceSeconds = "millrace.dev/workspace-seconds"
-	// StatusWorkspaceWarning warns that the files that a TaskRun pulled may differ from what a PVC would hold. The commands describe and run read it.
+	// StatusWorkspaceWarning says that a TaskRun's pulled files may differ from what a PVC would hold. "millrace describe" and "millrace run" read it.
 	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
 	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerun also reads it.
 	StatusWorkspaceProblems = "millrace.dev/workspace-problems"
@@ -171,7 +171,7 @@ const (
 const (
 	// LabelQueue holds a hash of the name of the run's concurrency group.
 	LabelQueue = "millrace.dev/queue"
-	// LabelSlot is followed by a group's hash to form a label key. The value is the UID of the run that joined the group. Child runs inherit the label.
+	// LabelSlot is a key prefix, completed by a concurrency group's hash. The value is the UID of the run that joined the group. Child runs inherit it.
 	LabelSlot = "slot.millrace.dev/"
 	// AnnotationQueueTicket holds the run's concurrency group and its place in that group's queue, as JSON.
 	AnnotationQueueTicket = "millrace.dev/queue-ticket"
@@ -197,8 +197,8 @@ const (
 const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
-	// AnnotationReuseRequest is RERUN/SOURCE: the names of a rerun and of the run whose tasks it reuses. A copy of the rerun has another
-	// name, so the copy reuses no tasks. Package pipelinerun writes it, and package rerun reads it.
+	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
+	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"
 	// AnnotationSeveralPVCs is neither written nor read, but runs that an older release created may have it.
 	AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
@@ -222,17 +222,17 @@ const (
 	StatusAssistants  = "millrace.dev/affinity-assistants" // StatefulSet names, separated by commas
 	StatusFailedFirst = "millrace.dev/failed-first"        // the task whose failure triggered AnnotationFailFast
 	StatusClaimOf     = "millrace.dev/pvc."                // per workspace: the PVC's name, if Tekton or another run created the PVC
-	// StatusCombinations, per task, is the number of matrix combinations. It is set for a matrix that has a parallelism limit, or that
-	// has only some of its child runs. Package rerun also reads it.
+	// StatusCombinations, per task, is the number of matrix combinations. It is set if the matrix has a parallelism limit, or if the run
+	// stopped before it created all of the matrix's child runs. Package rerun also reads it.
 	StatusCombinations = "millrace.dev/combinations."
 	// StatusRejected, per task, says why the task's child runs cannot be created.
 	StatusRejected = "millrace.dev/rejected."
-	// StatusMistyped, per task, is the error message for a param that is given a result of the wrong type.
+	// StatusMistyped, per task, is the error message if one of the task's params refers to a result of the wrong type.
 	StatusMistyped = "millrace.dev/mistyped."
-	// StatusBindingParams, per task, lists the $(params.NAME) references in workspace bindings that the child run substitutes from its own params.
+	// StatusBindingParams, per task, lists the $(params.NAME) references in workspace bindings that are left for the child run to substitute.
 	StatusBindingParams = "millrace.dev/binding-params."
-	// StatusBindingDefaults is like StatusBindingParams, for a task whose params are not known yet, such as a nested Pipeline. The child
-	// run gets the Pipeline's default for each listed reference, in case it has no such param.
+	// StatusBindingDefaults is like StatusBindingParams, for a task whose params are not known yet, such as a nested Pipeline. If the child
+	// run lacks a listed param, it uses the parent Pipeline's default.
 	StatusBindingDefaults = "millrace.dev/binding-defaults."
 )
 
@@ -251,12 +251,12 @@ const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
-	// AnnotationNoSidecars is "true" on a pod that has no sidecar, and so has AnnotationReady from its creation. If a webhook injects a
-	// sidecar, PolicySidecars rejects that pod. The controller then creates it with the value "false" and without AnnotationReady.
+	// AnnotationNoSidecars is "true" on a pod that is created with AnnotationReady because it has no sidecar. If a webhook injects one, the
+	// admission policy PolicySidecars rejects the pod. The controller then retries with "false" and without AnnotationReady.
 	AnnotationNoSidecars = "millrace.dev/no-sidecars"
 )
 
-// AnnotationCAPublishedAt, on the webhook's Secret, records since when every caBundle has contained all of the Secret's CAs.
+// AnnotationCAPublishedAt is on the webhook's Secret. It holds the time from which every caBundle has contained all of the Secret's CAs.
 // Package webhook/certificate writes and reads it.
 const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 

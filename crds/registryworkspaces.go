@@ -76,7 +76,7 @@ type RegistryWorkspace struct {
 type WorkspaceDigests map[string][]string
 
 // RegistryWorkspacesOf returns the workspaces that a run stores in an OCI registry. A child run gets them from its parent, in AnnotationWorkspaceInputs.
-// For any other run that names an OCI repository, they are the bindings with a volumeClaimTemplate that would start empty.
+// Any other run uses the registry for each volumeClaimTemplate whose PVC would start empty, provided that its annotations name a repository.
 // r.Repository is empty if the run uses no registry.
 func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBinding) (r RegistryWorkspaces, err error) {
 	if text, ok := annotations[AnnotationWorkspaceInputs]; ok {
@@ -96,7 +96,7 @@ func RegistryWorkspacesOf(annotations map[string]string, bindings []WorkspaceBin
 	return r, nil
 }
 
-// startsEmpty reports whether a PVC created from template would be empty. Only such a PVC can be replaced by an emptyDir without losing data.
+// startsEmpty reports whether a PVC created from template would be empty. Only then can a RegistryWorkspace, which starts empty, replace the PVC.
 func startsEmpty(template *corev1.PersistentVolumeClaim) bool {
 	if template == nil {
 		return false

@@ -2,8 +2,8 @@ package crds
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// UploadingAwaitsRepository is a value of LabelUploading. With it, "millrace run" asks the controller to write StatusDefinitionRepository.
-// The CLI must know which OCI repository to upload to. The run's Task or Pipeline may name one, and only the controller can resolve those.
+// UploadingAwaitsRepository is a value of LabelUploading. It means that "millrace run" needs to know which OCI repository to upload to.
+// The controller resolves the run's Task or Pipeline, which may name a repository, and answers in StatusDefinitionRepository.
 const UploadingAwaitsRepository = "awaits-repository"
 
 // AwaitsRepository reports whether the controller has yet to write StatusDefinitionRepository on a pending run.

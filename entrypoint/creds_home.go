@@ -11,10 +11,10 @@ import (
 	"syscall"
 )
 
-// setUpCredentials writes the credential files, and copies them to HOME. If HOME does not exist, it is created.
+// setUpCredentials writes the credential files and copies them to HOME, creating HOME if necessary.
 //
-// There is one exception. Git's files never cause HOME to be created in a volume that outlives the pod, such as a workspace,
-// because the password would remain in that volume. The files in .docker and .ssh do create HOME there, as in Tekton.
+// If the missing HOME is in a volume that outlives the pod, such as a workspace, git's files are not copied, because the password
+// would remain there. The files in .docker and .ssh are copied even then, as in Tekton.
 func (s stepRunner) setUpCredentials() error {
 	files, err := s.credentials.writeFiles()
 	home := os.Getenv("HOME")
@@ -48,9 +48,8 @@ func (s stepRunner) isMissingInLastingVolume(dir string) bool {
 	})
 }
 
-// configureGitWithoutHome makes git find its credentials without HOME. The argument config is the content of .gitconfig. A copy is saved,
-// edited to use the step's credentials directory. Git loads the copy through GIT_CONFIG_PARAMETERS, the variable behind "git -c".
-// That variable works since git 1.7.10, whereas GIT_CONFIG_GLOBAL needs a newer git.
+// configureGitWithoutHome saves a copy of config, the content of .gitconfig, that points git to the step's credentials directory.
+// Git loads the copy through GIT_CONFIG_PARAMETERS, which works since git 1.7.10. GIT_CONFIG_GLOBAL would need a newer git.
 func (s stepRunner) configureGitWithoutHome(config string) error {
 	file, logins := s.runDirPath("gitconfig"), filepath.Join(s.credentials.outputDir, ".git-credentials")
 	if err := overwriteFile(file, strings.Replace(config, "helper = store\n", "helper = store --file "+logins+"\n", 1)); err != nil {
@@ -60,9 +59,9 @@ func (s stepRunner) configureGitWithoutHome(config string) error {
 	return os.Setenv(variable, strings.TrimSpace("'include.path="+file+"' "+os.Getenv(variable)))
 }
 
-// writeCredential writes a credential file. Steps that share a HOME may write the same file concurrently. As in Tekton, an existing file
-// keeps its owner and mode. An unwritable file is replaced, unless its mode and size suggest that it is another user's copy of this credential.
-// If path is a symlink, the link is replaced and its target is not written.
+// writeCredential writes a credential file. Steps that share a HOME may write it concurrently. As in Tekton, an existing file keeps its
+// owner and mode. A symlink is replaced, not followed. An unwritable file is replaced too, unless it has mode 0600 and the size of content.
+// In that case, a step with another UID probably wrote the same credential.
 func writeCredential(path, content string, dirMode fs.FileMode) error {
 	if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
 		if err := writeInPlace(path, content); err == nil || info.Mode() == 0o600 && info.Size() == int64(len(content)) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// withHome adds a step that has git credentials. The argument home is the step's HOME, relative to the fake pod's directory. There, "source"
-// is a workspace, and "disk" is another volume that outlives the pod.
+// withHome adds a step that has git credentials. The argument home is the step's HOME, relative to the fake pod's directory.
+// That directory has two volumes that outlive the pod: "source", which is a workspace, and "disk".
 func (p *pod) withHome(home, line string, flags ...string) *container {
 	p.t.Helper()
 	p.secret("login", map[string]string{"username": "me", "password": "secret"})

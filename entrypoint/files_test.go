@@ -19,7 +19,7 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
 	must(t, os.Symlink(private, filepath.Join(steps, "link")))
 
-	// This goroutine keeps replacing step-a with a symlink and restoring it. Every other round, it pauses for one read, so that some reads succeed.
+	// This goroutine keeps replacing step-a with a symlink and restoring it. Every other round, it waits for the loop below to read the real file.
 	var stop atomic.Bool
 	var attempts, swaps atomic.Int64
 	swapped := make(chan struct{})

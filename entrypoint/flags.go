@@ -35,8 +35,8 @@ type stepRunner struct {
 	ignoreExitCode     bool          // exit with 0 even if the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
-	// maxOverflowBytes allows termination messages larger than maxMessageBytes, up to this size. Such a message is compressed.
-	// If it still exceeds maxMessageBytes, it is printed to the log instead.
+	// maxOverflowBytes is the size limit of a termination message that does not fit in maxMessageBytes. Such a message is compressed.
+	// If it still does not fit, it is printed to the log instead.
 	maxOverflowBytes  int
 	resultsInSidecar  bool   // the results sidecar logs the results, so the termination message omits them
 	maxMessageBytes   int    // termination message limit, in bytes
@@ -164,8 +164,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	return s, s.validate(onError)
 }
 
-// commandFor adapts an image's command to a CPU architecture. Each entry of archWords has the form ARCH=WORD, such as "arm64=/bin/app".
-// If there are entries for the given architecture, their words replace the first n elements of command.
+// commandFor adapts an image's command to a CPU architecture. For example, on arm64, the archWords "arm64=/bin/app" and "arm64=-v"
+// replace the first n elements of command with "/bin/app" and "-v". If no entry matches the architecture, command is unchanged.
 func commandFor(architecture string, command, archWords []string, n uint) []string {
 	var own []string
 	for _, entry := range archWords {

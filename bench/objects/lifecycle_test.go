@@ -8,7 +8,7 @@ import (
 
 func TestWritesKeepTheirOrderAndSpreadAcrossTheirSecond(t *testing.T) {
 	var got []string
-	// Version 12 has an older timestamp than version 11, so paced must place both writes in version 11's second.
+	// Version 12 comes after version 11, but has an older timestamp. It must be moved to version 11's second, to keep the order.
 	for _, w := range paced([]Write{{version: 9, second: 50}, {version: 12, second: 50}, {version: 11, second: 53}, {version: 20, second: 54}}) {
 		got = append(got, fmt.Sprint(w.version, " at ", w.At))
 	}

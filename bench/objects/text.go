@@ -109,7 +109,7 @@ func (v value) replacement(r runRand) string {
 	}
 }
 
-// oneOf returns a random source for replacing text. It picks one of only 16 seeds per text, so that many generated runs get the same image or node name.
+// oneOf returns a random source that gives text one of only 16 replacements, so that many generated runs share an image or a node name.
 func oneOf(text string, r runRand) runRand {
 	var sum uint64
 	for _, c := range []byte(text) {
@@ -119,7 +119,7 @@ func oneOf(text string, r runRand) runRand {
 	return r
 }
 
-// base returns a random replacement for the name prefix in text. Within one generated run, a prefix always gets the same
+// base returns a random replacement for text, which is a name prefix. Within one generated run, a prefix always gets the same
 // replacement, so that metadata.name still starts with generateName.
 func (r runRand) base(text string) string {
 	r.Rand = rand.New(rand.NewPCG(r.name, uint64(len(text))))

@@ -26,7 +26,7 @@ type Spec struct {
 	Objects int `json:"objects"`
 	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
-	// Replay, if set instead of Events, makes Server.Begin send the watch events of new runs, from creation to completion.
+	// Replay is an alternative to Events. It makes Server.Begin send the watch events of new runs, from creation to completion.
 	Replay Replay `json:"replay"`
 	// Least and Most, if set, limit the server to runs whose JSON has between Least and Most bytes once they complete. Watch events also
 	// skip the versions of a run that are smaller than Least. The runs then come from both objects.Measured and objects.Dictionary.

@@ -281,7 +281,7 @@ func TestCompressFieldRejectsValueTooLargeToDecode(t *testing.T) {
 	}
 }
 
-// Guarantee 5: a conversion annotation that a TaskRun inherited from its Task must not restore fields into the TaskRun.
+// Guarantee 5: conversion saves version-specific fields in an annotation. A TaskRun that inherits its Task's annotation must not get those fields.
 func TestConversionAnnotationInheritedFromAnotherKindIsIgnored(t *testing.T) {
 	const ofTask = `{"kind":"Task","fields":[{"at":["spec"],"is":{"resources":{}}}]}`
 	for name, spec := range map[string]string{"nothing of its own": "{taskRef: {name: a}}", "something of its own": "{taskRef: {name: a, bundle: b}}"} {

@@ -23,8 +23,8 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
-	// Remote means that the object came from a resolver, so the API server has not pruned its unknown fields. Check then handles
-	// unknown fields everywhere as it does inside spec. Field names in embedded specs also become case-sensitive.
+	// Remote means that the object came from a resolver, so the API server has not pruned it. Check then also drops or rejects
+	// unknown fields outside spec. It also treats the field names in embedded specs as case-sensitive.
 	Remote bool
 	// Existing holds the unknown fields that the object had before this update (Report.Unknown of
 	// the old object). These fields are kept, with a warning.

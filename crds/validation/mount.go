@@ -42,9 +42,8 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 	}
 }
 
-// validateSidecarMounts reports the mounts of a sidecar that use a reserved path or an internal volume. The workspace, home,
-// results and artifacts volumes are allowed, because all steps share them. The volumes that hold the steps' state are also
-// allowed, because the controller mounts them read-only.
+// validateSidecarMounts reports a sidecar's mounts that use a reserved path or an internal volume. It allows the internal volumes that all
+// steps share, such as home and results. It also allows those that hold the steps' state, because the controller mounts them read-only.
 func (r *validationReport) validateSidecarMounts(sidecar *crds.Sidecar, fldPath *field.Path) {
 	for i, mount := range sidecar.VolumeMounts {
 		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)

@@ -36,8 +36,8 @@ type Options struct {
 	// Remote is set for a Task, Pipeline or StepAction that came from a resolver. Validation then accepts three things that admission rejects but that
 	// work at run time: an object param without properties, a dotted param name without brackets, and a literal volume name in a StepAction.
 	Remote bool
-	// Supplied holds "params.NAME" and "workspaces.NAME" for each param and workspace that is passed to a remote Task or Pipeline.
-	// The remote definition may use these without declaring them.
+	// Supplied holds "params.NAME" and "workspaces.NAME" for each param and workspace that is passed to a Task or Pipeline from a resolver.
+	// That Task or Pipeline may use them without declaring them.
 	Supplied map[string]bool
 	// Defaults supplies the values of unset fields.
 	Defaults defaulting.Defaults

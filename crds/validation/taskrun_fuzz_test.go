@@ -113,7 +113,7 @@ func seed(f *testing.F, file string) {
 	}
 }
 
-// validateAndDefault checks that validation neither takes too long nor reports too much. It also checks that defaulting is idempotent
+// validateAndDefault checks that validation is fast and keeps to maxErrors and maxWarnings. It also checks that defaulting is idempotent
 // and keeps the object valid. It returns the defaulted object, or false if raw does not decode.
 func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (object T, ok bool) {
 	t.Helper()
