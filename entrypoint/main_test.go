@@ -222,7 +222,7 @@ func (c *container) entries() map[string]string {
 	return byKey
 }
 
-// wantMessage checks that the termination message holds only StartedAt and the given entries. An entry is two arguments, such as "3/ExitCode", "7".
+// wantMessage checks that the termination message holds only StartedAt and the given pairs of "TYPE/KEY" and value, where TYPE is an entryType.
 func (c *container) wantMessage(pairs ...string) *container {
 	c.pod.t.Helper()
 	got := c.entries()

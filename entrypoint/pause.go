@@ -8,8 +8,8 @@ import (
 )
 
 // pauseAfterFailure lets the user of `millrace run --debug` inspect a failed step, and returns the outcome that the user chooses.
-// If the user lets the step fail, the step keeps its exit code and later steps are skipped. (After a Tekton breakpoint, they would still run.)
-// The program entrypoint/local reports the user's choice by renaming the file "state" to "resume" (continue) or "resume.err" (fail).
+// If the user chooses "fail", the step keeps its exit code and, unlike after a Tekton breakpoint, later steps are skipped.
+// The program entrypoint/local reports the choice by renaming the file "state" to "resume" (continue) or "resume.err" (fail).
 func (s stepRunner) pauseAfterFailure(exit stepExit, signals <-chan os.Signal) stepExit {
 	state := strings.Join(append([]string{s.workingDir}, os.Environ()...), "\x00")
 	err := writeNewFile(filepath.Join(s.pauseDir, "state"), state, 0o600)

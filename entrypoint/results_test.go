@@ -21,7 +21,7 @@ func TestResultBytesArePreserved(t *testing.T) {
 		"4/digest", "x")
 }
 
-// In a pod with many containers, the kubelet silently truncates termination messages at a lower limit. The step must enforce that limit (-max_message).
+// The kubelet silently truncates termination messages, at a limit that is lower in a pod with many containers. -max_message passes that limit.
 func TestResultsOverTheTerminationMessageLimitFailTheStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}

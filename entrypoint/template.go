@@ -33,8 +33,8 @@ func validateResultRef(ref string) error {
 	return nil
 }
 
-// parseTemplate splits an argument or an environment variable's value into literal text and references to earlier steps.
-// A reference has the form $(MARKER=REFERENCE). Any other $(...) is literal text.
+// parseTemplate splits text into literal parts and references to earlier steps' results or artifacts.
+// If marker is "m", a reference looks like $(m=step-build/digest). Any other $(...) is literal.
 func parseTemplate(text, marker string) (resultTemplate, error) {
 	var t resultTemplate
 	for marker != "" {

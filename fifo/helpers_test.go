@@ -101,7 +101,7 @@ func (r *fixture) has(objects ...*wire.Object) *fixture {
 }
 
 // do calls one FIFO method for each word of script. For example, "+a/u1@2" calls Add for object a with UID u1 and resourceVersion 2.
-// The other prefixes are ~ (Update), - (Delete), = (Item) and ? (Keep). The other words are begin, abort, commit@12, bookmark@13 and resync.
+// The prefixes ~, -, = and ? call Update, Delete, Item and Keep. The words begin, abort, commit@RV, bookmark@RV and resync call the method of that name.
 func (r *fixture) do(script string) {
 	r.t.Helper()
 	for step := range strings.FieldsSeq(script) {

@@ -6,8 +6,8 @@ import (
 	"millrace/fifo"
 )
 
-// Guarantee 12: refetching one object does not advance the resourceVersion that the FIFO reports to its consumer.
-// A refetched object carries its own resourceVersion, which may be older than the one that the watch has reached.
+// Guarantee 12: refetching one object does not change the resourceVersion that the FIFO reports to its consumer.
+// The object's own resourceVersion may be older than the one that the watch has reached.
 func TestRefetchingOneObjectDoesNotAdvanceQueueResourceVersion(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("bookmark@20")

@@ -89,8 +89,8 @@ func idle() error {
 	}
 }
 
-// debug executes a command, such as "shell" or "continue", for a paused step. The file "state" holds the step's working directory and
-// environment, separated by NUL bytes. The step's entrypoint waits until that file is renamed to "resume" or "resume.err".
+// debug runs a subcommand, such as "shell" or "continue", for a paused step. The file "state" in pauseDir holds the step's working directory
+// and environment, separated by NUL bytes. The step stays paused until that file is renamed to "resume" or "resume.err".
 func debug(command, advice, pauseDir string) error {
 	stateFile := filepath.Join(pauseDir, "state")
 	state, err := os.ReadFile(stateFile)

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// awaitSteps waits until every step has written its post file, which marks the step as finished. No step can then change the workspaces.
-// Checking only the last step is not enough: when the pod is stopped, a waiting step writes its post file while an earlier step may still be running.
-// ctx is cancelled when the pod is stopped. From then on, awaitSteps ignores steps whose process is gone. The pod's grace period limits the wait.
+// awaitSteps waits until every step has written its post file, which marks the step as finished. Checking only the last step is not
+// enough: if the pod is stopped, a step that never ran writes its post file while an earlier step may still be changing the workspaces.
+// Stopping the pod cancels ctx. From then on, awaitSteps waits only for steps whose process is alive.
 func awaitSteps(ctx context.Context, postFiles []string) {
 	poll := time.NewTicker(25 * time.Millisecond)
 	defer poll.Stop()
@@ -27,8 +27,8 @@ func isPosted(postFile string) bool {
 	})
 }
 
-// isAlive reports whether a step's entrypoint may still be running. A running entrypoint holds a lock on the file "started".
-// The post file cannot answer this, because an entrypoint that was killed or never started does not write one.
+// isAlive reports whether a step's entrypoint may still be running. A running entrypoint holds a lock on the file "started", next to postFile.
+// A missing postFile proves nothing, because an entrypoint that was killed or never started does not write it.
 func isAlive(postFile string) bool {
 	started, err := os.Open(filepath.Join(filepath.Dir(postFile), "started"))
 	if err != nil {

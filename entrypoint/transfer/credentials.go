@@ -21,7 +21,7 @@ type credentials struct {
 	readers []func() map[string]authn.AuthConfig
 }
 
-// addCredentialFlags registers the flags that name credential Secrets. The entrypoint has the same flags. Both programs skip an unreadable Secret.
+// addCredentialFlags registers the flags that name credential Secrets. They match the entrypoint's flags. An unreadable Secret is skipped.
 func addCredentialFlags(flags *flag.FlagSet) *credentials {
 	c := &credentials{}
 	flags.StringVar(&c.dir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")

@@ -101,8 +101,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	}
 }
 
-// assignedFSGroup returns the pod's fsGroup, or -1 if it has none. An admission plugin may have assigned it, as on OpenShift.
-// The fsGroup is read from an emptyDir, because the kubelet gives such a volume that group and the setgid bit.
+// assignedFSGroup returns the pod's fsGroup, even if an admission plugin set it, as on OpenShift. It returns -1 if the pod has none.
+// The kubelet makes the fsGroup the group of each emptyDir, and sets the directory's setgid bit.
 func assignedFSGroup(emptyDir string) int {
 	var stat syscall.Stat_t
 	if syscall.Stat(emptyDir, &stat) != nil || stat.Mode&syscall.S_ISGID == 0 {
@@ -121,7 +121,7 @@ func (t transfer) volume(i int) layers.Workspace {
 func (t transfer) stateFile() string { return filepath.Join(t.dir, "state", "pulled") }
 
 // A pullReport is the termination message of the subcommand "pull". It holds the first file conflict and the first warning found in any workspace.
-// Conflict is the first field, because the kubelet may truncate the message.
+// Conflict must stay before Warning, because the kubelet may truncate the message.
 type pullReport struct {
 	Conflict string `json:"conflict,omitempty"`
 	Warning  string `json:"warning,omitempty"`

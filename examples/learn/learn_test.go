@@ -15,8 +15,8 @@ import (
 	"millrace/test/util/require"
 )
 
-// Each tutorial chapter's output must match its output.txt, on both the real and the fake clock. On the fake clock, a timeout fires only when
-// every goroutine is blocked. That run therefore shows that a chapter's demonstrated failure does not come from a slow machine.
+// Each tutorial chapter's output must match its output.txt, on both the real and the fake clock. The fake clock advances only when every
+// goroutine is blocked, which proves that the failure that a chapter demonstrates is not caused by a slow machine.
 func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 	for i := range chapters() {
 		number := strconv.Itoa(i + 1)

@@ -70,7 +70,7 @@ func goldenText(t *testing.T) string {
 	return words(require.ReadFile(t, "life.txt"))
 }
 
-// The reflector keeps retrying while the API server is down, so the output would depend on how long the user takes to press Enter.
+// The reflector keeps retrying while the API server is down. If the tour paused then, its output would depend on the length of the pause.
 func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 	var out strings.Builder
 	stdin := &enterReader{out: &out}

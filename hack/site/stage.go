@@ -58,7 +58,7 @@ func (b *book) read(name string) string {
 	return string(text)
 }
 
-// addPage adds a page to the book and to SUMMARY.md, unless it is already there. The argument bullet starts its line in SUMMARY.md, such as "  - ".
+// addPage adds a page to the book and to SUMMARY.md, unless it is already there. The argument bullet is the indented list marker, such as "  - ".
 func (b *book) addPage(bullet, label, name string) {
 	if _, ok := b.files[name]; ok {
 		return
@@ -150,7 +150,7 @@ func (b *book) follow(page, link string) string {
 	}
 }
 
-// addSource adds an HTML page that shows a file's text or lists a directory. A direct link would make the browser download the file.
+// addSource adds an HTML page that shows a source file or lists a directory. Browsers would download a source file that was linked directly.
 func (b *book) addSource(name string, isDir bool) {
 	var text strings.Builder
 	if isDir {

@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// check runs the checks of the selected chapters, shows the progress, and explains the first failure.
-// A failure in a chapter that the learner has not started is not an error.
+// check tests the learner's code for the selected chapters, shows the progress, and explains the first failure.
+// It returns nil if the failing chapter is one that the learner has not started.
 func (m module) check(ctx context.Context, selected []chapter, patience time.Duration) error {
 	if err := m.create(ctx); err != nil {
 		return err
@@ -76,7 +76,7 @@ func (m module) explain(c chapter, r result) error {
 	return errFailed
 }
 
-// stimulus matches the log lines for what a check itself does, such as "2s user: deletes job". All other lines show the learner's program reacting.
+// stimulus matches the log lines of a check's own actions, such as "2s user: deletes job". All other lines come from the learner's program.
 var stimulus = regexp.MustCompile(`^\S+ (user|server|network|directory|kubelet|handler: Add)`)
 
 // summarize shortens each long series of events from the learner's program, such as a hot loop, to its first and last events.

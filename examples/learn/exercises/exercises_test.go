@@ -61,8 +61,8 @@ func learn(t *testing.T, m module, wantErr error, args string, want ...string) {
 	}
 }
 
-// Each solution must pass while the later chapters are still stubs. Chapters 1 to 5 call no later chapter, so one Go module checks all five.
-// Chapters 6 to 8 do run the code of later chapters, so each needs its own module, with 6, 7 or 8 chapters solved.
+// Each solution must pass while the later chapters are still stubs. Chapters 1 to 5 do not call later chapters, so they share chapter 6's module.
+// Chapters 6 to 8 do, so each gets a module that is solved up to that chapter.
 func TestChaptersPassWithLaterStubsAndEachStubFails(t *testing.T) {
 	for solved, from := range map[int]int{0: 1, 6: 1, 7: firstControllerChapter, 8: firstControllerChapter} {
 		t.Run(fmt.Sprint(solved, " solved"), func(t *testing.T) {

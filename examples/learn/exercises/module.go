@@ -63,7 +63,7 @@ func (m module) create(ctx context.Context) error {
 	return nil
 }
 
-// requirements returns a go.mod for the learner's module. It requires the dependencies of the course's solution, at this repository's versions.
+// requirements returns a go.mod for the learner's module. It lists the modules that the solutions need, at the versions that this repository uses.
 func requirements(ctx context.Context) ([]byte, error) {
 	const format = `{{with .Module}}{{if .Main}}go {{.GoVersion}}{{else}}	{{.Path}} {{.Version}}{{end}}{{end}}`
 	out, err := goCommand(ctx, ".", "list", "-deps", "-f", format, "./"+home+"/program")

@@ -183,8 +183,8 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 	})
 }
 
-// addVariants merges all variants into one solution file, so that one build covers them. At run time, the variable "variant" selects which one runs.
-// Each function that a variant changes gets the prefix "if variant == NAME { CHANGED BODY }".
+// addVariants merges all variants (edited versions of a solution) into the solution's file, so that one build covers them.
+// It starts each affected function with "if variant == NAME { EDITED BODY }", so the variable "variant" selects one at run time.
 func addVariants(t *testing.T, file string, variants []variant) {
 	t.Helper()
 	source, positions := require.ReadFile(t, file), token.NewFileSet()

@@ -160,7 +160,7 @@ func TestUnknownFieldsOfASpecArePreserved(t *testing.T) {
 	}
 }
 
-// The CRD schemas must accept the manifests in test/e2e/fields without pruning, so that they can be applied while the webhook is down.
+// The manifests in test/e2e/fields must work while the webhook is down, so the CRD schemas must accept them without pruning any field.
 func TestEndToEndTestManifestsPassCRDSchemaValidation(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(folder, "..", "test", "e2e", "fields", "*.yaml"))
 	if err != nil || len(files) == 0 {

@@ -10,8 +10,8 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// The aggregated ClusterRoles must give view, edit and admin the same access as Tekton's do:
-// the tekton.dev resources, but no status subresources and no other API groups.
+// Millrace's aggregated ClusterRoles must extend the built-in roles "view", "edit" and "admin" as Tekton's do. They grant access to
+// the tekton.dev resources, but not to status subresources or other API groups.
 func checkAggregatedRoles(t *testing.T, in overlays) {
 	t.Helper()
 	var resources []string

@@ -57,8 +57,8 @@ func writeChart(dir string, rendered map[string][]byte, version string) error {
 	return nil
 }
 
-// chartObjects groups the chart's objects by file name. The names are "crds", "monitoring", and one for each install variant, such as "full" or
-// "trial+ha+pruning". The variants omit the CRDs, because Helm stores the whole chart in a Secret of at most 1 MiB.
+// chartObjects groups the chart's objects by file name: "crds", "monitoring", and one file for each install variant, such as "full" or
+// "trial+ha+pruning". The CRDs are not repeated in each variant, because Helm stores the whole chart in a Secret of at most 1 MiB.
 func chartObjects(rendered map[string][]byte, version string) (map[string][]object, error) {
 	files := map[string][]object{}
 	var err error
@@ -111,7 +111,7 @@ func applyComponents(objects []object, components []string, version string) ([]o
 	return parseObjects(text)
 }
 
-// copyAsComponent copies a kustomization and makes the copy a kustomize Component. The copy omits ../../base, so it applies to any install mode.
+// copyAsComponent copies a kustomization as a kustomize Component. It drops the resource ../../base, so that the copy works with any install mode.
 func copyAsComponent(to, from string) error {
 	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 		return err

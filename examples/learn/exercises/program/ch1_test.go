@@ -16,8 +16,8 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// pods returns a Source for pods. The check fails if the learner's code calls it in a hot loop. The HTTP transport detects hot loops too, but it never
-// sees requests whose context is already cancelled.
+// pods returns a Source for pods that fails the check if it is called in a hot loop. The scenario's HTTP transport also detects hot loops,
+// but it never sees a request whose context is already cancelled.
 func (s *scenario) pods() program.Source {
 	return limitedSource{s, program.NewSource(s.client.RESTClient(), lab.Namespace, "pods")}
 }

@@ -55,7 +55,7 @@ func (w *testWorkers) reconcile(_ context.Context, key string) error {
 	return nil
 }
 
-// add enqueues a key whose reconcile will fail the given number of times. After the duration wait, it returns the delay before each attempt so far.
+// add enqueues a key whose reconcile will fail the given number of times, and then sleeps for wait. It returns the delay before each attempt.
 func (w *testWorkers) add(key string, failures int, wait time.Duration) (delays []time.Duration) {
 	w.mu.Lock()
 	w.failures[key], w.attempts[key] = failures, nil

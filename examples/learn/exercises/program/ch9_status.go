@@ -47,8 +47,8 @@ func badgeCondition(pod *corev1.Pod) corev1.PodCondition {
 	return corev1.PodCondition{}
 }
 
-// needsReconcile reports whether an update changed anything that Reconcile reads. That includes the BadgeReady condition, although the
-// controller writes it itself. An earlier reconcile may have read a stale BadgeReady from the cache, and so skipped a necessary write.
+// needsReconcile reports whether an update changed anything that Reconcile reads. That includes the controller's own BadgeReady
+// condition: an earlier reconcile may have read a stale BadgeReady from the cache, and so skipped a necessary status update.
 func needsReconcile(old, current *corev1.Pod) bool {
 	before, after := badgeCondition(old), badgeCondition(current)
 	return old.Generation != current.Generation ||

@@ -54,7 +54,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 		defer startWatchdog()()
 		s := &scenario{afterWait: func() {}}
 		defer func() {
-			// synctest panics if goroutines are still blocked at the end. Ignore that panic if the check has finished, because other checks test shutdown.
+			// synctest panics if goroutines are still blocked at the end. Ignore that if this check has finished: shutdown has its own checks.
 			if r := recover(); r != nil && !strings.HasPrefix(fmt.Sprint(r), "deadlock:") {
 				panic(r)
 			} else if !s.over.Swap(true) {

@@ -36,8 +36,8 @@ type Store interface {
 type Source interface {
 	// List returns every object, and the resourceVersion of the list.
 	List(ctx context.Context) (objects []Object, version string, err error)
-	// Watch streams the changes after the given resourceVersion, and bookmarks. Its channel closes when the server ends the watch, when ctx is done, or when
-	// you call Stop. Each event's Object field implements this package's Object interface, except in a watch.Error event.
+	// Watch streams bookmarks and the changes after the given resourceVersion. Its channel closes when the server ends the watch, when ctx is done,
+	// or when you call Stop. Each event's Object field implements this package's Object interface, except in a watch.Error event.
 	Watch(ctx context.Context, version string) (watch.Interface, error)
 }
 

@@ -44,8 +44,8 @@ func exitWith(problem, place string) {
 
 var learnerFrame = regexp.MustCompile(`exercises/program/(\w+\.go:\d+)`)
 
-// inspectBubble returns the source locations of two goroutines in the synctest bubble: a runnable one, and one that waits for a mutex.
-// A location is "" if there is no such goroutine. It is a single space if the goroutine is not in the learner's code.
+// inspectBubble looks in the synctest bubble for a busy goroutine and for one that waits for a mutex. Each result is " at FILE:LINE" if the
+// goroutine is in the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
 func inspectBubble() (busy, locked string) {
 	stacks := make([]byte, 4<<20)
 	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
