@@ -96,13 +96,13 @@ type Config struct {
 	RequireSPIRE bool
 	// SetSecurityContext keeps the controller's own containers non-root even if the pod runs as root.
 	SetSecurityContext bool
-	// OpenShift makes the containers that the controller adds to a pod comply with OpenShift's pipelines SCC. ModeAuto then uses an init container.
+	// OpenShift adapts the controller's own containers to OpenShift's pipelines SCC. It also turns ModeAuto into ModeInitContainer.
 	OpenShift bool
 	// ReserveLargestStep makes a pod request the CPU and memory of its largest step. crds.AnnotationReserveLargestStep on a run overrides it.
 	ReserveLargestStep bool
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
-	// WorkspacePlainHTTP lists the hosts that pods may reach without TLS to pull or push workspace files (workspace-plain-http). Default: auto.
+	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "auto".
 	WorkspacePlainHTTP string
 	// SurfacePodEvents makes the condition of a pending run quote its pod's warning Event in Tekton's format (surface-pod-events).
 	SurfacePodEvents bool
@@ -159,7 +159,7 @@ func (r *Reconciler) currentConfig() Config {
 	if r.deps.Settings != nil {
 		r.deps.Settings(&c)
 	}
-	// OpenShift's pipelines SCC forbids image volumes. A pod with one might be admitted under restricted-v2 instead, and run as another user.
+	// OpenShift's pipelines SCC forbids image volumes. A pod with one might fall back to the restricted-v2 SCC, and run as another user.
 	if c.OpenShift && c.Mode != ModeImageVolume {
 		c.Mode = ModeInitContainer
 	}

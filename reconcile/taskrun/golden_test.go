@@ -26,8 +26,8 @@ import (
 	"millrace/test/util/reconciletest"
 )
 
-// Each YAML file holds a TaskRun, its definitions and a series of changes (kind Moment). The golden file records
-// the plan, the API calls with their bodies, and the Kubernetes Events after each change.
+// Each YAML file holds a TaskRun, the objects that it refers to, and a series of cluster changes (see moment). After each change,
+// the golden file records the reconciler's planned actions, API calls and Kubernetes Events.
 func TestReconcilesMatchGoldenFiles(t *testing.T) {
 	golden.Run(t, "testdata/stories", func(t *testing.T, file string) (recorded string) {
 		t.Helper()
@@ -188,7 +188,7 @@ func (s *story) reject(kind string, response *metav1.Status) {
 
 func (s *story) reconcile(at, say string) {
 	fmt.Fprintf(&s.out, "%s after its creation: %s\n", at, say)
-	clear(s.Gate) // these caches show each write at once, so no reconcile has to wait for a cache to catch up
+	clear(s.Gate) // the test's caches never lag, so a reconcile need not wait for them
 	key := runKey(s.run())
 	s.recordPlan(key)
 	s.Requests = nil
@@ -207,7 +207,7 @@ func (s *story) reconcile(at, say string) {
 	s.out.WriteString("\n")
 }
 
-// recordRequest prints a request and its body. It leaves out the resourceVersion of a patch, which the server checks.
+// recordRequest prints a request and its body, without metadata.resourceVersion.
 func (s *story) recordRequest(r *reconciletest.Request) {
 	fmt.Fprintf(&s.out, "-> %s\n", r)
 	if len(r.Body) == 0 {

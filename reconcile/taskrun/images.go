@@ -30,7 +30,7 @@ type Image struct {
 	Cmd        []string
 	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.
 	StopSignal string
-	// Architectures holds a multi-platform image's other variants, by GOARCH. It omits those with the same Entrypoint, Cmd and StopSignal as this one.
+	// Architectures holds a multi-platform image's other variants, by GOARCH, if their Entrypoint, Cmd or StopSignal differs from this Image's.
 	Architectures map[string]Image
 }
 

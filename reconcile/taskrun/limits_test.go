@@ -83,7 +83,7 @@ func limitRunSize(w *world, limit int) {
 	}
 }
 
-// A Task can be as large as 1.5 MiB, and its run stores a copy. If the copy does not fit, the run fails without retrying the write.
+// A Task can be as large as 1.5 MiB, and its run stores a copy in status.taskSpec. If etcd rejects that status as too large, the run must fail at once.
 func TestMaximumSizeTaskEitherRunsOrFailsWithoutRetries(t *testing.T) {
 	const limit = 1536 << 10 // etcd's --max-request-bytes
 	for size, fits := range map[int]bool{1_500_000: true, limit - 300: false} {

@@ -185,8 +185,8 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 		return fmt.Errorf("get pod: %w", err)
 	}
 	o.setPod(pod)
-	// In a cluster shared with Tekton, only pods with crds.LabelEngine are cached. A pod lacks that label if Tekton created it just
-	// before the run was labelled.
+	// In a cluster shared with Tekton, only pods with the label crds.LabelEngine are cached. A pod lacks it if Tekton created the pod just
+	// before the run got that label.
 	cached := pod.Labels[layout.LabelTaskRun] != "" && (pod.Labels[crds.LabelEngine] != "" || o.Run.Labels[crds.LabelEngine] == "")
 	o.PodUncached = !cached && o.Pod != nil
 	if cached {

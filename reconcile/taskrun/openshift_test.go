@@ -122,7 +122,7 @@ func TestPodsStayWithinThePipelinesSCC(t *testing.T) {
 		buildah = "taskSpec: {steps: [{image: x, script: x, securityContext: {runAsUser: 0, capabilities: {add: [SETFCAP]}}}]}"
 		subdir  = "workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}], " +
 			"taskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: /workspace/w/a, securityContext: {runAsUser: 7}}]}"
-		// helper is the task that the command "millrace run" uses to copy files if the user's run embeds no suitable step.
+		// helper is the task that the command "millrace run" uses to copy files if it cannot borrow the image of one of the run's steps.
 		helper = "taskSpec: {steps: [{image: '" + crds.ImageEntrypoint + "', command: [" + crds.PathLocalHelper + "], securityContext: " +
 			"{runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}}]}"
 		rejected = string(crds.TaskRunReasonPodAdmissionFailed)

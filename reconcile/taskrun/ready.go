@@ -13,9 +13,9 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// submitPod creates the pod. If the pod has no sidecars, submitPod sets the ready annotation up front, which saves a later write. If a
-// webhook injects a sidecar, the admission policy crds.PolicySidecars rejects the pod, and submitPod retries without the annotation.
-// Setting the annotation in a mutating webhook is not an option, because the API server would then call the other webhooks a second time.
+// submitPod creates the pod. The ready annotation lets the first step start. A pod without sidecars is created with it, which saves a later patch.
+// If a webhook injects a sidecar, the admission policy crds.PolicySidecars rejects that pod, and submitPod retries without the annotation.
+// Setting the annotation in a mutating webhook would make the API server call the other webhooks twice.
 func submitPod(ctx context.Context, parts *Parts, pod *corev1.Pod) (*corev1.Pod, error) {
 	first := pod
 	if installed := parts.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {

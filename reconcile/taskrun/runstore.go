@@ -58,7 +58,7 @@ type activeRun struct {
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
 	lastTransferLog plan.EventCheck
-	// pushedPod is the last state of a deleted pod that had pushed its workspace files. The kubelet removes the pod right after reporting the push.
+	// pushedPod is the last state of a deleted pod that had pushed its workspace files. The pod may be gone before a reconcile reads the push's result.
 	pushedPod *corev1.Pod
 }
 

@@ -37,8 +37,8 @@ func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
 	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded")
 }
 
-// A conflictReporter is a client whose DeletePod returns Conflict errors. APIClient ignores them, because it assumes that the pod was
-// replaced. That is wrong for a Conflict that the test injects, which leaves the pod in place.
+// A conflictReporter is a client whose DeletePod passes Conflict errors on. APIClient ignores a Conflict, because it assumes that the pod was
+// replaced. But after a Conflict that the test injects, the same pod still exists.
 type conflictReporter struct {
 	*APIClient
 

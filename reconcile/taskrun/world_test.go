@@ -188,8 +188,7 @@ func (w *world) gitResolver() resolution.Hooks {
 	return hooks
 }
 
-// respond answers a request as the fake API server. It first runs any commands that the transcript scheduled with "before". It handles
-// requests to create a pod or read a log, and passes the others to Serve.
+// respond answers a request as the fake API server. It first runs any commands that the transcript's "before" command scheduled for this request.
 func (w *world) respond(r *reconciletest.Request) ([]byte, error) {
 	w.interrupt(r)
 	switch {

@@ -15,8 +15,8 @@ func readBindingDefaults(annotations map[string]string) (defaults map[string]str
 	return defaults
 }
 
-// SetBindingDefaults stores param defaults for workspace bindings in a child run's annotations (child). It merges the defaults stored in
-// the parent run's annotations (parent) with the defaults in the argument own, which take precedence.
+// SetBindingDefaults stores param defaults in a child run's annotations, for ApplyBindingDefaults to read. The arguments child and parent
+// are the two runs' annotations. The argument own holds the defaults of the parent's Pipeline, which override those that the parent inherited.
 func SetBindingDefaults(child, parent, own map[string]string) {
 	defaults := map[string]string{}
 	maps.Copy(defaults, readBindingDefaults(parent))
@@ -29,8 +29,8 @@ func SetBindingDefaults(child, parent, own map[string]string) {
 	}
 }
 
-// ApplyBindingDefaults replaces the param references in a child run's workspace bindings with the enclosing Pipelines' defaults. It reads
-// those defaults from annotations, and skips the params that have a string value in v.
+// ApplyBindingDefaults replaces $(params.NAME) in a child run's workspace bindings with the default that an enclosing Pipeline declares.
+// It reads the defaults from annotations. It skips a param that has a string value in v.
 func ApplyBindingDefaults(annotations map[string]string, v Set, bindings []crds.WorkspaceBinding) ([]crds.WorkspaceBinding, error) {
 	defaults := readBindingDefaults(annotations)
 	maps.DeleteFunc(defaults, func(name, _ string) bool {

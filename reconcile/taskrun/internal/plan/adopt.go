@@ -117,9 +117,9 @@ func adoptedDeadline(waiting *corev1.Pod, clock runClock) int64 {
 	return min(layout.ActiveDeadline(clock.timeout)+int64(waited/time.Second)+1, math.MaxInt32)
 }
 
-// podIsLeaving reports whether the attempt must wait because a pod with the name that it needs is being deleted. Either a finalizer
-// still holds a prestarted pod (one created before its TaskRun), or the pod is gone from the API server but still cached. In the
-// second case the pod's steps may have run, which is known only once the cache catches up.
+// podIsLeaving reports whether the attempt must wait because its pod name belongs to a deleted pod. There are two cases:
+//   - A finalizer still holds a prestarted pod (one created before its TaskRun).
+//   - The pod is gone from the API server but still cached. Only an up-to-date cache shows whether its steps ran.
 func (o *Observation) podIsLeaving() bool {
 	if o.Waiting == nil {
 		return o.PodVanished

@@ -16,8 +16,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// claimsInUse is the value of the status annotation crds.StatusWorkspaceClaims, which records that a pod has used the
-// run's PVCs. status.steps is not reliable for that, because the pod may be deleted before its step states are stored.
+// claimsInUse is the value of the status annotation crds.StatusWorkspaceClaims once a pod has used the run's PVCs.
+// status.steps cannot replace the annotation, because the pod may be deleted before its step states are stored.
 const claimsInUse = "in-use"
 
 // createdClaimNames returns the names of the PVCs that the run or its PipelineRun created.

@@ -44,8 +44,8 @@ func (pl planner) completeRun(runStatus crds.TaskRunStatus, condition crds.Condi
 	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 }
 
-// withRetryCount substitutes $(context.task.retry-count) in the task of a completed attempt. Until
-// then the stored task keeps the reference, because the pods of later attempts are built from it.
+// withRetryCount substitutes $(context.task.retry-count) in the status.taskSpec of a completed attempt. The variable
+// cannot be substituted sooner, because the pods of retries are built from status.taskSpec too.
 func withRetryCount(run *crds.TaskRun, completed crds.TaskRunStatus) crds.TaskRunStatus {
 	if run.Spec.Retries > 0 && completed.TaskSpec != nil {
 		if spec, err := variables.Apply(variables.AttemptNumber(strconv.Itoa(layout.Attempt(run))), completed.TaskSpec); err == nil {

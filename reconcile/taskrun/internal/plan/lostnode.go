@@ -13,8 +13,8 @@ import (
 // maxStopWait is how long a retry waits for the failed attempt's pod to stop.
 const maxStopWait = time.Hour
 
-// podCollected is the text after "waiting until" in the message of a run whose Node was deleted. It says a minute because the pod
-// garbage collector allows 40 s for the Node to return, and checks every 20 s.
+// podCollected says what a run waits for after its pod's Node was deleted. The pod garbage collector gives the Node 40 s
+// to return and checks every 20 s, which adds up to a minute.
 const podCollected = "Kubernetes removes the pod, which takes about a minute"
 
 // nodeProblem describes the node of the run's pod if that node is not ready, and otherwise returns "".
@@ -44,7 +44,7 @@ func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 }
 
 // awaitPodStop delays a retry while the failed attempt's pod may still run, so that two attempts never overlap. The
-// failed attempt is the last element of attempts, and runStatus still describes it.
+// failed attempt is the last element of attempts. runStatus has not been reset for the retry yet.
 func awaitPodStop(pl *planner, runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
 	failed := attempts[len(attempts)-1]
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)

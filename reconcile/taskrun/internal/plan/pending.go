@@ -17,7 +17,7 @@ func (pl planner) stayPending(runStatus crds.TaskRunStatus) Plan {
 }
 
 // awaitUpload keeps a run pending while the command "millrace run" uploads local files. It fails the run if the upload can no longer complete.
-// If the command needs to know where to upload, awaitUpload writes to the status the OCI repository that the Task specifies for workspaces.
+// If the command asks where to upload, awaitUpload copies the Task's workspace repository (an OCI repository) to the run's status.
 func (pl planner) awaitUpload() Plan {
 	left := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.clock.now)
 	if left <= 0 || !pl.Run.IsPending() {

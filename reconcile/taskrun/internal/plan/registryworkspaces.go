@@ -63,8 +63,8 @@ func stoppedAttemptOf(run *crds.TaskRun) *transfer.StoppedAttempt {
 	return transfer.ParseStoppedAttempt(text, layout.PodName(run))
 }
 
-// saveFilesFirst delays the end of a failed attempt whose pod can still push its workspace files. It stores the attempt's outcome and stops the pod,
-// so that the push runs in the termination grace period. It does not delete the pod, because the push's result is read from the pod's status.
+// saveFilesFirst delays the end of a failed attempt until its pod has pushed the workspace files. It records the failure and stops the pod,
+// which pushes during its termination grace period. The pod is not deleted, because its status reports whether the push succeeded.
 func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condition) (_ Plan, ok bool) {
 	if !transfer.MaySaveFiles(pl.Pod) || pl.nodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
 		return Plan{}, false
@@ -73,7 +73,7 @@ func saveFilesFirst(pl planner, runStatus crds.TaskRunStatus, failed crds.Condit
 	switch {
 	case !ran && !pl.PodFromServer:
 		return Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !transfer.PushStarted(pl.Pod): // no step ran, so there is nothing to save; if the push had started, a sidecar might have written files
+	case !ran && !transfer.PushStarted(pl.Pod): // nothing to save; a push that has started must finish, because a sidecar may have written files
 		return Plan{}, false
 	}
 	stopped := transfer.StoppedAttempt{
@@ -115,7 +115,7 @@ func awaitSavedFiles(pl planner) Plan {
 	}
 	if reason == crds.TaskRunReasonTimedOut && stopped.Transfer == transfer.PushContainer && owned && status.HasPushed(pl.Pod) &&
 		!status.PodFailed(pl.Pod) && !pl.clock.timedOut(pl.Pod) {
-		return pl.reportCompleted(pl.Run.Status) // the steps succeeded in time and only the push was late; with a PVC the run would have succeeded
+		return pl.reportCompleted(pl.Run.Status) // only the push exceeded the timeout, so the run succeeds, as it would with a PVC
 	}
 	runStatus := pl.Run.Status
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
@@ -179,7 +179,7 @@ func withFileOutcome(pl planner, runStatus crds.TaskRunStatus, condition crds.Co
 	return runStatus, condition
 }
 
-// slowTransfer is how long a workspace pull or push may run before the controller reads its log for errors. Faster transfers cause no log request.
+// slowTransfer is how long a workspace pull or push may run before the controller looks for errors in the container's log.
 const slowTransfer = 5 * time.Second
 
 // TransferID identifies a pull or push in Observation.TransferLog.
@@ -200,8 +200,8 @@ func unfinishedTransfer(o *Observation) transfer.Unfinished {
 	return unfinished
 }
 
-// checkTransfer returns a condition for the attempt if its workspace pull or push is retrying after an error, and otherwise nil. nextRead is
-// the time until that container's log must be read again. It is negative if the log must be read now, and 0 if no pull or push is running.
+// checkTransfer returns a condition if the attempt's workspace pull or push is retrying after an error. nextRead is the delay until
+// the controller must read the pull or push container's log. A negative value means now, and 0 means that neither container is running.
 func checkTransfer(o *Observation, now time.Time) (retried *crds.Condition, nextRead time.Duration) {
 	unfinished := unfinishedTransfer(o)
 	if unfinished.Container == "" || unfinished.Error != "" {

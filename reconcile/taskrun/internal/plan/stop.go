@@ -27,8 +27,8 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 		return pl.completeRun(runStatus, status.Failed(reason, message))
 	}
 	finish := pl.completeRun
-	// Do not retry if the pod seems to have another owner, because it may really be this run's pod with its owner reference removed.
-	// The controller does not stop such a pod, so the retry's pod could run alongside it.
+	// Never retry a cancelled run, or one whose pod seems to have another owner. That pod may be this run's own, with its owner
+	// reference removed. The controller does not stop it, so it could run alongside the retry's pod.
 	if reason != crds.TaskRunReasonCancelled && podOwnership(pl.Pod, pl.Run) != ownedByOther {
 		finish = func(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 			return pl.completeAttempt(runStatus, condition, nil)

@@ -141,7 +141,7 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	condition, abnormal := status.PendingCondition(pl.Pod)
 	explainAt := pl.clock.pendingReportTime(pl.Pod)
 	if !abnormal && pl.clock.now.Before(explainAt) {
-		// Skip the status write, except for a retry. A retry's podName must be written at once, because tkn stops following a run that has none.
+		// Skip the status write on the first attempt. A retry must write its podName at once, because tkn stops following a run without one.
 		if pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonStarted) && len(runStatus.RetriesStatus) == 0 {
 			return Plan{Why: "the pod is starting", Requeue: pl.capDelayIfPodUncached(explainAt.Sub(pl.clock.now))}
 		}

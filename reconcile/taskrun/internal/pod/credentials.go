@@ -118,8 +118,8 @@ func (b podBuilder) credentialArgs() []string {
 	return args
 }
 
-// lastingDirFlags returns a -lasting_dir flag for each of the step's volumeMounts whose files may outlive the pod. The entrypoint does not put
-// git's HOME directory in such a mount, so no password is left behind. Workspace mounts need no flag, because the entrypoint already knows them.
+// lastingDirFlags returns a -lasting_dir flag for each of the step's volumeMounts whose files may outlive the pod. The entrypoint does not create
+// a HOME for git there, which would leave passwords behind. The entrypoint treats workspaces the same way without this flag.
 func (b podBuilder) lastingDirFlags(inputs resolvedPodInputs, step crds.Step) (args []string) {
 	if len(b.Credentials) == 0 {
 		return nil

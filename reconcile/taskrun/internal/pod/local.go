@@ -29,7 +29,7 @@ func pausesOnFailure(run *crds.TaskRun) bool {
 	return run.Annotations[crds.AnnotationDebug] == "true" && (debug == nil || debug.Breakpoints == nil)
 }
 
-// addLocalAccess replaces the placeholder image crds.ImageEntrypoint with the real one. It also makes failed steps pause if pausesOnFailure is true.
+// addLocalAccess replaces the placeholder image crds.ImageEntrypoint with Config.EntrypointImage. If pausesOnFailure is true, it makes failed steps pause.
 func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 	for i := range b.Spec.Steps {
 		c := &pod.Containers[i]
@@ -37,7 +37,7 @@ func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 			c.Image, c.ImagePullPolicy = b.Config.EntrypointImage, b.Config.EntrypointPullPolicy
 		}
 		if pausesOnFailure(b.Run) {
-			// The volume holds the step's environment, which may contain secrets. Only this step mounts it, and it is kept in memory.
+			// A paused step saves its env variables, which may be secret. Each step therefore gets its own in-memory volume.
 			volume := emptyDir(layout.VolumePrefix + "pause-" + strconv.Itoa(i))
 			volume.EmptyDir.Medium = corev1.StorageMediumMemory
 			pod.Volumes = append(pod.Volumes, volume)

@@ -14,8 +14,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// stepMounts returns the stepTemplate's mounts as base and the step's mounts as own, with the workspace mounts added. A workspace named in
-// step.workspaces is added to own, and any mount at the same path is removed from base. The other workspaces are added to base.
+// stepMounts returns two lists of mounts. own holds the step's volumeMounts and the workspaces named in step.workspaces. base holds the
+// stepTemplate's volumeMounts and the other workspaces. A workspace in own removes any mount at its path from base.
 func stepMounts(template []corev1.VolumeMount, step crds.Step, name string, workspaces []workspace.Mount) (base, own []corev1.VolumeMount, err error) {
 	base, own = slices.Clone(template), slices.Clone(step.VolumeMounts)
 	for _, m := range workspaces {

@@ -12,10 +12,10 @@ const (
 	clusterCADir    = transfer.Dir + "/certs"
 )
 
-// adaptToOpenShift changes the containers that the controller adds, so that OpenShift's pipelines-scc allows them. If that SCC rejects even one
-// container, OpenShift tries the restricted-v2 SCC for the whole pod. That one rejects the pod or runs the steps as another user.
+// adaptToOpenShift changes the controller's own containers so that OpenShift's pipelines-scc allows them. If that SCC rejects even one
+// container, the whole pod falls back to the restricted-v2 SCC, which rejects the pod or runs the steps as another user.
 //
-// If the feature flag set-security-context is on, the containers keep their seccomp profile. The pod then gets restricted-v2, as it does on Tekton.
+// With the feature flag set-security-context, the containers keep their seccomp profile. The pod then falls back to restricted-v2, as on Tekton.
 func (b podBuilder) adaptToOpenShift(pod *corev1.PodSpec) {
 	if !b.Config.OpenShift {
 		return

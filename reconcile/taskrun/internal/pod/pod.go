@@ -138,8 +138,8 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	return inputs, nil
 }
 
-// substituteTemplate substitutes params in a pod template. As in a step's env, a step result reference in the template's env is expanded
-// later only if it was written there directly. One that comes from a param's value stays literal.
+// substituteTemplate substitutes params in a pod template. A step result reference in the template's env is kept for later expansion,
+// as in a step's env. If such a reference comes from a param's value, it stays literal text.
 func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.PodTemplate, error) {
 	env := written.Env
 	written.Env = nil

@@ -15,9 +15,9 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), where MARKER comes from newMarker. It covers
-// the step's command, args, env and when expressions. The entrypoint later replaces only the references that have the marker. The form is
-// still $(...), so the kubelet expands the surrounding $$ and $(NAME) as it does for Tekton.
+// markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), where MARKER comes from newMarker.
+// The entrypoint later replaces only the references that have the marker. A marked reference keeps the $(...) syntax, so that
+// the kubelet expands any $$ and $(NAME) around it as it does for Tekton.
 func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	c := &step.container
 	c.Command, c.Args, c.Env = slices.Clone(c.Command), slices.Clone(c.Args), slices.Clone(c.Env)
@@ -65,9 +65,9 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	return flags
 }
 
-// newMarker returns a token that distinguishes a step's real references to earlier steps from text that only looks like one. The token is a hash
-// of texts, so a task result substituted into texts cannot contain it. The run's UID and name are hashed too, so the author of a ConfigMap or
-// Secret cannot predict it. A child run uses its parent's UID, because its pod may be created (prestarted) before the child exists.
+// newMarker returns a token that tells real references to earlier steps apart from lookalike text. The token is a hash of the step's strings (texts),
+// so a task result within those strings cannot contain it. The hash includes the run's UID, so the author of a ConfigMap or Secret cannot
+// predict it. A child run uses its parent's UID, because its pod may be created (prestarted) before the child exists.
 func (b podBuilder) newMarker(texts []*string) string {
 	uid := b.Run.UID
 	if parent := metav1.GetControllerOfNoCopy(b.Run); parent != nil {

@@ -13,8 +13,8 @@ import (
 
 const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
 
-// received returns a step's command and env after the kubelet has expanded $(VAR). To keep expectations readable, it writes M for
-// the marker (see newMarker) in step result references, and puts ? around values that are known only at run time.
+// received returns a step's command and env after the kubelet has expanded $(VAR). For readability, it replaces the hash from
+// newMarker with "M", and puts "?" around values that are known only at run time.
 func received(t *testing.T, step *corev1.Container) (command []string, env map[string]string) {
 	t.Helper()
 	e, err := expandContainer(step)

@@ -86,8 +86,8 @@ func reserveLargestStep(in Input, inputs resolvedPodInputs, specified []mergedSt
 	}
 }
 
-// grantLargestFirst gives spare memory to the steps with the largest requests first. The step most likely to exhaust the node's
-// memory is then the last to be killed.
+// grantLargestFirst gives spare memory to the steps with the largest requests first. If the node runs out of memory,
+// a larger request makes a step less likely to be killed.
 func grantLargestFirst(shares []share, spare int64) {
 	slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(b.wanted, a.wanted) })
 	for i, s := range shares {
@@ -96,9 +96,9 @@ func grantLargestFirst(shares []share, spare int64) {
 	}
 }
 
-// grantInProportion divides total, an amount of CPU, among shares in proportion to their original requests. A CPU request also sets a
-// container's CPU weight within its pod. Scaling all requests by the same factor therefore keeps a busy sidecar from starving a step.
-// A share never gets less than its floor; the other shares divide what remains.
+// grantInProportion divides total, an amount of CPU, among containers in proportion to their original requests. No container gets less
+// than its floor. The proportions matter because a CPU request also sets the container's CPU weight. If only the steps' requests were
+// lowered, a busy sidecar could starve a step.
 func grantInProportion(shares []share, total int64) {
 	var wanted int64
 	for _, s := range shares {

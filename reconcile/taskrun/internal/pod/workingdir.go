@@ -24,9 +24,8 @@ func absoluteWorkingDir(dir string) string {
 // workingDirInitializers returns the init containers that create the steps' missing working directories in volumes. Without them, the
 // container runtime would create the directories as root with mode 0755.
 //
-// Each directory is created with the image and security context of the first step that uses it. That step's user may be the only one
-// who can write to the parent directory, and git requires that user to be the owner. Steps with the same image and security context
-// share an init container. See withImageUserFallbacks for a directory that the step's user cannot create.
+// Each directory is created with the image and security context of the first step that uses it, so that step's user owns it, as git
+// requires. That user may also be the only one who can write to the parent directory. If the user cannot, see withImageUserFallbacks.
 func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	type location struct{ volume, subPath, dir string }
 	seen := map[location]bool{}
@@ -74,8 +73,8 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	return initializers
 }
 
-// overflowFlags keeps the init containers that create working directories from reducing the space for a step's results. The kubelet divides
-// the termination message limit among all containers of a pod. The flag gives the entrypoint the limit that would apply without those containers.
+// overflowFlags returns a flag with the termination message limit that a step would have without the init containers for working directories.
+// The kubelet divides a pod's limit among all its containers, so those init containers would otherwise leave less room for results.
 func overflowFlags(containers, initializers int) []string {
 	without := min(terminationMessageLimit(containers-initializers), maxTerminationMessageBytes)
 	if terminationMessageLimit(containers) >= without {

@@ -47,8 +47,8 @@ func stepFailedByItself(pod *corev1.Pod) bool {
 		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
 }
 
-// lostContainer reports whether the first failed container vanished, as it does in a node reboot. If the kubelet stopped the pod, the reason
-// ContainerStatusUnknown means that the container never started, not that it vanished.
+// lostContainer reports whether the first failed container vanished, as it does in a node reboot. The reason ContainerStatusUnknown does not
+// count if the kubelet stopped the pod, because it then means that the container never started.
 func lostContainer(pod *corev1.Pod) bool {
 	for _, status := range slices.Concat(initContainerStatuses(pod), stepStatuses(pod)) {
 		if t := status.State.Terminated; stepFailed(t) {
@@ -58,9 +58,9 @@ func lostContainer(pod *corev1.Pod) bool {
 	return false
 }
 
-// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is a phrase such as "is unreachable",
-// derived from the Node object. It may be empty because the controller cannot watch Nodes, so NodeProblem then checks the pod's conditions. When a
-// node is lost, the node controller sets the pod's Ready to false but leaves ContainersReady true. That check works only if all containers were ready.
+// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is a phrase from the Node's status, such as
+// "is unreachable". If it is empty, the controller may be unable to watch Nodes, so NodeProblem checks the pod's conditions instead.
+// On a lost node, a pod that was ready has Ready=false but still has ContainersReady=true.
 func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
 		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {

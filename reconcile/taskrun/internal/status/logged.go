@@ -34,8 +34,8 @@ func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 	}
 }
 
-// messageWasRestored reports whether the current state has a termination message that was read from the step's log, while the recorded state
-// still has the placeholder messageInLog. If so, the recorded state also lacks the command's exit code and start time.
+// messageWasRestored reports whether RestoreMessage has replaced the placeholder messageInLog since the state was recorded.
+// If so, the recorded state is out of date: it lacks the command's exit code and start time.
 func messageWasRestored(recorded, current *corev1.ContainerStateTerminated) bool {
 	return recorded.Message == messageInLog && current != nil && current.Message != messageInLog
 }

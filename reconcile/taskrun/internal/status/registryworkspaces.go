@@ -55,7 +55,7 @@ func StepsAreBlocked(pod *corev1.Pod) bool {
 func UnfinishedTransfer(pod *corev1.Pod) transfer.Unfinished {
 	pull := transfer.PullStatus(pod)
 	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
-	// An eviction for ephemeral storage counts as a failed pull: the pulled files use that storage, which files on a PVC would not.
+	// Pulled files use ephemeral storage, so blame the pull if the pod was evicted for using too much of it.
 	if pullFailed && pod.Status.Reason == reasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") {
 		return transfer.Unfinished{
 			Container: transfer.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",

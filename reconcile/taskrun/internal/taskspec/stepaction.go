@@ -157,8 +157,7 @@ func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	}
 }
 
-// checkUsedDefaults returns an error if the default value of a StepAction's param refers to an undeclared param. It ignores a
-// default that the step does not use.
+// checkUsedDefaults returns an error if the step uses a StepAction param whose default refers to an undeclared param.
 func checkUsedDefaults(specs crds.ParamSpecs, passed crds.Params, substituted crds.Step) error {
 	unknown := undeclaredParamsInDefaults(specs, variables.Values(nil, passed))
 	if len(unknown) == 0 {

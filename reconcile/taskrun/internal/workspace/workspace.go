@@ -97,7 +97,7 @@ func (w Set) VolumeName(r crds.RegistryWorkspace) string {
 	return volumeName(w.volumeSeed, r.Bindings[0])
 }
 
-// RegistryPaths returns the paths that the task's containers mount in each registry workspace, and the paths that the containers can write to.
+// RegistryPaths returns the paths that the task's containers mount from each registry workspace, and which of those paths are writable.
 func (w Set) RegistryPaths(spec *crds.TaskSpec) (mounted, writable registryworkspaces.Paths) {
 	var mounts []corev1.VolumeMount
 	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
