@@ -131,8 +131,8 @@ func (s *stalledRequest) wantCancelled(t *testing.T, earliest, latest time.Durat
 	}
 }
 
-// everyPool has a test case for each worker pool: a flag to start the controller with, and the kind of run that the pool reconciles.
-// The pool "adoption" takes over runs from Tekton.
+// everyPool has a test case for each worker pool: a controller flag, and the kind of run that the pool reconciles.
+// The "adoption" pool takes over runs from Tekton.
 var everyPool = map[string]struct{ flag, resource string }{
 	"taskrun":         {"--shards=0", crds.ResourceTaskRuns},
 	"pipelinerun":     {"--shards=0", crds.ResourcePipelineRuns},
@@ -276,8 +276,8 @@ func TestStandbyReplicaDoesNothingUntilItTakesOver(t *testing.T) {
 	})
 }
 
-// The handlers in Informer.Handlers also run on standby replicas, so they may only update in-memory state. They must not enqueue a key, update
-// a metric or send anything. The test only counts these handlers. Raise an expected count only for a new handler that follows this rule.
+// Informer.Handlers also run on standby replicas, so they may only update in-memory state. They must not enqueue a key, update a metric or
+// send anything. The test cannot check that rule, so it counts the handlers. If you add one that follows the rule, raise its count.
 func TestOnlyRecordKeepingHandlersRunOnAStandbyReplica(t *testing.T) {
 	recordKeepers := map[string]int{"pipelineruns": 2, "taskruns": 2, "customruns": 1, "pods": 1}
 	for _, c := range newTestApp(t, nil, "--mode=controller-only").Informers() {
@@ -493,7 +493,7 @@ func TestEachNamespaceIsReconciledByOneShard(t *testing.T) {
 	})
 }
 
-// Each flag makes the controller ignore the test's run. The run is outside the watched namespace, has no label millrace.dev/engine, and has no spec.managedBy.
+// The run is in the namespace "ci", and has neither the label millrace.dev/engine nor spec.managedBy. With each flag, the controller must ignore it.
 func TestRunsOfOtherControllersAreLeftAlone(t *testing.T) {
 	for _, flag := range []string{"--watch-namespace=blue", "--mode=trial", "--managed-by=example.com/millrace"} {
 		for resource, spec := range runSpecs {

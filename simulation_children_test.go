@@ -81,7 +81,7 @@ func runWorker(ctx context.Context, plans ...simulation.Plan) ([]simulation.Summ
 	return simulation.Batch{Plans: plans, Compare: true}.Run(ctx, os.Args[0], ".")
 }
 
-// simulateAll runs the simulation plans in worker processes, one per CPU. It fails the test for each plan that violates an invariant.
+// simulateAll runs one simulation per plan, in one worker process per CPU. It fails the test if a simulation violates an invariant.
 func simulateAll(t *testing.T, plans []simulation.Plan) []simulation.Summary {
 	t.Helper()
 	var mu sync.Mutex
@@ -115,15 +115,15 @@ func simulateAll(t *testing.T, plans []simulation.Plan) []simulation.Summary {
 	return results
 }
 
-// batchSize returns how many of the remaining plans the next worker process runs. Early batches are large, because each process must
-// start up and run fault-free simulations for comparison. Later batches shrink, so that all workers finish at about the same time.
+// batchSize returns how many of the remaining plans the next worker process runs. Early batches are large, because starting a process
+// is expensive. Later batches shrink, so that all workers finish at about the same time.
 func batchSize(left int) int {
 	const least, most = 4, 100
 	each := (left + runtime.NumCPU() - 1) / runtime.NumCPU()
 	return min(max(left/(2*runtime.NumCPU()), least), most, each)
 }
 
-// report fails the test for each plan that violated an invariant. For the first three such plans, it also logs a minimized plan with an explanation.
+// report fails the test for each simulation that violated an invariant. It also minimizes and explains the first three failures.
 func report(t *testing.T, results []simulation.Summary) {
 	t.Helper()
 	full := 0

@@ -157,8 +157,8 @@ func silenceKlog(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// simulateAndCompare runs a simulation plan. If the plan injects a single fault, each run's outcome is
-// also compared with a fault-free simulation of the same workload. clean caches the fault-free results.
+// simulateAndCompare runs the simulation p. Unless p has random faults, it also compares the outcome of each TaskRun and PipelineRun
+// with a fault-free simulation of the same workload. The map clean caches the fault-free results.
 func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
 	r := simulate(t, p)
@@ -248,11 +248,11 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 	checkCoverage(t, workload, total(simulateAll(t, plans)))
 }
 
-// Each constant is a number of seeds that is enough for checkCoverage. The first two cover every feature of the workloads
-// simulation.Prestart and simulation.Controls. fewQuotaSeeds covers every kind of ResourceQuota in simulation.Controls.
+// checkCoverage applies only after this many seeds have run. The first two constants are for the workloads simulation.Prestart and
+// simulation.Controls. The ResourceQuota cases of simulation.Controls need more seeds: fewQuotaSeeds.
 const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
-// checkCoverage fails the test if the simulations never exercised some feature of the workload. The invariants for that feature would pass trivially.
+// checkCoverage fails the test if no simulation exercised some feature of the workload, because that feature's invariants would then prove nothing.
 func checkCoverage(t *testing.T, workload string, s simulation.Summary) {
 	t.Helper()
 	want := func(of string, seeds int, effects ...string) {
@@ -301,16 +301,16 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		// The controller never learns that it created a child: the response is lost, list requests fail, and the child is deleted.
 		// The check against duplicate creates (invariant I3) must allow the controller to create the child again.
 		`seed=1788644916 workload="features" chaos=1`,
-		// A child run that is exempt from cleanup loses its labels, and so is missing from the cache. Cleanup must still keep the parent PipelineRun.
+		// A child run that is exempt from cleanup loses its labels and drops out of the cache. Cleanup must not delete its parent, which would delete it too.
 		`seed=400777374 workload="features" chaos=1`,
-		// A namespace has a cleanup ConfigMap that the global policy overrides, so cleanup there must wait an hour after a warning Event.
-		// Restoring a backup erases that ConfigMap. The check for wrongly deleted runs (invariant I20b) must then stop requiring the wait.
+		// The global cleanup policy overrides a namespace's cleanup ConfigMap. Cleanup must then warn with an Event, and wait an hour before deleting runs.
+		// Restoring a backup erases the ConfigMap. The check for wrongly deleted runs (invariant I20b) must then stop requiring that wait.
 		`seed=613554817 workload="features" chaos=1 only="restore of a backup: at about 32m30s" only="user run: overruled/run"`,
-		// The controller cancels a run that a newer run supersedes, but that write is rejected because the cache is stale. The controller must wait to retry.
+		// The controller tries to cancel a superseded run, but a stale cache makes the write fail. The controller must wait before it tries again.
 		`seed=400777233 workload="features" chaos=1`,
 		// No pod events arrive while a timed-out TaskRun pushes its workspace files to the registry. The controller must not report the files as lost.
 		`seed=1161067988 workload="prestart" chaos=1 registry=true`,
-		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must start the renew deadline when the renewal is sent.
+		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must count RenewDeadline from the start of the stall.
 		`seed=982187276 workload="storm" chaos=1`,
 		// Another client keeps editing a run whose Task is missing, and each edit causes a Task lookup. The retry rate check (invariant I11b) must allow that.
 		`seed=1781754523 workload="storm" chaos=1`,
@@ -340,7 +340,7 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// If a run's pod loses its owner reference, the run must not start a retry while that pod is still running.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
-		// A run fails without a retry because its pod lost its owner reference. The retry policy check (invariant I28) must accept that.
+		// A run's pod loses its owner reference, so the run fails and is not retried. The retry policy check (invariant I28) must accept that.
 		`seed=78055402 workload="controls" chaos=1`,
 		// Watch events for a pod's start and deletion arrive during a reconcile. The controller must not recreate the pod.
 		`seed=6352222 workload="storm" chaos=1`,

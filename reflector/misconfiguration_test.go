@@ -30,7 +30,7 @@ func TestFirstObjectOfWrongKindDoesNotStopReflector(t *testing.T) {
 	})
 }
 
-// Guarantee 15: the check for a misconfigured Kind must accept a CRD whose listKind is not its kind plus "List".
+// Guarantee 15: the check of Config.Kind must accept a CRD with an unusual listKind, such as Foos instead of FooList.
 func TestConfiguredKindIsCheckedByDiscoveryWhenCRDHasCustomListKind(t *testing.T) {
 	discovery := response{send(`{"resources":[{"name":"pods/status","kind":"Other"},{"name":"pods","kind":"Foo"}]}`)}
 	notFound, unavailable := response{fail(404, status(404, "NotFound", "", ""))}, response{fail(503, status(503, "ServiceUnavailable", "", ""))}
@@ -60,7 +60,7 @@ func TestConfiguredKindIsCheckedByDiscoveryWhenCRDHasCustomListKind(t *testing.T
 	}
 }
 
-// Kubernetes 1.34 rejects a streaming list with the first error message below if etcd does not support watch progress notifications.
+// If etcd lacks watch progress notifications, Kubernetes 1.34 rejects a streaming list with the message in the constant unsupported.
 func TestUnsupportedStreamingListFallsBackToPagingWithoutBackoff(t *testing.T) {
 	const unsupported = "a watch stream was requested by the client but the required storage feature RequestWatchProgress is disabled"
 	for message, end := range map[string]string{

@@ -202,7 +202,7 @@ func (m *faultyServer) live(d time.Duration) {
 		for range m.intN(5) {
 			m.change()
 		}
-		// Restore only if the resourceVersion would drop by more than 400. After a smaller drop, new writes could catch up before the reflector notices.
+		// A restore must lower the resourceVersion by more than 400. Otherwise new writes could raise it again before the reflector notices the drop.
 		if m.chance(100) && m.Version() > version+400 {
 			m.restored.Store(true)
 			m.Restore(backup, 0)

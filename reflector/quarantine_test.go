@@ -270,8 +270,7 @@ func TestRefetchDoesNotBlockWatch(t *testing.T) {
 	})
 }
 
-// If the server cannot list one object at an exact resourceVersion, the reflector relists when the current watch
-// ends.
+// A refetch lists one object at an exact resourceVersion. If the server cannot serve that, the reflector relists when the current watch ends.
 func TestReflectorRelistsIfServerCannotListOneObjectAtExactVersion(t *testing.T) {
 	for name, no := range map[string]act{
 		"expired":   fail(410, expiredStatus),
@@ -411,8 +410,7 @@ func TestRejectedObjectsAreNotRefetchedWhileAPIServerIsDown(t *testing.T) {
 }
 
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
-// At most maxQuarantined rejected objects are tracked, and they are refetched at one per second. A relist recovers
-// the rest.
+// The reflector refetches at most maxQuarantined objects, one per second. A relist recovers any others.
 func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
 	many := response{endOfInitial("9")}
 	for i := range maxQuarantined + 5 {

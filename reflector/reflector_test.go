@@ -176,8 +176,8 @@ func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	})
 }
 
-// The time to receive an event must not count towards a streaming list's deadline. After a timeout, the reflector would fall back to a
-// paginated list, which omits objects that were deleted in the meantime. The sink would never see the last state of those objects.
+// Time spent downloading a large event must not count towards a streaming list's deadline. A timeout would make the reflector fall back to a
+// paginated list. If an object was deleted in the meantime, the sink would then never see its last state.
 func TestWatchListDeadlineExcludesTheTransferOfAnEvent(t *testing.T) {
 	var slow response
 	for _, name := range []string{"x", "y"} { // each event takes 135 s

@@ -100,8 +100,8 @@ func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 }
 
 // Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
-// A server confirms support with shardInfo in its response, but may omit that field for custom resources. If the sink also filters by
-// shard (ShardFiltered), the reflector can safely send the selector without that confirmation.
+// A server confirms support with the field shardInfo, but may omit it for custom resources. With Config.ShardFiltered, the sink
+// drops other shards' objects itself, so the reflector needs no confirmation to send the selector.
 func TestReflectorThatFiltersLocallySendsShardSelectorUnlessServerRejectsIt(t *testing.T) {
 	rejects := response{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {

@@ -99,7 +99,7 @@ func BenchmarkStop(b *testing.B) {
 	b.ReportMetric(0, "ns/op") // ns/op would mostly measure setup
 }
 
-// stopIn waits until the reflector blocks at the given point, cancels its context, and returns how long Run takes to return.
+// stopIn runs a reflector until it blocks as m describes. It then cancels the context, and measures how long Run takes to return.
 func stopIn(b *testing.B, name string, m blockingPoint) time.Duration {
 	b.Helper()
 	s := newScenario(b, m.script)

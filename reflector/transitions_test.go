@@ -115,7 +115,7 @@ func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 }
 
 // Guarantee 6: the reflector never retries in a hot loop.
-// For every sequence of three request results, the test repeats that sequence many times. The reflector may send at most 12 requests between backoffs.
+// The test repeats every possible sequence of three request results. The reflector may send at most 12 requests between backoffs.
 func TestNoSequenceOfRequestResultsMakesReflectorHotLoop(t *testing.T) {
 	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired,
 		endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}

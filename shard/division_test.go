@@ -37,7 +37,7 @@ func TestHashRangeIsFormattedAsAPIServerShardSelector(t *testing.T) {
 	}
 }
 
-// Namespace names that differ only in a number have nearby hashes. Hash ranges of equal width would leave most shards empty, so ranges are sized by load.
+// Names such as bench-001 and bench-002 have nearby hashes. Equal hash ranges would leave most shards empty, so ranges are sized by load.
 func TestNamespacesDifferingOnlyInNumericSuffixFallInSameHashRange(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
@@ -136,7 +136,7 @@ func TestEveryNamespaceIsAssignedToOneShard(t *testing.T) {
 	})
 }
 
-// Guarantee 4: a bucket of namespace hashes cannot be split, so a shard's load may exceed the average, but by no more than the largest bucket.
+// Guarantee 4: a shard's load exceeds the average by at most the load of the largest bucket. A bucket is a range of namespace hashes that is never split.
 func TestShardLoadExceedsAverageByAtMostOneHashBucket(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, _ Division, buckets []Cell) error {
 		if len(w.d.Shares) != len(w.shards) {
@@ -177,7 +177,7 @@ func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	}
 }
 
-// Adding or removing a shard may move at most about half of the total load. The load of a removed shard has to move, so it does not count.
+// Adding or removing a shard may reassign at most about half of the total load, in addition to the load of the removed shard.
 func TestAddingOrRemovingShardMovesAtMostHalfTheLoad(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {

@@ -29,8 +29,8 @@ type fakeLeases struct {
 
 var errRefused = errors.New("it is refused")
 
-// request calls the function do while holding the mutex. If s.hang is set, request instead blocks until ctx
-// is done. It releases the mutex first, because a goroutine that waits for a mutex stops synctest's clock.
+// request calls the function do while holding the mutex. If s.hang is set, request instead waits for ctx
+// without the mutex, because synctest's clock stops while any goroutine waits for a mutex.
 func (s *fakeLeases) request(ctx context.Context, do func() error) error {
 	s.mu.Lock()
 	if s.hang {

@@ -35,8 +35,8 @@ func (m *Member) tryStart(t *testing.T, steps int) (r Range, ok bool) {
 	return r, ok
 }
 
-// Guarantee 1: a running shard's Lease always has an annotation with the shard's namespace range. Here the shard fails to remove
-// the annotation and then restarts on the same range. The next Lease renewal must keep the annotation.
+// Guarantee 1: a running shard's Lease always has an annotation with the shard's namespace range. Here a stopping shard fails to remove
+// the annotation, and then restarts with the same range. The next Lease renewal must keep the annotation.
 func TestRestartedShardKeepsItsNamespaceRangeInItsLease(t *testing.T) {
 	s, l, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)

@@ -37,8 +37,8 @@ func (c chooser) take() bool {
 	return true
 }
 
-// chance returns true with the given probability. Callers must generate the simpler YAML when it returns false, because Shrink
-// minimizes a failing test case by forcing it to return false.
+// chance returns true with the given probability. Callers must generate simpler YAML for false than for true, because Shrink
+// minimizes a failing test case by forcing chance to return false.
 func (c chooser) chance(name string, percent uint64) bool {
 	c = c.at(name)
 	return c.hash("")%100 < percent && c.take()
@@ -49,7 +49,7 @@ func (c chooser) some(percent uint64, names ...string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.chance(name, percent) })
 }
 
-// atLeastOne returns a random subset of names, like the method some. If no name is chosen, it returns the last name.
+// atLeastOne returns a random subset of names. If the subset would be empty, it returns only the last name.
 func (c chooser) atLeastOne(percent uint64, names ...string) []string {
 	if chosen := c.some(percent, names...); len(chosen) > 0 {
 		return chosen

@@ -62,7 +62,7 @@ func (a account) addHome(c chooser, to object, workspace string, percent uint64)
 	if workspace != "" {
 		homes = append(homes, workspace, workspace+"/.home", workspace+"/.users/ci")
 	}
-	// These HOME directories do not exist yet. With such a HOME, Tekton and Millrace differ if the account has git credentials but no Docker config.
+	// Tekton and Millrace differ if HOME is one of these missing directories and the ServiceAccount has git credentials but no Docker config.
 	if !a.hasGit || a.hasDocker {
 		homes = append(homes, "/tmp/home", "/tekton/home/ci", "/data/home")
 	}

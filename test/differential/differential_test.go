@@ -84,7 +84,7 @@ func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	}
 }
 
-// With the Mounts profile, the generator makes some random choices twice, under the same path. Shrink must still be able to remove those choices.
+// With the Mounts profile, the generator evaluates some random choices twice. Each must be recorded only once, and Shrink must be able to remove it.
 func TestShrinkRemovesEveryChoiceOfAMountsInputThatAlwaysFails(t *testing.T) {
 	for seed := 1; seed <= 10; seed++ {
 		in := Generate(seed, Options{Profile: Mounts})
@@ -113,7 +113,7 @@ func TestShrinkReducesFailingYAMLToASmallValidCaseThatStillFails(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// At most 8 random choices may remain: 4 to generate envFrom, including its task and step, and 4 to generate onError.
+		// envFrom needs up to 4 random choices, counting those that add its task and step. onError needs up to 4 more.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

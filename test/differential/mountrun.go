@@ -130,7 +130,7 @@ func addSubPath(c chooser, to object) {
 	}
 }
 
-// longName sometimes pads a name to the given length, to test how controllers truncate names. It puts a hyphen near where the name may be cut.
+// longName sometimes pads a name to the given length, to test how controllers truncate names. It adds a hyphen, so a truncated name may end in one.
 func longName(c chooser, name string, length int) string {
 	if !c.chance("longName", 12) {
 		return name

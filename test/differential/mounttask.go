@@ -9,7 +9,7 @@ import (
 
 // printView is a script that prints a container's user, mounts and files, except for the controller's internal mounts. It then
 // writes a file to each mount, so that the output of later containers shows which mounts share a volume.
-// A workingDir that does not exist yet is named "wd". The script omits its mode and owner, because Tekton and Millrace differ on them.
+// Generated workingDirs that must be created are named "wd". The script omits their mode and owner, because Tekton and Millrace differ on those.
 const printView = `set +e; exec 2>/dev/null
 echo "user ` + "`id -u` groups `id -G`" + ` in $PWD with HOME $HOME"
 mounts() { awk '$5 ~ "^/(workspace|src|data|config|mnt|root|etc/app|tekton/(home|results|creds))" ` +
@@ -191,8 +191,8 @@ func (t *mountTask) container(c chooser, name string, isSidecar bool) object {
 		alsoAt = t.shared
 	}
 	taken := t.addMounts(c, container, alsoAt)
-	// If a step inherits any mount from the stepTemplate or from the Task's workspaces, do not give it a workspace and a volumeMount
-	// at the same path: Tekton and Millrace differ there.
+	// Tekton and Millrace differ if a step has a workspace and a volumeMount at the same path, and also inherits any mount from
+	// the stepTemplate or the Task's workspaces. Avoid that case.
 	lists := func(w declaredWorkspace) bool {
 		return w.isolated && c.at("workspaces").at(w.name[:3]).chance("listed", 65)
 	}
@@ -297,7 +297,7 @@ func (t *mountTask) sourcePath(step object) string {
 		mountPath, _ := usage["mountPath"].(string)
 		return usage["name"] == "src" && mountPath == at
 	})
-	// If the path is /src, the workspace's mountPath is the relative path "src". Tekton and Millrace differ if that becomes a workingDir.
+	// The path /src comes from the relative mountPath "src". Tekton and Millrace differ if a workingDir uses that relative path.
 	if src := t.declared[0]; src.path != "/src" && (!src.isolated || listed) {
 		return "$(workspaces.src.path)"
 	}
