@@ -303,8 +303,7 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1788644916 workload="features" chaos=1`,
 		// A child run that is exempt from cleanup loses its labels and drops out of the cache. Cleanup must not delete its parent, which would delete it too.
 		`seed=400777374 workload="features" chaos=1`,
-		// The global cleanup policy overrides a namespace's cleanup ConfigMap. Cleanup must then warn with an Event, and wait an hour before deleting runs.
-		// Restoring a backup erases the ConfigMap. The check for wrongly deleted runs (invariant I20b) must then stop requiring that wait.
+		// Restoring a backup erases the ConfigMap that protects a namespace's runs from cleanup. Invariant I20b must then allow their deletion.
 		`seed=613554817 workload="features" chaos=1 only="restore of a backup: at about 32m30s" only="user run: overruled/run"`,
 		// The controller tries to cancel a superseded run, but a stale cache makes the write fail. The controller must wait before it tries again.
 		`seed=400777233 workload="features" chaos=1`,

@@ -31,8 +31,8 @@ type traffic struct {
 	unwatchedKeys  []types.NamespacedName
 }
 
-// tick is the interval to which traffic.unwatchedTimes are rounded. At those times, a replay enqueues a run in place of an event that it does not watch.
-// Rounding saves timer wake-ups, which would add to the measured CPU time. One run's events are more than a tick apart, so none are merged.
+// tick is the interval to which traffic.unwatchedTimes are rounded. Rounding saves timer wake-ups, which would add to the
+// measured CPU time. One run's events are more than a tick apart, so none are merged.
 const tick = 25 * time.Millisecond
 
 // A runObject identifies a TaskRun or its pod.

@@ -64,7 +64,7 @@ func TestIdleAndFinishedObjectsKeepOnlyBytes(t *testing.T) {
 	x := indexerWith(t, pod(t, "live", "1", "Running"))
 	listed(x, pod(t, "done", "2", "Succeeded"))
 	wantRead(t, x, "live", "Running", "full")
-	for _, want := range []string{"full", "full", "nothing"} { // an object's first read after the initial list is not cached
+	for _, want := range []string{"full", "full", "nothing"} { // how much each read decodes; the indexer keeps a listed object only from its second read
 		wantRead(t, x, "done", "Succeeded", want)
 	}
 	if err := indexer.NewPacker(x, indexer.PackConfig{Live: func(o *wire.Object) bool { return o.Key().Name == "live" }}).Sweep(t.Context()); err != nil {

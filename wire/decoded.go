@@ -22,8 +22,8 @@ type Decoded[T any] struct {
 
 type jsonDecoder interface{ DecodeJSON(raw []byte) error }
 
-// unknownFieldDecoder marks a type whose DecodeJSON method differs from standard decoding only if the JSON has unknown fields.
-// The marker method takes a *T, so that a struct that embeds T does not count as marked.
+// unknownFieldDecoder is implemented by a type whose DecodeJSON method decodes all known fields in the standard way.
+// A struct that embeds T inherits the method. It still does not implement the interface, because the argument's type remains *T.
 type unknownFieldDecoder[T any] interface{ DecodesKnownFieldsNormally(self *T) }
 
 // Reusable reports whether T can be used with [NewDecoded]. Ordinary API structs can. Types with

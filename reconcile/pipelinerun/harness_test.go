@@ -41,7 +41,7 @@ type settings struct {
 	ExternalResolvers []string        // the resolvers that are called through a ResolutionRequest
 	TrustedKey        string          // if set, a remote definition must have this value in its annotation "signature"
 	OnlyWarn          bool            // accept a remote definition even if its signature does not match TrustedKey
-	WithoutPins       bool            // do not store resolved definitions in ResolutionRequests; earlier releases did not
+	WithoutPins       bool            // behave like an earlier release, which did not store (pin) resolved definitions in ResolutionRequests
 }
 
 // runKey is the key of the run that runOfTasks returns.

@@ -159,7 +159,8 @@ func (r *Reconciler) currentConfig() Config {
 	if r.deps.Settings != nil {
 		r.deps.Settings(&c)
 	}
-	// OpenShift's pipelines SCC forbids image volumes. A pod with one might fall back to the restricted-v2 SCC, and run as another user.
+	// On OpenShift, use an image volume only if the operator chose that mode. The pipelines SCC forbids image volumes,
+	// so the pod might get the restricted-v2 SCC instead, and run as another user.
 	if c.OpenShift && c.Mode != ModeImageVolume {
 		c.Mode = ModeInitContainer
 	}

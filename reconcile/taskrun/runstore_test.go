@@ -79,7 +79,7 @@ func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
 	}
 }
 
-// The reconciler remembers pod starts for at most maxUncachedRuns TaskRuns that are missing from the informer cache.
+// The reconciler records that a deleted pod had started, even if its TaskRun is not in the cache. maxUncachedRuns limits the number of such records.
 func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *testing.T) {
 	pod := func(name string) *corev1.Pod { return startedPod(name, runLabels(name, "uid-"+name)) }
 	var r Reconciler

@@ -62,7 +62,7 @@ func (a account) addHome(c chooser, to object, workspace string, percent uint64)
 	if workspace != "" {
 		homes = append(homes, workspace, workspace+"/.home", workspace+"/.users/ci")
 	}
-	// Tekton and Millrace differ if HOME is one of these missing directories and the ServiceAccount has git credentials but no Docker config.
+	// The image lacks the directories below. Skip them for a ServiceAccount with only git credentials, where Tekton and Millrace are known to differ.
 	if !a.hasGit || a.hasDocker {
 		homes = append(homes, "/tmp/home", "/tekton/home/ci", "/data/home")
 	}

@@ -39,7 +39,7 @@ func TestDifferential(t *testing.T) {
 	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", Claims: *repository != ""}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
-	// This label assigns a namespace's runs to Millrace. So one cluster with both Tekton and Millrace can be the reference and the cluster under test.
+	// This label assigns a namespace's runs to Millrace. So one cluster with both Tekton and Millrace can serve as both sides of the comparison.
 	sides[1].namespaceLabels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
 	for _, side := range sides {
 		setFeatureFlags(t, side, options.Profile.FeatureFlags())

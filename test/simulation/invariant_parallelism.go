@@ -76,7 +76,7 @@ func (r *Run) waitedForQuota() bool {
 	})
 }
 
-// overtook reports whether the first run started while the second, a sibling that comes earlier in the pipeline, was ready and waiting.
+// overtook reports whether the run "first" started out of turn: its sibling "second" comes earlier in the pipeline, and was ready and waiting.
 func (f *Facts) overtook(first, second *Run) bool {
 	p, before := first.parent, first.created.Add(-promptly)
 	if !f.recoveredBy(before) || second.created.Sub(first.created) < promptly || !second.readyAt(before) {

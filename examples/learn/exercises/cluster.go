@@ -246,7 +246,7 @@ func (c *clusterCheck) cleanUp(ctx context.Context) error {
 	return nil
 }
 
-// gatedPod returns a pod that is never scheduled, and that Pod Security "restricted" and a ResourceQuota admit.
+// gatedPod returns a pod that is never scheduled. It is allowed under the "restricted" Pod Security Standard and under a ResourceQuota.
 func gatedPod(name, image string) *corev1.Pod {
 	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
 	return &corev1.Pod{

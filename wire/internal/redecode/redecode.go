@@ -14,8 +14,8 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// JSON updates v from the document "before" to the document "after". Both must be valid JSON, and v must hold the decoded form of "before".
-// If JSON returns false, v's content is undefined. If strict is true, an unknown field in a changed part also makes it return false.
+// JSON decodes the document "after" into v, which must already hold the decoded form of the document "before". Both must be valid JSON.
+// It returns false if it cannot decode only the changed parts, or if strict is true and one of them has an unknown field. Then v is undefined.
 func JSON(v reflect.Value, before, after []byte, strict bool) bool {
 	s := schemasOf(v.Type()).json
 	return s != nil && s.updateJSON(v, before, after, strict)
