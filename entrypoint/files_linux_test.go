@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"sync/atomic"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // A goroutine keeps swapping a directory with a symlink. Concurrent reads and writes must never reach the symlink's target.
@@ -19,24 +21,27 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
 	must(t, os.Symlink(private, filepath.Join(steps, "link")))
 
-	// This goroutine keeps replacing step-a with a symlink and restoring it. Every other round, it waits for the loop below to read the real file.
+	// This goroutine keeps exchanging step-a with the symlink. The exchange is atomic, because a write would create a missing
+	// step-a again, which would end the swapping. Every other round, it waits for the loop below to read the real file.
 	var stop atomic.Bool
 	var attempts, swaps atomic.Int64
 	swapped := make(chan struct{})
 	go func() {
 		defer close(swapped)
-		for a, aside, link := filepath.Join(steps, "step-a"), filepath.Join(steps, "aside"), filepath.Join(steps, "link"); !stop.Load(); {
-			_ = os.Rename(a, aside)
-			_ = os.Rename(link, a)
-			_ = os.Rename(a, link)
-			_ = os.Rename(aside, a)
+		for a, link := filepath.Join(steps, "step-a"), filepath.Join(steps, "link"); !stop.Load(); {
+			for range 2 {
+				if err := unix.Renameat2(unix.AT_FDCWD, a, unix.AT_FDCWD, link, unix.RENAME_EXCHANGE); err != nil {
+					t.Errorf("exchange %s and %s: %v", a, link, err)
+					stop.Store(true)
+				}
+			}
 			for from, n := attempts.Load(), swaps.Add(1); n%2 == 0 && attempts.Load() < from+2 && !stop.Load(); {
 				runtime.Gosched()
 			}
 		}
 	}()
 	read := 0
-	for attempts.Load() < 3000 || swaps.Load() < 100 || read == 0 { // Run long enough to exercise the race.
+	for !stop.Load() && (attempts.Load() < 3000 || swaps.Load() < 100 || read == 0) { // Run long enough to exercise the race.
 		content, _, err := readFileWithSize(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
 		if string(content) == "secret" {
 			t.Fatal("the secret was read")
