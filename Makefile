@@ -310,8 +310,7 @@ parity: ## compare results, logs and skipped tasks with Tekton's and with earlie
 
 parity-recorded: ### parity recorded: compare with the committed outcomes, or those in PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1, PROFILE=alpha)
 	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' \
-		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) \
-		$(if $(KEEP_NAMESPACES),-keep-namespaces) | grep -v '^=== [RP]'
+		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) | grep -v '^=== [RP]'
 
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh

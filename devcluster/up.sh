@@ -11,6 +11,7 @@
 #   OCI_RUNTIME=runc    crun: conda-forge's crun, which starts containers with less CPU time
 #   NODES=1             up to 9; see workers.sh
 #   MAX_PODS=110        each node's pod limit
+#   THREADS=            the GOMAXPROCS of every component; 1 saves CPU time on a machine that is busy anyway
 #   AUDIT=1             0 writes no log/audit.log
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
@@ -228,6 +229,7 @@ main() {
   mapfile -t parts < <(printf '%s\n' "${parts[@]}" $(workers) | awk '!seen[$0]++')
   select_binaries
   make_keys "$PORT"
+  [ -z "${THREADS:-}" ] || export GOMAXPROCS=$THREADS
   trap explain EXIT
   start_node
   start_etcd

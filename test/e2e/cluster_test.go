@@ -5,14 +5,19 @@ package e2e
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"millrace/test/util/testcluster"
 )
@@ -67,11 +72,56 @@ func (s space) must(args ...string) string {
 	return s.kubectl(append([]string{"-n", s.ns}, args...)...)
 }
 
-func (s space) create(yaml string) {
+// create creates the objects in the YAML documents. Like kubectl create, it fails if one has an unknown field.
+func (s space) create(documents string) {
 	s.t.Helper()
-	if out, err := kubectl(yaml, "-n", s.ns, "create", "-f", "-"); err != nil {
-		s.t.Fatal(out, err)
+	for decoder := yaml.NewYAMLToJSONDecoder(strings.NewReader(documents)); ; {
+		var o unstructured.Unstructured
+		err := decoder.Decode(&o.Object)
+		if errors.Is(err, io.EOF) {
+			return
+		}
+		if err == nil && o.Object != nil {
+			_, err = s.cluster().Create(context.Background(), s.ns, &o, metav1.CreateOptions{FieldValidation: metav1.FieldValidationStrict})
+		}
+		if err != nil {
+			s.t.Fatalf("create %s %s: %v", o.GetKind(), o.GetName(), err)
+		}
 	}
+}
+
+// field returns what "kubectl get OBJECT -o jsonpath=TEMPLATE" prints. The object must exist.
+func (s space) field(object, template string) string {
+	s.t.Helper()
+	value, err := s.cluster().JSONPath(context.Background(), s.ns, object, template)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return value
+}
+
+// untilField waits for an object to exist and for a field to contain the text, and returns the field. An empty field never matches.
+func (s space) untilField(object, template, text string) (value string) {
+	s.t.Helper()
+	eventually(s.t, fmt.Sprintf("%q in %s of %s", text, template, object), func() bool {
+		var err error
+		if value, err = s.cluster().JSONPath(context.Background(), s.ns, object, template); err != nil && !apierrors.IsNotFound(err) {
+			s.t.Fatal(err)
+		}
+		return value != "" && strings.Contains(value, text)
+	})
+	return value
+}
+
+// sharedCluster is used by all tests, so that the API resources are discovered only once.
+var sharedCluster atomic.Pointer[testcluster.Cluster]
+
+func (s space) cluster() *testcluster.Cluster {
+	s.t.Helper()
+	if sharedCluster.Load() == nil {
+		sharedCluster.Store(testcluster.FromEnv(s.t))
+	}
+	return sharedCluster.Load()
 }
 
 func kubectl(stdin string, args ...string) (string, error) {
@@ -145,7 +195,7 @@ func (s space) get(name string) run {
 // getRun reads a TaskRun or PipelineRun. It avoids kubectl, because tests call it in polling loops and starting kubectl costs 0.1 s of CPU time.
 func (s space) getRun(resource, name string) (run, error) {
 	s.t.Helper()
-	return testcluster.Get[run](context.Background(), testcluster.FromEnv(s.t).Tekton, s.ns, resource, name)
+	return testcluster.Get[run](context.Background(), s.cluster().Tekton, s.ns, resource, name)
 }
 
 // untilRun waits for a run to exist and to satisfy the predicate, and returns the run.

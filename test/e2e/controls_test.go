@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 )
@@ -11,14 +10,12 @@ import (
 // untilMessage waits until the Succeeded condition of an object, given as KIND/NAME, contains text.
 func (s space) untilMessage(object, text string) {
 	s.t.Helper()
-	eventually(s.t, fmt.Sprintf("%s to report %q", object, text), func() bool {
-		return strings.Contains(s.must("get", object, "--ignore-not-found", "-o", "jsonpath={.status.conditions[0].message}"), text)
-	})
+	s.untilField(object, "{.status.conditions[0].message}", text)
 }
 
 func (s space) wantTaskRuns(want string) {
 	s.t.Helper()
-	if got := s.must("get", "taskruns", "-o", "jsonpath={.items[*].metadata.name}"); got != want {
+	if got := s.field("taskruns", "{.items[*].metadata.name}"); got != want {
 		s.t.Errorf("TaskRuns: %s, want %s", got, want)
 	}
 }

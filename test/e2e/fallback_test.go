@@ -58,7 +58,7 @@ func expectFallback(t *testing.T, kind, binding, rules string) {
 	})
 	s.create("---\n" + fmt.Sprintf(echoRun, "run"))
 	s.untilReason("run", "Succeeded")
-	if got := s.must("get", "pod", "run-pod", "-o", "jsonpath={.spec.initContainers[*].name}"); got != "prepare" {
+	if got := s.field("pod/run-pod", "{.spec.initContainers[*].name}"); got != "prepare" {
 		t.Errorf("init containers = %q, want prepare", got)
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 func (s space) wantField(object, path, want string) {
 	s.t.Helper()
-	if got := s.must("get", object, "-o", "jsonpath={"+path+"}"); got != want {
+	if got := s.field(object, "{"+path+"}"); got != want {
 		s.t.Errorf("%s %s = %s, want %s", object, path, got, want)
 	}
 }

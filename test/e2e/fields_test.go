@@ -24,7 +24,7 @@ func (s space) createLax(objects string) string {
 // expectFailure waits for a run to fail with a message that names a field.
 func (s space) expectFailure(run, field string) {
 	s.t.Helper()
-	condition := func(name string) string { return s.must("get", run, "-o", "jsonpath={.status.conditions[0]."+name+"}") }
+	condition := func(name string) string { return s.field(run, "{.status.conditions[0]."+name+"}") }
 	eventually(s.t, run+" to complete", func() bool { return slices.Contains([]string{"True", "False"}, condition("status")) })
 	if status, message := condition("status"), condition("message"); status != "False" || !strings.Contains(message, field) {
 		s.t.Errorf("%s: Succeeded=%s %q, want a failure that names %s", run, status, message, field)
@@ -104,7 +104,7 @@ func TestEmptyFieldsFromGoClientsDoNotChangeTheSpec(t *testing.T) {
 
 	s.create(s.input("v1beta1-update"))
 	s.untilPipelineRun("beta", "Succeeded")
-	spec := s.must("get", "pipelinerun/beta", "-o", "jsonpath={.spec}")
+	spec := s.field("pipelinerun/beta", "{.spec}")
 	// The patch adds a label, plus the null and empty fields that a client using Tekton's Go types would send.
 	s.must("patch", "pipelineruns.v1beta1.tekton.dev/beta", "--type=json", "-p", `[
 		{"op": "add", "path": "/metadata/labels/a", "value": "b"},

@@ -75,7 +75,7 @@ alpha_examples() {
 }
 
 examples() {
-  make acceptance DIR=examples
+  [ -n "$extra" ] || make acceptance DIR=examples # otherwise their pages' tests and the recorded outcomes run them
   [ -z "${ACCEPTANCE_DIR:-}" ] || make acceptance DIR="$ACCEPTANCE_DIR" LIST="${ACCEPTANCE_LIST:-}"
 }
 
@@ -118,8 +118,9 @@ without_cluster() {
   part "unit tests" make --keep-going unit
 }
 
-# The recorded outcomes come last, because they keep the machine busy and leave their namespaces behind.
+# The recorded outcomes come last, because they keep the machine busy.
 on_main_cluster() {
+  [ "${KEEP:-}" = 1 ] || export KEEP_NAMESPACES=1 # deleting them takes CPU time, and the cluster is removed anyway
   part "alpha examples and bad input" alpha_examples
   part "examples" examples
   part "admission cases" admission_cases
@@ -130,7 +131,7 @@ on_main_cluster() {
   else
     part "core end-to-end tests" core_e2e
   fi
-  [ -z "${PARITY_DIR:-}$extra" ] || part "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra" KEEP_NAMESPACES=1
+  [ -z "${PARITY_DIR:-}$extra" ] || part "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="$extra"
 }
 
 # on_shared_cluster runs two suites on one cluster, because the first ends by uninstalling Millrace. They start few

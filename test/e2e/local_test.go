@@ -107,9 +107,9 @@ spec:
 	// Expect four runs: the PipelineRun and its three TaskRuns. Each has the annotations millrace.dev/local-source=source and
 	// chains.tekton.dev/signed=failed. The TaskRuns that the CLI created to transfer files must be gone.
 	s.expectOutput(s.must("get", "pipelineruns,taskruns", "-o", marks), strings.Repeat("source=failed ", 4))
-	s.expectOutput(s.must("get", "pvc", "-o", "jsonpath={.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")
+	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")
 
-	name := s.must("get", "pipelineruns", "-o", "jsonpath={.items[0].metadata.name}")
+	name := s.field("pipelineruns", "{.items[0].metadata.name}")
 	s.expectExit(exec.CommandContext(s.t.Context(), cli, "rerun", "-n", s.ns, name, "--failed"), 0)
 	s.expectOutput(s.must("get", "pipelineruns", "-o", marks), strings.Repeat("source=failed ", 2))
 }
@@ -158,7 +158,7 @@ func (s space) interruptedUploadLeavesNothingWithoutAnOwner(cli string) {
 	stopUpload(syscall.SIGKILL)
 	s.expectOutput(s.must("get", everything, "-o", "jsonpath={range .items[*]}{.kind}:{.metadata.ownerReferences[*].kind} {end}"),
 		"TaskRun: TaskRun:TaskRun Pod:TaskRun PersistentVolumeClaim:TaskRun")
-	name := s.must("get", "taskruns", "-o", "jsonpath={.items[0].metadata.name}")
+	name := s.field("taskruns", "{.items[0].metadata.name}")
 	s.expectParts(s.cliOutput(cli, 0, "describe", name), "waiting for millrace run to upload its files")
 	s.must("patch", "taskrun", name, "--type=merge", "-p", `{"spec":{"status":null}}`)
 	s.completes("taskrun/"+name, "", "the upload of this run's files did not complete")
@@ -202,5 +202,5 @@ func (s space) imageWithoutAShellGetsAdvice(cli string) {
 	if code, screen := term.exit(); code != 130 || !strings.Contains(screen, "is cancelled") {
 		s.t.Errorf("exit code %d:\n%s", code, screen)
 	}
-	s.untilReason(s.must("get", "taskruns", "-o", "jsonpath={.items[0].metadata.name}"), "TaskRunCancelled")
+	s.untilReason(s.field("taskruns", "{.items[0].metadata.name}"), "TaskRunCancelled")
 }

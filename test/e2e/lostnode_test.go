@@ -69,7 +69,7 @@ spec:
 func (s space) wantRetried(name, text string) {
 	s.t.Helper()
 	s.untilReason(name, "Succeeded")
-	if attempts := s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus}"); !strings.Contains(attempts, text) {
+	if attempts := s.field("taskrun/"+name, "{.status.retriesStatus}"); !strings.Contains(attempts, text) {
 		s.t.Errorf("%s: the failed attempt lacks %q: %s", name, text, attempts)
 	}
 }
@@ -90,11 +90,11 @@ func TestWorkersPartitionDelaysRetryUntilNodeIsOutOfService(t *testing.T) {
 	if out, err := millrace(t, program(t), "describe", "-n", s.ns, "taskrun/cut-off"); err != nil || !strings.Contains(out, unreachable) {
 		t.Errorf("describe does not name the node: %v\n%s", err, out)
 	}
-	s.untilPod("cut-off", ".status.conditions[*].reason", "DeletionByTaintManager")
+	s.untilField("pod/cut-off-pod", "{.status.conditions[*].reason}", "DeletionByTaintManager")
 
 	s.openGate("early", 0)
 	s.untilPipelineRun("early", "Succeeded")
-	if uid := s.must("get", "pod", "early-b-pod", "-o", "jsonpath={.metadata.uid}"); uid == waiting {
+	if uid := s.field("pod/early-b-pod", "{.metadata.uid}"); uid == waiting {
 		t.Error("the waiting pod on the unreachable node was adopted")
 	}
 	s.wantField("taskrun/cut-off", ".status.retriesStatus", "") // no retry yet: the step still runs on the partitioned node
@@ -112,7 +112,7 @@ func TestWorkersTaskRunIsRetriedIfItsNodeIsDeleted(t *testing.T) {
 	s.fault("delete", node)
 	for _, name := range names {
 		s.wantRetried(name, "") // accept any message: the pod garbage collector marks the pod Failed and then deletes it, and the controller may see either
-		t.Log(s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus[0].conditions[0].message}"))
+		t.Log(s.field("taskrun/"+name, "{.status.retriesStatus[0].conditions[0].message}"))
 		s.wantField("taskrun/"+name, ".status.retriesStatus[*].podName", name+"-pod")
 	}
 }

@@ -135,7 +135,7 @@ spec:
 `)
 	s.untilReason("reaches-out", "TaskRunResolutionFailed")
 
-	if left := other.get("ours"); len(left.Status.Conditions) > 0 || other.must("get", "pipelinerun/pipe", "-o", "jsonpath={.status.conditions}") != "" ||
+	if left := other.get("ours"); len(left.Status.Conditions) > 0 || other.field("pipelinerun/pipe", "{.status.conditions}") != "" ||
 		other.must("get", "pods", "-o", "name") != "" {
 		t.Errorf("the controller reconciled runs in another namespace: %s", left)
 	}

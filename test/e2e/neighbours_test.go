@@ -89,8 +89,8 @@ func (s space) wantNoWaitingPod(run string) {
 	s.create(gatedPipelineRun(run, true, "x", taskB))
 	s.openGate(run, 0)
 	s.untilCreated(run + "-b")
-	s.untilPod(run+"-b", ".metadata.labels", "taskRunUID")
-	if command := s.must("get", "pod", run+"-b-pod", "-o", "jsonpath={.spec.containers[0].command}"); strings.Contains(command, "await") {
+	s.untilField("pod/"+run+"-b-pod", "{.metadata.labels}", "taskRunUID")
+	if command := s.field("pod/"+run+"-b-pod", "{.spec.containers[0].command}"); strings.Contains(command, "await") {
 		s.t.Errorf("%s: the pod of task b was a waiting pod", run)
 	}
 }

@@ -52,7 +52,7 @@ spec: {workspaces: [{name: w, optional: true}], steps: [{image: busybox, script:
 		s.create(runYAML("PipelineRun", "probe", "pipelineSpec: {tasks: [{name: a, taskRef: {name: missing}}]}"))
 		defer s.must("delete", "pipelinerun", "probe")
 		s.untilPipelineRun("probe", "CouldntGetTask")
-		return s.must("get", "pipelinerun", "probe", "-o", "jsonpath={.status.provenance.featureFlags.coschedule}") == mode
+		return s.field("pipelinerun/probe", "{.status.provenance.featureFlags.coschedule}") == mode
 	})
 	return s
 }
@@ -72,17 +72,10 @@ spec:
 
 const withDisk = ", workspaces: [{name: w}]"
 
-func (s space) untilPod(task, path, contains string) (value string) {
-	s.t.Helper()
-	eventually(s.t, fmt.Sprintf("%s %q of the pod of %s", path, contains, task), func() bool {
-		value = s.must("get", "pod", task+"-pod", "--ignore-not-found", "-o", "jsonpath={"+path+"}")
-		return value != "" && strings.Contains(value, contains)
-	})
-	return value
+func (s space) nodeOf(task string) string {
+	return s.untilField("pod/"+task+"-pod", "{.spec.nodeName}", "")
 }
-
-func (s space) nodeOf(task string) string { return s.untilPod(task, ".spec.nodeName", "") }
-func (s space) finish(task string)        { s.must("label", "pod", task+"-pod", "finish=now") }
+func (s space) finish(task string) { s.must("label", "pod", task+"-pod", "finish=now") }
 
 // placeRuns creates n PipelineRuns of four parallel tasks each. It returns how many runs had all their pods on a single node,
 // in total and per node.
@@ -95,7 +88,7 @@ func (s space) placeRuns(n int) (together int, byNode map[string]int) {
 	var nodes []string // in the order of the pods' names
 	eventually(s.t, "all pods to be scheduled", func() bool {
 		time.Sleep(2 * time.Second)
-		nodes = strings.Fields(s.must("get", "pods", "-o", "jsonpath={.items[*].spec.nodeName}"))
+		nodes = strings.Fields(s.field("pods", "{.items[*].spec.nodeName}"))
 		return len(nodes) == 4*n
 	})
 	byNode = map[string]int{}
@@ -144,7 +137,7 @@ func TestNodesNextTaskMovesOffCordonedNodeOncePVCIsUnused(t *testing.T) {
 	cordoned := s.nodeOf("r-slow")
 	s.kubectl("cordon", cordoned)
 	s.finish("r-quick")
-	s.untilPod("r-next", ".status.conditions[*].message", "pod affinity") // unschedulable while task "slow" uses the PVC on the cordoned node
+	s.untilField("pod/r-next-pod", "{.status.conditions[*].message}", "pod affinity") // unschedulable while task "slow" uses the PVC on the cordoned node
 	s.finish("r-slow")
 	from := time.Now()
 	if node := s.nodeOf("r-next"); node == cordoned {
@@ -186,7 +179,7 @@ func TestNodesHostOnePipelineRunEachInIsolateMode(t *testing.T) {
 	a, b, c := s.nodeOf("r0-a"), s.nodeOf("r1-a"), s.nodeOf("r2-a")
 	s.create(diskRun("r3", "a"))
 	eventually(t, "the fourth assistant to find no node", func() bool {
-		return strings.Contains(s.must("get", "pods", "-o", "jsonpath={.items[*].status.conditions[*].message}"), "anti-affinity")
+		return strings.Contains(s.field("pods", "{.items[*].status.conditions[*].message}"), "anti-affinity")
 	})
 	s.finish("r1-a")
 	if d := s.nodeOf("r3-a"); a == b || b == c || a == c || d != b {

@@ -36,7 +36,7 @@ func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
 		t.Errorf("the condition does not name the result: %s", r)
 	}
 	eventually(t, "the injected sidecar to stop", func() bool {
-		return s.must("get", "pod", pod, "-o", "jsonpath={.status.containerStatuses[*].state.running}") == ""
+		return s.field("pod/"+pod, "{.status.containerStatuses[*].state.running}") == ""
 	})
 }
 
@@ -69,7 +69,7 @@ func TestFeatureFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 	if got := fmt.Sprint(r.Status.Results); got != "[{ran yes} {linked it's}]" { // as in Tekton, results read from logs are listed before the other results
 		t.Errorf("results: %s", got)
 	}
-	if got := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {
+	if got := s.field("pod/"+r.Status.PodName, "{.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {
 		t.Errorf("init containers: %q, want the sidecar", got)
 	}
 }
@@ -89,7 +89,7 @@ func TestEvictedPodIsRetried(t *testing.T) {
 	}
 	for _, name := range names {
 		s.untilReason(name, "Succeeded")
-		if got := s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus[*].conditions[0].reason}"); got != "PodDeleted" {
+		if got := s.field("taskrun/"+name, "{.status.retriesStatus[*].conditions[0].reason}"); got != "PodDeleted" {
 			t.Errorf("%s: earlier attempts ended with %q, want PodDeleted", name, got)
 		}
 	}
@@ -105,7 +105,7 @@ func TestCrashLoopingNativeSidecarFailsTheRun(t *testing.T) {
 	})
 	s.create(scenario(t, "broken-sidecar"))
 	s.untilReason("broken-sidecar", "SidecarFailed")
-	if got := s.must("get", "taskrun", "broken-sidecar", "-o", "jsonpath={.status.conditions[0].message}"); !strings.Contains(got, "exited with code 3") {
+	if got := s.field("taskrun/broken-sidecar", "{.status.conditions[0].message}"); !strings.Contains(got, "exited with code 3") {
 		t.Errorf("message: %q, want the sidecar's exit code", got)
 	}
 }

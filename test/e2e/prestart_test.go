@@ -140,7 +140,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "two", "--hard=pods=2")
-	eventually(t, "the quota to apply", func() bool { return s.must("get", "quota", "two", "-o", "jsonpath={.status.used.pods}") == "0" })
+	eventually(t, "the quota to apply", func() bool { return s.field("quota/two", "{.status.used.pods}") == "0" })
 	s.create(gatedPipelineRun("r", true, "x", `    - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: echo}]}}`))
 	s.untilWaitingPod("r-b")
 

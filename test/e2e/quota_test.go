@@ -11,7 +11,7 @@ import (
 func (s space) limitTaskRuns(limit string) {
 	s.t.Helper()
 	s.must("create", "quota", "taskruns", "--hard=count/taskruns.tekton.dev="+limit)
-	eventually(s.t, "the quota to have a status", func() bool { return s.must("get", "quota", "taskruns", "-o", "jsonpath={.status.used}") != "" })
+	eventually(s.t, "the quota to have a status", func() bool { return s.field("quota/taskruns", "{.status.used}") != "" })
 }
 
 func TestMatrixBlockedByAQuotaDoesNotSucceed(t *testing.T) {

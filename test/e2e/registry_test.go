@@ -128,7 +128,7 @@ func (s registrySpace) conflictNamesThePathAndBothTasks(string) {
 // rerunFailed runs "millrace rerun --failed" on a PipelineRun, and returns the name of the new PipelineRun.
 func (s registrySpace) rerunFailed(cli, run string) string {
 	names := func() []string {
-		return strings.Fields(s.must("get", "pipelineruns", "-o", "jsonpath={.items[*].metadata.name}"))
+		return strings.Fields(s.field("pipelineruns", "{.items[*].metadata.name}"))
 	}
 	before := names()
 	s.expectExit(exec.CommandContext(s.t.Context(), cli, "rerun", "-n", s.ns, run, "--failed"), 0)
@@ -191,7 +191,7 @@ func (s registrySpace) plainHTTPWorksWithWarnings() {
 	}
 	// The controller must pass only the test CA's certificate to the pod. The config-registry-cert ConfigMap also holds the public root
 	// certificates and the CA's private key.
-	if pod := s.must("get", "pod", "r-b-pod", "-o", "jsonpath={.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
+	if pod := s.field("pod/r-b-pod", "{.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
 		s.t.Errorf("want only the CA in %.5000s", pod)
 	}
 }

@@ -59,7 +59,7 @@ func TestWorkersFitMorePodsThatReserveTheirLargestStep(t *testing.T) {
 		t.Fatal(err)
 	}
 	var least, kept, lowered int
-	_, err = fmt.Sscan(string(own)+s.must("get", "taskrun/scores", "-o", "jsonpath={.status.results[0].value}"), &least, &kept, &lowered)
+	_, err = fmt.Sscan(string(own)+s.field("taskrun/scores", "{.status.results[0].value}"), &least, &kept, &lowered)
 	if err != nil || lowered != max(999, least) || kept >= lowered && kept != least {
 		t.Errorf("the OOM score adjustment is %d with the request and %d without it (%v)", kept, lowered, err)
 	}

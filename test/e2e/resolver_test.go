@@ -60,7 +60,7 @@ func runYAML(kind, name, spec string) string {
 func (s space) completes(object, fields string, want ...string) {
 	s.t.Helper()
 	s.must("wait", object, "--for=jsonpath={.status.completionTime}", "--timeout="+patience.String())
-	got := s.must("get", object, "-o", "jsonpath={.status.conditions[0].reason} {.status.conditions[0].message} "+fields)
+	got := s.field(object, "{.status.conditions[0].reason} {.status.conditions[0].message} "+fields)
 	for _, part := range want {
 		if !strings.Contains(got, part) || strings.Contains(got, "canary") {
 			s.t.Errorf("%s: got %q, want %q", object, got, part)

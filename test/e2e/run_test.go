@@ -142,7 +142,7 @@ spec:
   taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}
 `)
 	r := s.until("waits", "given a pod", func(r run) bool { return r.Status.PodName != "" })
-	first := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.metadata.uid}")
+	first := s.field("pod/"+r.Status.PodName, "{.metadata.uid}")
 	s.must("delete", "pod", r.Status.PodName, "--grace-period=0", "--force")
 	eventually(t, "a second pod", func() bool {
 		second, err := kubectl("", "-n", s.ns, "get", "pod", r.Status.PodName, "-o", "jsonpath={.metadata.uid}")
@@ -178,7 +178,7 @@ func TestRunSucceedsWithEntrypointCopiedByAnInitContainer(t *testing.T) {
 	t.Cleanup(func() { set("-") })
 	s.create(threeSteps)
 	r := s.untilReason("three", "Succeeded")
-	if got := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.spec.initContainers[*].name}"); got != "prepare" {
+	if got := s.field("pod/"+r.Status.PodName, "{.spec.initContainers[*].name}"); got != "prepare" {
 		t.Errorf("init containers: %q, want prepare", got)
 	}
 }

@@ -21,10 +21,10 @@ spec:
     steps: [{name: a, image: busybox, script: "true"}]`)
 	pod := s.untilReason("run", "Succeeded").Status.PodName
 	eventually(t, "the sidecar's exit code in the status", func() bool {
-		return s.must("get", "taskrun", "run", "-o", "jsonpath={.status.sidecars[0].terminated.exitCode}") == "3"
+		return s.field("taskrun/run", "{.status.sidecars[0].terminated.exitCode}") == "3"
 	})
 	eventually(t, "the pod to succeed", func() bool {
-		return s.must("get", "pod", pod, "-o", "jsonpath={.status.phase}") == "Succeeded"
+		return s.field("pod/"+pod, "{.status.phase}") == "Succeeded"
 	})
 	if got := s.must("logs", pod, "-c", "sidecar-db"); got != "up\ndown" {
 		t.Errorf("sidecar log: %q", got)
@@ -39,7 +39,7 @@ func TestStoppedSidecarIsReportedAsCompleted(t *testing.T) {
 		`readinessProbe: {exec: {command: [test, -e, /tmp/up]}, periodSeconds: 1, timeoutSeconds: 10}}]}`))
 	s.untilReason("run", "Succeeded")
 	eventually(t, "the sidecar to terminate", func() bool {
-		return s.must("get", "taskrun", "run", "-o", "jsonpath={.status.sidecars[0].terminated}") != ""
+		return s.field("taskrun/run", "{.status.sidecars[0].terminated}") != ""
 	})
 	s.wantField("taskrun/run", ".status.sidecars[0].terminated['reason','exitCode']", "Completed 4")
 }

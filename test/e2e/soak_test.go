@@ -140,7 +140,7 @@ func (s space) podsGivenUp(node string) bool {
 	return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
 		run := pod.Labels["tekton.dev/taskRun"]
 		return pod.DeletionTimestamp == nil || strings.HasPrefix(run, "flaky") &&
-			slices.Contains([]string{"Started", "Pending", "Running"}, s.must("get", "taskrun", run, "-o", "jsonpath={.status.conditions[0].reason}"))
+			slices.Contains([]string{"Started", "Pending", "Running"}, s.field("taskrun/"+run, "{.status.conditions[0].reason}"))
 	})
 }
 

@@ -88,7 +88,7 @@ func TestAdmissionGivesEachCaseItsVerdict(t *testing.T) {
 	options := metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldValidation: metav1.FieldValidationIgnore}
 	for _, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
-			_, err := client.create(t.Context(), namespace, &unstructured.Unstructured{Object: c.Object}, options)
+			_, err := client.Create(t.Context(), namespace, &unstructured.Unstructured{Object: c.Object}, options)
 			check(t, c.verify(err))
 		})
 	}

@@ -16,14 +16,11 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/restmapper"
 
 	"millrace/crds"
 	"millrace/test/util/testcluster"
@@ -32,19 +29,15 @@ import (
 var (
 	timeout = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
 
-	keepNamespaces = flag.Bool("keep-namespaces", false, "delete only runs, pods and PVCs, for a cluster that is about to be removed")
-
 	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
 	defaultNamespace = regexp.MustCompile(`namespace:\s*(default\b|"default"|'default')`)
+	openingComment   = regexp.MustCompile(`^(#.*\n)+`)
 	createdLine      = regexp.MustCompile(`(?m)^Created (\w+) \S+/(\S+)$`)
 )
 
 // A cluster is where input files are run, with the options for running them.
 type cluster struct {
 	*testcluster.Cluster
-
-	dynamic *dynamic.DynamicClient
-	mapper  meta.RESTMapper
 
 	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
 	cli             string        // path of the millrace CLI; if set, the test creates the Tekton objects through "millrace run"
@@ -66,22 +59,7 @@ func connect(t *testing.T, kubeconfig string) cluster {
 	t.Helper()
 	c, err := testcluster.Connect(kubeconfig, 0)
 	check(t, err)
-	resources, err := restmapper.GetAPIGroupResources(c)
-	check(t, err)
-	return cluster{Cluster: c, dynamic: dynamic.NewForConfigOrDie(c.Config), mapper: restmapper.NewDiscoveryRESTMapper(resources), firstPoll: time.Second}
-}
-
-// create creates an object of any kind. It ignores the namespace if the kind is cluster-scoped.
-func (c cluster) create(ctx context.Context, namespace string, o *unstructured.Unstructured, options metav1.CreateOptions) (*unstructured.Unstructured, error) {
-	kind := o.GroupVersionKind()
-	mapping, err := c.mapper.RESTMapping(kind.GroupKind(), kind.Version)
-	if err != nil {
-		return nil, err
-	}
-	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
-		namespace = ""
-	}
-	return c.dynamic.Resource(mapping.Resource).Namespace(namespace).Create(ctx, o, options)
+	return cluster{Cluster: c, firstPoll: time.Second}
 }
 
 // An execution is one run of an input file, in its own namespace.
@@ -112,9 +90,12 @@ func newExecution(t *testing.T, client cluster, file string) *execution {
 	return newExecutionOf(t, client, imageDigest.ReplaceAll(text, []byte("$1")))
 }
 
+// isLax reports whether the file's objects are to be created without strict field validation.
+func isLax(text []byte) bool { return bytes.Contains(text, []byte("# lax:")) }
+
 func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	t.Helper()
-	e := &execution{client: client, lax: bytes.Contains(text, []byte("# lax:"))}
+	e := &execution{client: client, lax: isLax(text)}
 	if client.prestart {
 		text = withPrestart(t, text)
 	}
@@ -125,20 +106,9 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	return e
 }
 
-// cleanUp deletes the execution's namespace. Deleting a namespace takes about 80 API requests, more than running most input files does.
-// With -keep-namespaces, cleanUp saves those requests by deleting only the runs, pods and PVCs.
 func (e *execution) cleanUp(t *testing.T) {
 	t.Helper()
-	if !*keepNamespaces {
-		check(t, e.client.DeleteNamespace(t.Context(), e.namespace))
-		return
-	}
-	for _, resource := range []string{crds.ResourcePipelineRuns, crds.ResourceTaskRuns} {
-		check(t, e.client.Tekton.Delete().Namespace(e.namespace).Resource(resource).Do(t.Context()).Error())
-	}
-	for _, resource := range []string{"pods", "persistentvolumeclaims"} {
-		check(t, e.client.CoreV1().RESTClient().Delete().Namespace(e.namespace).Resource(resource).Do(t.Context()).Error())
-	}
+	check(t, e.client.DeleteNamespace(t.Context(), e.namespace))
 }
 
 // create creates the file's objects like "kubectl create", and returns an error if one of them is rejected.
@@ -195,7 +165,7 @@ func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured
 	if e.lax {
 		options.FieldValidation = metav1.FieldValidationIgnore
 	}
-	created, err := e.client.create(t.Context(), e.namespace, object, options)
+	created, err := e.client.Create(t.Context(), e.namespace, object, options)
 	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
 		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
 	}

@@ -5,6 +5,7 @@ package parity_test
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -94,18 +95,19 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 
 func usesRepository() bool { return *dirs == "" || *all }
 
-// groupByContent groups the files that have identical content, so that each group needs to run only once.
+// groupByContent groups the files that differ at most in their opening comment, so that they run only once.
 func groupByContent(t *testing.T, files []string) (groups [][]string) {
 	t.Helper()
 	indexes := map[string]int{}
 	for _, file := range files {
 		text, err := os.ReadFile(fromRoot(file))
 		check(t, err)
-		i, seen := indexes[string(text)]
+		content := fmt.Sprint(isLax(text), openingComment.ReplaceAllString(string(text), ""))
+		i, seen := indexes[content]
 		if !seen {
 			i, groups = len(groups), append(groups, nil)
 		}
-		indexes[string(text)], groups[i] = i, append(groups[i], file)
+		indexes[content], groups[i] = i, append(groups[i], file)
 	}
 	return groups
 }

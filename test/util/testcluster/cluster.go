@@ -7,6 +7,7 @@ package testcluster
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,11 +17,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery/cached/memory"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/crds"
@@ -42,6 +47,9 @@ type Cluster struct {
 	Config *rest.Config
 	// Kubeconfig is the path that was passed to [Connect].
 	Kubeconfig string
+
+	dynamic *dynamic.DynamicClient
+	mapper  meta.RESTMapper
 }
 
 // Connect returns a client for the cluster that a kubeconfig file names. An empty path selects the same cluster as kubectl does.
@@ -58,6 +66,9 @@ func Connect(kubeconfig string, timeout time.Duration) (*Cluster, error) {
 	if c.Clientset, err = kubernetes.NewForConfig(config); err != nil {
 		return nil, err
 	}
+	resources := memory.NewMemCacheClient(c.Discovery())
+	c.dynamic = dynamic.NewForConfigOrDie(config)
+	c.mapper = restmapper.NewShortcutExpander(restmapper.NewDeferredDiscoveryRESTMapper(resources), resources, nil)
 	tekton := rest.CopyConfig(config)
 	tekton.APIPath, tekton.GroupVersion = "/apis", &schema.GroupVersion{Group: crds.Group, Version: crds.Version}
 	tekton.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
@@ -81,10 +92,10 @@ func FromEnv(tb testing.TB) *Cluster {
 }
 
 // CreateNamespace creates a namespace and returns its name. It waits until the default ServiceAccount exists, because pods need that account.
-func (c *Cluster) CreateNamespace(ctx context.Context, meta metav1.ObjectMeta) (string, error) {
-	ns, err := c.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: meta}, metav1.CreateOptions{})
+func (c *Cluster) CreateNamespace(ctx context.Context, metadata metav1.ObjectMeta) (string, error) {
+	ns, err := c.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metadata}, metav1.CreateOptions{})
 	if err != nil {
-		return "", fmt.Errorf("create the namespace %s%s: %w", meta.GenerateName, meta.Name, err)
+		return "", fmt.Errorf("create the namespace %s%s: %w", metadata.GenerateName, metadata.Name, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
@@ -95,9 +106,21 @@ func (c *Cluster) CreateNamespace(ctx context.Context, meta metav1.ObjectMeta) (
 }
 
 // DeleteNamespace starts deleting a namespace, if the namespace exists. It is meant for cleanup, so it works even if ctx is already cancelled.
+//
+// The deletion takes more API requests than most tests do. With KEEP_NAMESPACES=1, for a cluster that will soon be removed,
+// DeleteNamespace deletes only the objects that would keep the cluster busy.
 func (c *Cluster) DeleteNamespace(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
+	if os.Getenv("KEEP_NAMESPACES") == "1" {
+		return errors.Join(
+			c.Tekton.Delete().Namespace(name).Resource(crds.ResourcePipelineRuns).Do(ctx).Error(),
+			c.Tekton.Delete().Namespace(name).Resource(crds.ResourceTaskRuns).Do(ctx).Error(),
+			c.AppsV1().RESTClient().Delete().Namespace(name).Resource("deployments").Do(ctx).Error(),
+			c.CoreV1().RESTClient().Delete().Namespace(name).Resource("pods").Do(ctx).Error(),
+			c.CoreV1().RESTClient().Delete().Namespace(name).Resource("persistentvolumeclaims").Do(ctx).Error(),
+		)
+	}
 	if err := c.CoreV1().Namespaces().Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete the namespace %s: %w", name, err)
 	}
@@ -106,9 +129,9 @@ func (c *Cluster) DeleteNamespace(ctx context.Context, name string) error {
 
 // Namespace creates a namespace that is deleted when the test ends, and returns its name. Deletion takes
 // a while, so a test that may be repeated must set GenerateName instead of Name.
-func (c *Cluster) Namespace(tb testing.TB, meta metav1.ObjectMeta) string {
+func (c *Cluster) Namespace(tb testing.TB, metadata metav1.ObjectMeta) string {
 	tb.Helper()
-	name, err := c.CreateNamespace(tb.Context(), meta)
+	name, err := c.CreateNamespace(tb.Context(), metadata)
 	if err != nil {
 		tb.Fatal(err)
 	}
