@@ -233,7 +233,7 @@ spec: {policyName: %[1]s, validationActions: [Deny]}`, s.ns)
 		s.completes(object, "", reason, "no descriptions")
 	}
 	s.completes("taskrun/good", "", "Succeeded")
-	s.wantField("tasks,pipelines,stepactions,pods", ".items[*].metadata.name", "good-pod")
+	s.expectOutput(s.must("get", "tasks,pipelines,stepactions,pods", "-o", "name"), "pod/good-pod")
 }
 
 func TestYAMLAliasBombFailsOnlyItsOwnRun(t *testing.T) {
