@@ -46,7 +46,10 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}, stor
 apiVersion: tekton.dev/v1
 kind: Task
 metadata: {name: work}
-spec: {workspaces: [{name: w, optional: true}], steps: [{image: busybox, script: "true"}]}
+spec:
+  workspaces: [{name: w, optional: true}]
+  # Each pod requests a hundredth of a kwok node. Smaller pods leave the nodes' scores equal, and the scheduler may then always pick the same node.
+  steps: [{image: busybox, script: "true", computeResources: {requests: {cpu: 1k, memory: 10Ti}}}]
 `, s.ns))
 	eventually(t, "the mode to apply", func() bool {
 		s.create(runYAML("PipelineRun", "probe", "pipelineSpec: {tasks: [{name: a, taskRef: {name: missing}}]}"))
