@@ -115,7 +115,8 @@ without_cluster() {
     return
   fi
   part "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures
-  part "unit tests" make --keep-going unit
+  part "unit tests" make unit-main
+  part "race detector, other modules" make --keep-going --jobs=2 --output-sync=recurse unit-race unit-modules
 }
 
 # The recorded outcomes come last, because they keep the machine busy.

@@ -169,7 +169,25 @@ func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured
 	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
 		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
 	}
+	if err == nil && kind.Kind == "LimitRange" {
+		testcluster.Eventually(t, *timeout, "the controller to cache the LimitRange", func() bool { return !e.client.limitRangesAreStale(t) })
+	}
 	return err
+}
+
+// limitRangesAreStale reports whether Millrace's metrics show that its cache lacks a LimitRange. Like Tekton, Millrace reads
+// LimitRanges only from its cache, so a run that is created in the next instant could get other requests.
+func (c cluster) limitRangesAreStale(t *testing.T) bool {
+	t.Helper()
+	text, err := c.CoreV1().Services(testcluster.SystemNamespace).ProxyGet("", "millrace-controller", "metrics", "metrics", nil).DoRaw(t.Context())
+	if err != nil || !bytes.Contains(text, []byte(`informer_store_objects{resource="limitranges"`)) {
+		return false // the controller may be Tekton
+	}
+	metrics, err := testcluster.ParseMetrics(text)
+	check(t, err)
+	stored, err := c.CoreV1().LimitRanges("").List(t.Context(), metav1.ListOptions{})
+	check(t, err)
+	return int(metrics.Sum("informer_store_objects", "resource", "limitranges")) < len(stored.Items)
 }
 
 // await waits until the given runs and all child runs have completed.
