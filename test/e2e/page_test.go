@@ -110,6 +110,9 @@ func (s pageShell) run(script string) string {
 var (
 	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // [EW]\d{4} starts an error or warning in client-go's log
 	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
+
+	// cancelledWatch matches a line that kubectl wait sometimes logs when it succeeds and cancels its own watch.
+	cancelledWatch = regexp.MustCompile(`^I\d{4} .*"Warning: watch ended with error".*watch stream: context canceled`)
 )
 
 // expectNoWarning fails the test if output has a warning or an "is waiting" line that the docs page does not show. Two exceptions allow for slow machines. The
@@ -117,6 +120,9 @@ var (
 func (s pageShell) expectNoWarning(command, output, shown string, took time.Duration) {
 	s.t.Helper()
 	stray := warningLine.FindAllString(output, -1)
+	if strings.Contains(command, "kubectl wait") {
+		stray = slices.DeleteFunc(stray, cancelledWatch.MatchString)
+	}
 	for _, line := range waitingLine.FindAllString(output, -1) {
 		if took < logs.RoutineWait && !strings.HasSuffix(line, "no controller has reported a status") {
 			stray = append(stray, line)
