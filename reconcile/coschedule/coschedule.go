@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,7 +45,7 @@ const AnnotationSeveralPVCs = crds.AnnotationSeveralPVCs
 func Group(run types.UID, claim string) string { return shortHash(string(run) + "/" + claim) }
 
 // Apply adds the affinity that the pod's metadata asks for. A pod in a group prefers
-// previousNode, or else a node without other groups.
+// previousNode, or else the node with the fewest pods of other groups.
 func Apply(pod *corev1.Pod, previousNode string) {
 	peers := colocatedPodLabels(pod)
 	if peers == nil {
@@ -63,14 +64,26 @@ func Apply(pod *corev1.Pod, previousNode string) {
 		if previousNode != "" {
 			addPreferredNodeAffinity(affinity, previousNode)
 		} else {
-			addAntiAffinity(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-				{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
-				{Key: LabelGroup, Operator: metav1.LabelSelectorOpNotIn, Values: []string{group}},
-			}})
+			spreadGroups(&pod.Spec)
 		}
 	}
 	*required = append(*required, sameNodeTerm(metav1.LabelSelector{MatchLabels: peers}))
 	pod.Spec.Affinity = affinity
+}
+
+// spreadGroups makes a pod prefer the node with the fewest coscheduled pods. Anti-affinity would not do: the scheduler
+// applies it in both directions, so it would push the later pods of other groups off their previous nodes.
+func spreadGroups(spec *corev1.PodSpec) {
+	spread := corev1.TopologySpreadConstraint{
+		MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.ScheduleAnyway,
+		LabelSelector: &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists}}},
+	}
+	for _, own := range spec.TopologySpreadConstraints {
+		if own.TopologyKey == spread.TopologyKey && own.WhenUnsatisfiable == spread.WhenUnsatisfiable {
+			return // the API server accepts only one constraint with these two values
+		}
+	}
+	spec.TopologySpreadConstraints = append(slices.Clip(spec.TopologySpreadConstraints), spread)
 }
 
 // colocatedPodLabels returns the labels of the pods with which pod must share a node, or nil.

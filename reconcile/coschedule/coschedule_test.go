@@ -81,7 +81,19 @@ func TestCoscheduledPodPrefersTheNodeOfEarlierPods(t *testing.T) {
 	if got := fmt.Sprint(preferred); got != "[{100 {[] [{metadata.name In [n1]}]}}]" {
 		t.Errorf("the preferred nodes are %s, want n1 with the weight 100", got)
 	}
-	if pod.Spec.Affinity.PodAntiAffinity != nil {
+	if pod.Spec.Affinity.PodAntiAffinity != nil || pod.Spec.TopologySpreadConstraints != nil {
 		t.Error("the pod avoids other groups, which would cancel the preference")
+	}
+}
+
+func TestFirstPodOfAGroupSpreadsUnlessItHasItsOwnConstraint(t *testing.T) {
+	own := corev1.TopologySpreadConstraint{MaxSkew: 3, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.ScheduleAnyway}
+	for wantSkew, constraints := range map[int32][]corev1.TopologySpreadConstraint{1: nil, 3: {own}} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{LabelGroup: "g"}}}
+		pod.Spec.TopologySpreadConstraints = constraints
+		Apply(pod, "")
+		if got := pod.Spec.TopologySpreadConstraints; len(got) != 1 || got[0].MaxSkew != wantSkew || pod.Spec.Affinity.PodAntiAffinity != nil {
+			t.Errorf("got the constraints %v and %v, want one with maxSkew %d and no anti-affinity", got, pod.Spec.Affinity.PodAntiAffinity, wantSkew)
+		}
 	}
 }

@@ -113,10 +113,14 @@ func TestNodesPodsSharingAPVCAreColocated(t *testing.T) {
 
 func TestNodesAreReusedByConsecutiveTasksThatShareAWorkspace(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
-	const runs = 6 // more runs than nodes, so that every node also has pods of other runs
+	// Start all runs on one node, so that the two empty nodes attract their second tasks as much as possible.
+	const runs = 3
+	s.kubectl("cordon", "kwok-1", "kwok-2")
 	for i := range runs {
 		s.create(diskRun(fmt.Sprint("r", i), "a"+withDisk, "b, runAfter: [a]"+withDisk))
+		s.nodeOf(fmt.Sprint("r", i, "-a"))
 	}
+	s.kubectl("uncordon", "kwok-1", "kwok-2")
 	for i := range runs {
 		run := fmt.Sprint("r", i)
 		first := s.nodeOf(run + "-a")
