@@ -14,13 +14,14 @@ import (
 // runOptions holds the flags of millrace run.
 type runOptions struct {
 	runFlags
+	followFlags
 
 	local         localFlags
 	getenv        func(string) string
 	files         []string
+	choice        string // the argument NAME
 	args          run.Arguments
 	disabledRules []string
-	dryRun        bool
 }
 
 func runCommand(getenv func(string) string) *cobra.Command {
@@ -38,14 +39,8 @@ func runCommand(getenv func(string) string) *cobra.Command {
 			if len(o.files) == 0 || len(args) > 1 {
 				return &usageError{errors.New("put -f before each file or directory, and name at most one object to run")}
 			}
-			r, err := o.build(c, strings.Join(args, ""))
-			if err != nil {
-				return err
-			}
-			if o.dryRun {
-				return printJSONOrYAML(c.OutOrStdout(), "yaml", r.Object)
-			}
-			return o.start(c, r)
+			o.choice = strings.Join(args, "")
+			return o.run(c)
 		},
 	}
 	c.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "YAML file or directory to read, or - for stdin; repeatable")
@@ -69,19 +64,19 @@ func runCommand(getenv func(string) string) *cobra.Command {
 	for _, name := range []string{"filename", "param", "workspace", "skip", "only", "result", "placeholder", "disable"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help
 	}
-	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "print the run as YAML, without contacting the cluster")
+	o.followFlags.add(c.Flags())
 	o.local.addFlags(c.Flags())
 	o.addNamespaceFlags(c.Flags())
 	return c
 }
 
 // build lints the files and returns the run to create. It reports its problems on stderr.
-func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
+func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	disabled, err := parseLintRules(o.disabledRules)
 	if err != nil {
 		return nil, &usageError{err}
 	}
-	source := run.Source{Paths: o.files, Stdin: c.InOrStdin(), Choice: choice, Namespace: o.namespace, Disabled: disabled}
+	source := run.Source{Paths: o.files, Stdin: c.InOrStdin(), Choice: o.choice, Namespace: o.namespace, Disabled: disabled}
 	loaded, err := run.Load(c.Context(), source, o.args)
 	if loaded == nil {
 		return nil, &usageError{err}
@@ -94,7 +89,7 @@ func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
 	}
 	var r *run.Run
 	if err == nil {
-		r, err = o.local.newRun(loaded.Inputs, loaded.Target, o.args)
+		r, err = o.local.newRun(loaded.Inputs, loaded.Target, o.args, o.getenv)
 	}
 	if err != nil {
 		c.PrintErrln("millrace:", terminal.Plain(err.Error(), "\n"))

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -22,6 +23,27 @@ import (
 	"millrace/internal/cli/run"
 	"millrace/internal/cli/terminal"
 )
+
+// followFlags holds the "millrace run" flags that select what happens with a run once it is built.
+type followFlags struct {
+	dryRun bool
+}
+
+func (f *followFlags) add(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.dryRun, "dry-run", false, "print the run as YAML, without contacting the cluster")
+}
+
+// run builds the run, and then prints or starts it.
+func (o *runOptions) run(c *cobra.Command) error {
+	r, err := o.build(c)
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return printJSONOrYAML(c.OutOrStdout(), "yaml", r.Object)
+	}
+	return o.start(c, r)
+}
 
 // start creates the run and follows it until it completes or the user interrupts.
 func (o *runOptions) start(c *cobra.Command, r *run.Run) error {

@@ -18,9 +18,10 @@ const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE] uploads a directory t
 	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
 	"A later upload deletes the PVC, unless the run is one of the two latest failures of its name."
 
-// localFlags holds the "millrace run" flags that need the user's machine during the run: --out and --debug.
+// localFlags holds the "millrace run" flags that need the user's machine during the run.
 type localFlags struct {
 	outputs []string
+	secrets []string
 	debug   bool
 
 	plan *local.Plan // set by newRun
@@ -29,12 +30,16 @@ type localFlags struct {
 func (f *localFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.outputs, "out", nil,
 		"copy a file or a directory's contents back as WORKSPACE:PATH=DIR when the run completes, even if it fails; repeatable")
-	flags.Lookup("out").DefValue = "" // keep "(default [])" out of the help
+	flags.StringArrayVar(&f.secrets, "secret", nil,
+		"give the run its own copy of a Secret that it names, as NAME/KEY=env:VARIABLE or NAME/KEY=file:PATH; repeatable")
+	for _, name := range []string{"out", "secret"} {
+		flags.Lookup(name).DefValue = "" // keep "(default [])" out of the help
+	}
 	flags.BoolVar(&f.debug, "debug", false, "open a shell in each step that fails, and then ask whether to continue; Ctrl-C outside the shell cancels the run")
 }
 
-// newRun calls run.New, and adds support for local directories as workspaces, for --out and for --debug.
-func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Arguments) (r *run.Run, err error) {
+// newRun calls run.New, and adds support for local directories as workspaces, and for the flags in f.
+func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Arguments, getenv func(string) string) (r *run.Run, err error) {
 	if f.plan, args.Workspaces, err = local.NewPlan(args.Workspaces, f.outputs, f.debug); err != nil {
 		return nil, err
 	}
@@ -42,6 +47,9 @@ func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Argum
 		return nil, err
 	}
 	if err := f.plan.Apply(r.Object, target.Typed); err != nil {
+		return nil, err
+	}
+	if err := f.plan.AddSecrets(r.Object, f.secrets, getenv); err != nil {
 		return nil, err
 	}
 	doubts, err := r.Verify(f.plan.Uploads())

@@ -84,6 +84,9 @@ func deniedInPod(err error) bool {
 
 // checkPermission fails early if the user may not create pods/exec. Otherwise a download or a debug shell would fail only after the tasks had run.
 func (s *Session) checkPermission(ctx context.Context) error {
+	if !s.plan.needsExec() {
+		return nil
+	}
 	review := authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: s.Namespace, Verb: "create", Resource: "pods", Subresource: "exec"},
 	}}

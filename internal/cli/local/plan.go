@@ -8,7 +8,7 @@
 //
 // Guarantees:
 //
-//  1. Every PVC and helper TaskRun is created with the run as its owner.
+//  1. Every PVC, Secret and helper TaskRun is created with the run as its owner.
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
 //  4. An upload is the tree as it was at one moment (snapshot.go), without the ignored files (ignore.go).
@@ -46,6 +46,7 @@ type Plan struct {
 	outputs []output
 	debug   bool
 	claims  []*corev1.PersistentVolumeClaim
+	secrets []*corev1.Secret
 }
 
 // A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE].
@@ -222,7 +223,9 @@ func isRerun(run metav1.Object) bool {
 	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)
 }
 
-func (p *Plan) isEmpty() bool { return len(p.sources) == 0 && len(p.outputs) == 0 && !p.debug }
+func (p *Plan) isEmpty() bool { return !p.needsExec() && len(p.secrets) == 0 }
+
+func (p *Plan) needsExec() bool { return len(p.sources) > 0 || len(p.outputs) > 0 || p.debug }
 
 func count(files int, bytes int64) string {
 	if files == 1 {

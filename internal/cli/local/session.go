@@ -4,30 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/cli/terminal"
 )
-
-// Config holds a session's connection and streams.
-type Config struct {
-	REST      *rest.Config
-	API       rest.Interface // a client for the core API group
-	Namespace string
-	// KubectlFlags holds the --kubeconfig and --context flags to add to the kubectl commands that are suggested to the user.
-	KubectlFlags string
-
-	Stdin          *os.File // must be a terminal if --debug is set
-	Stdout, Stderr io.Writer
-	ProgressBar    bool // whether to draw a progress bar, which requires Stderr to be a terminal
-}
 
 // A Session carries out a Plan.
 type Session struct {
@@ -108,6 +93,9 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 		return err
 	}
 	if err := s.bindClaims(ctx, run, registry); err != nil {
+		return err
+	}
+	if err := s.createSecrets(ctx, run); err != nil {
 		return err
 	}
 	if err := s.createClaims(ctx, run); err != nil {
