@@ -35,9 +35,13 @@ func (a App) rootCommand(getenv func(string) string, out, errOut io.Writer) *cob
 	root.SetOut(out)
 	root.SetErr(errOut)
 	root.AddCommand(
+		attachCommand(getenv),
+		cancelCommand(),
 		configCommand(getenv),
 		describeCommand(getenv),
+		downloadCommand(),
 		lintCommand(),
+		listCommand(),
 		logsCommand(getenv),
 		manCommand(),
 		preflightCommand(),

@@ -45,7 +45,7 @@ func (r *renderer) pausedSteps() (lines []string) {
 		title := fmt.Sprintf("%s is paused in step %s by millrace run --debug, until it times out", p.Task, p.Step)
 		lines = append(lines, r.wrapped(yellow, "", plain(title), 3)...)
 		lines = append(lines, // these commands are not wrapped, so that the user can copy them
-			plain(fmt.Sprintf("To open a shell: kubectl exec -it %s -- %s shell", target, crds.PathLocalHelper)),
+			plain(fmt.Sprintf("To open a shell: millrace attach %s/%s -n %s %s", strings.ToLower(r.Kind), r.Name, r.Namespace, r.clusterFlags)),
 			plain(fmt.Sprintf("To let it fail:  kubectl exec %s -- %s fail", target, crds.PathLocalHelper)))
 	}
 	return lines

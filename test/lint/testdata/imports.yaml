@@ -143,7 +143,7 @@ test/util/verdicts: []
 internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/local, internal/cli/logs,
   internal/cli/man, internal/cli/preflight, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why, internal/controller/config,
   internal/controller/config/option, internal/controller/inspect, internal/controller/leader, internal/controller/manager, internal/controller/prune,
-  internal/controller/runs, internal/controller/settings, reconcile, reflector, test/simulation/apiserver, test/util/golden, test/util/released,
+  internal/controller/runs, internal/controller/settings, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/golden, test/util/released,
   test/util/require, test/util/testserver, wire, workqueue]
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
@@ -151,7 +151,7 @@ internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, in
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/files/uploads, reconcile/call,
-  reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
+  reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
@@ -227,7 +227,7 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
-test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes,
+test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes, test/util/require,
   test/util/testcluster]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
