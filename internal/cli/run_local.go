@@ -13,8 +13,9 @@ import (
 )
 
 // localHelp is the help text that "millrace run" shows about uploads and downloads.
-const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE] uploads a directory to a new PVC before the tasks start,\n" +
-	"without .git and the files that git ignores. The PVC follows the run's own volumeClaimTemplate, or\n" +
+const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true] uploads a directory to a PVC before the tasks start,\n" +
+	"without .git and the files that git ignores. git=true adds enough of .git for git describe and git diff,\n" +
+	"without credentials or hooks. The PVC follows the run's own volumeClaimTemplate, or\n" +
 	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
 	"A later upload deletes the PVC, unless the run is one of the two latest failures of its name."
 

@@ -41,16 +41,22 @@ type history struct {
 	// moved holds the hashes of the files that this command moved to the backup directory. Moving a file changes the ctime of its other hard
 	// links, which would otherwise look like an edit by the user.
 	moved map[[sha256.Size]byte]bool
+	// generated holds the files that git=true added. The user need not hear that a download leaves them out.
+	generated map[string]bool
 }
 
 func (p *Plan) newHistory() *history {
 	h := &history{
 		start: p.created, uploaded: map[string]*uploads.Entry{}, downloaded: map[string]*uploads.Entry{}, moved: map[[sha256.Size]byte]bool{},
+		generated: map[string]bool{},
 	}
 	for _, s := range p.sources {
 		if s.sent != nil {
 			for i, entry := range s.sent.Entries {
 				h.uploaded[filepath.Join(s.root, entry.Name)] = &s.sent.Entries[i]
+			}
+			for _, entry := range s.sent.Attached {
+				h.generated[filepath.Join(s.root, entry.Name)] = true
 			}
 		}
 	}
@@ -109,7 +115,7 @@ func (m *merge) close() {
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {
-		if i == len(elements)-1 {
+		if i == len(elements)-1 && !m.generated[filepath.Join(m.root, name)] {
 			m.protected = append(m.protected, name)
 		}
 		return true

@@ -49,9 +49,10 @@ type Plan struct {
 	secrets []*corev1.Secret
 }
 
-// A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE].
+// A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true].
 type source struct {
 	workspace, dir, into, size string
+	git                        bool
 
 	root     string        // dir as an absolute path without symlinks
 	tree     *uploads.Tree // the files that dir held when the Plan was created
@@ -113,8 +114,12 @@ func newSource(workspace, value string) (source, error) {
 				return s, errors.New("specify a size such as size=5Gi")
 			}
 			s.size = text
+		case "git":
+			if s.git = text == "true"; !s.git && text != "false" {
+				return s, errors.New("specify git=true or git=false")
+			}
 		default:
-			return s, fmt.Errorf("unknown option %q; use ./DIR[,into=SUBDIR][,size=SIZE]", key)
+			return s, fmt.Errorf("unknown option %q; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true]", key)
 		}
 		s.dir = s.dir[:comma]
 	}
@@ -125,7 +130,10 @@ func newSource(workspace, value string) (source, error) {
 		return s, errors.New("into must be a relative path inside the workspace")
 	}
 	var err error
-	if s.root, err = resolve(s.dir); err == nil {
+	if s.root, err = resolve(s.dir); err == nil && s.git {
+		err = checkRepository(s.root)
+	}
+	if err == nil {
 		s.tree, s.warnings, err = scan(s.dir)
 	}
 	return s, err
@@ -176,6 +184,9 @@ func (p *Plan) Apply(run, written metav1.Object) error {
 				template.Spec.Resources = b.VolumeClaimTemplate.Spec.Resources
 			}
 			b.VolumeClaimTemplate = template
+		}
+		if s.git {
+			trustRepositories(run)
 		}
 	}
 	if uploaded := p.uploaded(); len(uploaded) > 0 {

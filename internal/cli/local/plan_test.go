@@ -133,7 +133,7 @@ func TestBadFlagsNameTheFix(t *testing.T) {
 	for flag, want := range map[string]string{
 		"-w a=./missing":       "-w a=./missing: stat ./missing: no such file or directory; name an existing directory",
 		"-w a=./file":          "-w a=./file: ./file is not a directory; name the directory that holds it",
-		"-w a=.,subPath=x":     `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE]`,
+		"-w a=.,subPath=x":     `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true]`,
 		"-w a=.,size=big":      "-w a=.,size=big: specify a size such as size=5Gi",
 		"-w a=.,into=../x":     "-w a=.,into=../x: into must be a relative path inside the workspace",
 		"-w a=.":               "-w a: no task that runs uses this workspace; remove the flag",

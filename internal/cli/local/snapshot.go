@@ -24,7 +24,7 @@ const (
 
 // A snapshot holds a directory as it was at one moment, so that saving a file during the upload changes nothing.
 type snapshot struct {
-	dir    string
+	source *source
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the other fields may be used
 
@@ -34,12 +34,14 @@ type snapshot struct {
 	tree  *uploads.Tree
 	grown []string
 	err   error
+
+	warnings []string
 }
 
-// startSnapshot reads dir in the background.
-func startSnapshot(ctx context.Context, dir string) *snapshot {
+// startSnapshot reads a source's directory in the background.
+func startSnapshot(ctx context.Context, source *source) *snapshot {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &snapshot{dir: dir, cancel: cancel, done: make(chan struct{})}
+	s := &snapshot{source: source, cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(s.done)
 		s.err = s.take(ctx)
@@ -54,7 +56,7 @@ func (s *snapshot) take(ctx context.Context) error {
 			return nil
 		}
 		w := &spoolWriter{file: s.spool, cancelled: ctx.Err}
-		err := s.read(w, attempt > strictAttempts)
+		err := s.read(ctx, w, attempt > strictAttempts)
 		if w.failed {
 			s.closeSpool()
 			return nil
@@ -72,21 +74,24 @@ func (s *snapshot) take(ctx context.Context) error {
 	}
 }
 
-func (s *snapshot) read(w io.Writer, allowGrowth bool) (err error) {
+func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err error) {
 	list := func() (*uploads.Tree, error) {
-		tree, _, err := scan(s.dir)
+		tree, _, err := scan(s.source.dir)
 		return tree, err
 	}
-	if s.tree, err = list(); err == nil {
+	if s.tree, err = list(); err == nil && s.source.git {
+		s.warnings, err = addGit(ctx, s.tree, s.source.root, ".")
+	}
+	if err == nil {
 		s.grown, err = s.tree.WriteSnapshot(w, list, allowGrowth)
 	}
 	return err
 }
 
 // send writes the compressed snapshot to w. It calls progress with the approximate number of uncompressed bytes sent so far.
-func (s *snapshot) send(w io.Writer, progress func(bytes int64)) error {
+func (s *snapshot) send(ctx context.Context, w io.Writer, progress func(bytes int64)) error {
 	if s.spool == nil {
-		err := s.read(w, true)
+		err := s.read(ctx, w, true)
 		if _, changed := errors.AsType[*uploads.ChangedError](err); changed {
 			return fmt.Errorf("%w; try again, or make room for a compressed copy in %s", err, cacheDir())
 		}

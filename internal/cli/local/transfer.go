@@ -27,8 +27,8 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 	}
 	helper := newHelper(run, s.plan.uploaded(), false)
 	snapshots := make([]*snapshot, len(s.plan.sources))
-	for i, source := range s.plan.sources {
-		snapshots[i] = startSnapshot(ctx, source.dir) // reads the files while the helper's pod starts
+	for i := range s.plan.sources {
+		snapshots[i] = startSnapshot(ctx, &s.plan.sources[i]) // reads the files while the helper's pod starts
 		defer snapshots[i].close()
 	}
 	upload := func(c container) error {
@@ -44,6 +44,9 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 			source.sent = snapshot.tree
 			for _, file := range snapshot.grown {
 				s.printf("millrace: warning: %s keeps growing, so only its start is uploaded; add it to .gitignore if no task needs it\n", file)
+			}
+			for _, warning := range snapshot.warnings {
+				s.printf("millrace: warning: %s\n", warning)
 			}
 			s.printf("Uploaded %s from %s to workspace %s\n", count(source.sent.Files, source.sent.Bytes), source.dir, source.workspace)
 		}
@@ -82,7 +85,7 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 	stream, sink := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		err := snapshot.send(sink, bar.update)
+		err := snapshot.send(ctx, sink, bar.update)
 		_ = sink.Close() // if send failed, the pod detects that the stream is incomplete
 		written <- err
 	}()
@@ -93,10 +96,13 @@ func (s *Session) upload(ctx context.Context, c container, source *source, snaps
 		return readErr
 	}
 	// After a dropped connection, exec can still report success. So also check the file count that the "unpack" command prints.
-	if err == nil && confirmed.String() != strconv.Itoa(snapshot.tree.Files) {
+	if err != nil {
+		return err
+	}
+	if files, _ := snapshot.tree.Total(); confirmed.String() != strconv.Itoa(files) {
 		return errors.New("the connection closed before the pod confirmed the files")
 	}
-	return err
+	return nil
 }
 
 // Download copies files from a completed run's workspaces to the user's machine, once per --out flag. If one download fails, the others still run.

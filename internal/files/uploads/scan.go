@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -19,6 +20,9 @@ type Tree struct {
 	Files   int      // regular files and symlinks
 	Bytes   int64    // the size of the regular files
 	Omitted []string // sockets, devices and named pipes
+
+	// Attached lists the entries that Attach added. They are streamed after Entries, and the other fields do not count them.
+	Attached []Entry
 
 	dir     string
 	scanned time.Time
@@ -35,6 +39,7 @@ type Entry struct {
 
 	modified, changed int64 // mtime and ctime, in nanoseconds
 	inode             uint64
+	source            string // the path of an attached entry
 }
 
 // Stat describes a file, without following a symlink. A socket, device or named pipe gets the type fs.ModeIrregular.
@@ -96,6 +101,45 @@ func Scan(path string, skip func(name string, entry fs.DirEntry) (bool, error)) 
 		}
 		return t.add(name, file)
 	})
+}
+
+// Attach adds the directory dir to the tree, under a name whose parent is in the tree. The files in dir must not change afterwards.
+// They get the modes that the umask 022 gives.
+func (t *Tree) Attach(name, dir string) error {
+	return filepath.WalkDir(dir, func(file string, _ fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		entry, err := Stat(file)
+		entry.Name, entry.source = name+filepath.ToSlash(strings.TrimPrefix(file, dir)), file
+		if entry.Mode |= 0o044; entry.Mode.IsDir() {
+			entry.Mode |= 0o011
+		}
+		entry.Mode &^= 0o022
+		t.Attached = append(t.Attached, entry)
+		return err
+	})
+}
+
+// All yields the elements of Entries and then those of Attached.
+func (t *Tree) All(yield func(*Entry) bool) {
+	for _, entries := range [][]Entry{t.Entries, t.Attached} {
+		for i := range entries {
+			if !yield(&entries[i]) {
+				return
+			}
+		}
+	}
+}
+
+// Total is like the fields Files and Bytes, but includes the attached entries.
+func (t *Tree) Total() (files int, bytes int64) {
+	for e := range t.All {
+		if !e.Mode.IsDir() {
+			files, bytes = files+1, bytes+e.Size
+		}
+	}
+	return files, bytes
 }
 
 func (t *Tree) add(name, file string) error {

@@ -12,6 +12,7 @@ package uploads
 
 import (
 	"archive/tar"
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
@@ -46,8 +47,7 @@ func (t *Tree) Write(w io.Writer, progress func(bytes int64)) error {
 
 // writeEntries writes the header of each entry, and calls copyContent after the header of a regular file.
 func (t *Tree) writeEntries(stream *archive.Writer, copyContent func(*Entry, *os.File) error) error {
-	for i := range t.Entries {
-		e := &t.Entries[i]
+	for e := range t.All {
 		err := stream.WriteHeader(e.header())
 		if err == nil && e.Mode.IsRegular() {
 			err = t.read(e, copyContent)
@@ -67,7 +67,7 @@ func (e *Entry) header() *tar.Header {
 	}
 }
 
-func (t *Tree) file(e *Entry) string { return filepath.Join(t.dir, e.Name) }
+func (t *Tree) file(e *Entry) string { return cmp.Or(e.source, filepath.Join(t.dir, e.Name)) }
 
 // read opens a regular file and passes it to the callback. It returns a *ChangedError if the file is gone or has become shorter.
 func (t *Tree) read(e *Entry, use func(*Entry, *os.File) error) error {

@@ -148,10 +148,11 @@ internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/gitdir: [test/util/require]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   reconcile/variables, test/util/cputime, test/util/require, webhook]
-internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/files/uploads, reconcile/call,
-  reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/gitdir, internal/cli/logs, internal/cli/terminal, internal/files/uploads,
+  reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
