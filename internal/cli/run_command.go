@@ -15,6 +15,7 @@ import (
 type runOptions struct {
 	runFlags
 	followFlags
+	projectFlags
 
 	local         localFlags
 	getenv        func(string) string
@@ -24,22 +25,27 @@ type runOptions struct {
 	disabledRules []string
 }
 
+var errFileWithoutFlag = errors.New("put -f before each file or directory, and name at most one object to run")
+
 func runCommand(getenv func(string) string) *cobra.Command {
 	o := runOptions{getenv: getenv}
 	c := &cobra.Command{
-		Use:   "run -f FILE|DIR|- [NAME] [flags]",
+		Use:   "run [NAME] [-f FILE|DIR|-] [flags]",
 		Short: "run a Pipeline or Task from local files",
 		Long: "millrace run lints the files and creates one run, with the local definitions embedded. It\n" +
 			"follows the logs, prints a summary, and exits with 1 unless the run succeeds.\n" +
 			"It runs the only PipelineRun or TaskRun in the files, or else the only top-level Pipeline, or\n" +
 			"else the only Task. NAME or KIND/NAME selects among several. Ctrl-C leaves the run running.\n" +
 			"An error in an object that the run does not use is only a warning. An exported run starts fresh.\n\n" +
-			localHelp,
+			projectHelp + "\n\n" + localHelp,
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(o.files) == 0 || len(args) > 1 {
-				return &usageError{errors.New("put -f before each file or directory, and name at most one object to run")}
+			if len(args) > 1 {
+				return &usageError{errFileWithoutFlag}
 			}
 			o.choice = strings.Join(args, "")
+			if err := o.openProject(c); err != nil {
+				return invalidInput(c, err)
+			}
 			return o.run(c)
 		},
 	}
@@ -51,6 +57,8 @@ func runCommand(getenv func(string) string) *cobra.Command {
 	c.Flags().StringArrayVar(&o.args.Skip, "skip", nil,
 		"leave out a pipeline task; the others keep their order, and what only this task uses is not required; repeatable")
 	c.Flags().StringArrayVar(&o.args.Only, "only", nil, "run this pipeline task and leave out the others, including finally; repeatable")
+	c.Flags().StringArrayVar(&o.args.CloneTasks, "clone-task", nil,
+		"the TASK or TASK/STEP that your working tree replaces; auto guesses it, and none runs the files as written; repeatable (default: auto without -f)")
 	c.Flags().BoolVar(&o.args.AllowClone, "allow-clone", false,
 		"run a task that looks like a clone on an uploaded workspace, without an error or a warning")
 	c.Flags().StringArrayVar(&o.args.Results, "result", nil,
@@ -61,11 +69,12 @@ func runCommand(getenv func(string) string) *cobra.Command {
 			"source_branch, target_branch and git_tag default to the git checkout, and target_namespace to -n; repeatable")
 	c.Flags().StringVar(&o.args.ServiceAccount, "service-account", "", "ServiceAccount of the run; a task keeps one that taskRunSpecs sets")
 	c.Flags().StringSliceVar(&o.disabledRules, "disable", nil, "lint rules to switch off, separated by commas")
-	for _, name := range []string{"filename", "param", "workspace", "skip", "only", "result", "placeholder", "disable"} {
+	for _, name := range []string{"filename", "param", "workspace", "skip", "only", "result", "placeholder", "disable", "clone-task"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help
 	}
-	o.followFlags.add(c.Flags())
+	o.add(c.Flags())
 	o.local.addFlags(c.Flags())
+	o.addProjectFlags(c.Flags())
 	o.addNamespaceFlags(c.Flags())
 	return c
 }
@@ -76,7 +85,11 @@ func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	if err != nil {
 		return nil, &usageError{err}
 	}
-	source := run.Source{Paths: o.files, Stdin: c.InOrStdin(), Choice: o.choice, Namespace: o.namespace, Disabled: disabled}
+	source, err := o.source(c)
+	if err != nil {
+		return nil, invalidInput(c, err)
+	}
+	source.Disabled = disabled
 	loaded, err := run.Load(c.Context(), source, o.args)
 	if loaded == nil {
 		return nil, &usageError{err}
@@ -89,14 +102,17 @@ func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	}
 	var r *run.Run
 	if err == nil {
-		r, err = o.local.newRun(loaded.Inputs, loaded.Target, o.args, o.getenv)
+		if r, err = o.newRun(loaded); o.testsTree {
+			for _, line := range loaded.Substitutions() {
+				c.PrintErrln(terminal.Plain(line, ""))
+			}
+		}
 	}
 	if err != nil {
-		c.PrintErrln("millrace:", terminal.Plain(err.Error(), "\n"))
-		return nil, errInvalidInput
+		return nil, invalidInput(c, err)
 	}
 	printWarnings(c, r.Warnings)
-	if len(loaded.FromCheckout) > 0 {
+	if len(loaded.FromCheckout) > 0 && !o.testsTree {
 		c.PrintErrln("Placeholders from the git checkout:", terminal.Plain(strings.Join(loaded.FromCheckout, ", "), ""))
 	}
 	if len(r.External) > 0 {
@@ -104,7 +120,13 @@ func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	}
 	o.namespace = cmp.Or(o.namespace, r.Object.GetNamespace())
 	r.Object.SetNamespace(o.namespace)
-	return r, nil
+	return r, o.saveFlags(c, source)
+}
+
+// invalidInput prints err, and returns the error that makes the command exit with exitUsage.
+func invalidInput(c *cobra.Command, err error) error {
+	c.PrintErrln("millrace:", terminal.Plain(err.Error(), "\n"))
+	return errInvalidInput
 }
 
 func printWarnings(c *cobra.Command, warnings []string) {

@@ -197,3 +197,44 @@ func interruptAfterFirstLine(t *testing.T, cmd *exec.Cmd, want string) {
 	_, _ = io.Copy(io.Discard, stdout)
 	_ = cmd.Wait() // the caller checks the exit code
 }
+
+func TestBareRunAsksWhichRunAndTestsUncommittedEdits(t *testing.T) {
+	t.Parallel()
+	s := newPageShell(t, program(t))
+	for _, event := range []string{"pull-request", "push"} {
+		s.save(".tekton/"+event+".yaml", `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: `+event+`}
+spec:
+  workspaces:
+  - {name: source, emptyDir: {}}
+  - {name: auth, secret: {secretName: "{{ git_auth_secret }}"}}
+  pipelineSpec:
+    workspaces: [{name: source}, {name: auth}]
+    tasks:
+    - name: fetch
+      taskRef: {name: git-clone}
+      params: [{name: url, value: "{{ repo_url }}"}, {name: subdirectory, value: app}]
+      workspaces: [{name: output, workspace: source}, {name: basic-auth, workspace: auth}]
+    - name: test
+      taskSpec:
+        steps:
+        - name: check
+          image: busybox
+          workingDir: $(workspaces.source.path)/app
+          env: [{name: COMMIT, value: $(tasks.fetch.results.commit)}]
+          script: grep -rqs "$COMMIT" .git/HEAD .git/refs .git/packed-refs && cat src/state`)
+	}
+	s.save("src/state", "committed\n")
+	s.run("git init -q; git add .; git -c user.name=n -c user.email=e commit -qm m; echo edited > src/state")
+
+	term := startInTerminal(t, s.command("cd src; millrace run"))
+	term.answer("Which one? [1-2] ", "2\n")
+	code, screen := term.exit()
+	for _, want := range []string{`PipelineRun "push" from ../.tekton/push.yaml on your files (-w source=..,into=app,git=true)`, "edited"} {
+		if code != 0 || !strings.Contains(screen, want) {
+			t.Errorf("exit code %d, want 0 and %q in:\n%s", code, want, screen)
+		}
+	}
+}

@@ -134,7 +134,7 @@ func parseValue(spec crds.ParamSpec, text string) (crds.ParamValue, error) {
 }
 
 func (d declarations) bindWorkspaces(bindings *[]crds.WorkspaceBinding, assignments []string) error {
-	known := slices.Concat(names(d.workspaces, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }), names(*bindings, bindingName))
+	known := slices.Concat(names(d.workspaces, workspaceName), names(*bindings, bindingName))
 	seen := map[string]bool{}
 	for _, assignment := range assignments {
 		name, source, _ := strings.Cut(assignment, "=")
@@ -153,6 +153,8 @@ func (d declarations) bindWorkspaces(bindings *[]crds.WorkspaceBinding, assignme
 	}
 	return nil
 }
+
+func workspaceName(w crds.PipelineWorkspaceDeclaration) string { return w.Name }
 
 func bindingName(b crds.WorkspaceBinding) string { return b.Name }
 

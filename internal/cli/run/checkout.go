@@ -71,3 +71,29 @@ func webURL(address string) *url.URL {
 	}
 	return web
 }
+
+// commitFacts holds what a clone task reports about its checkout. A fact that is unknown is empty.
+type commitFacts struct{ commit, time, branch, url string }
+
+func (c checkout) facts(ctx context.Context) commitFacts {
+	values := c.placeholders(ctx)
+	facts := commitFacts{commit: values["revision"], branch: values["source_branch"], url: values["repo_url"]}
+	if strings.Contains(facts.branch, "$") { // it could start a variable
+		facts.branch = ""
+	}
+	facts.time = c.output(ctx, "log", "-1", "--no-show-signature", "--format=%ct")
+	return facts
+}
+
+// remotes returns the URLs of the git remotes, in the form of webURL.
+func (c checkout) remotes(ctx context.Context) (urls []string) {
+	cmd := exec.CommandContext(ctx, "git", "remote", "--verbose")
+	cmd.Dir = string(c)
+	out, _ := cmd.Output() // outside a work tree, there are no remotes
+	for word := range strings.FieldsSeq(string(out)) {
+		if address := webURL(word); address != nil {
+			urls = append(urls, address.String())
+		}
+	}
+	return urls
+}

@@ -100,8 +100,10 @@ func (e *embedder) embedInPipeline(referrer *lint.Object, spec *crds.PipelineSpe
 		var err error
 		switch {
 		case t.TaskSpec != nil:
+			e.dropPipelineSteps(t, &t.TaskSpec.TaskSpec, s)
 			err = e.inlineStepActions(referrer, t.TaskSpec.Steps, append(visibleParams(t.TaskSpec.Params, t.Params), s.params...))
 		case t.TaskRef != nil && t.TaskRef.APIVersion == "": // only a custom task has an apiVersion
+			e.run.args.substitution.replaceClusterTask(t.TaskRef)
 			err = e.embedTask(referrer, t, s)
 		case t.PipelineRef != nil || t.PipelineSpec != nil:
 			err = e.embedNestedPipeline(referrer, t, s)
@@ -119,6 +121,7 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 		return err
 	}
 	task := definition[crds.Task](local)
+	e.dropPipelineSteps(t, &task.Spec, s)
 	required := slices.DeleteFunc(slices.Clone(task.Spec.Params), func(p crds.ParamSpec) bool { return e.propagates && findParam(s.params, p.Name) != nil })
 	if err := checkPassedParams(local, required, t); err != nil {
 		return err

@@ -31,6 +31,8 @@ type Source struct {
 	Choice    string // selects the object to run: NAME, KIND/NAME or empty
 	Namespace string // from -n, or empty
 	Disabled  map[lint.Rule]bool
+	// WorkingTree is the directory to test in place of the run's clone, as a value for -w. If it is empty, the run stays as written.
+	WorkingTree string
 }
 
 // Loaded holds the objects read from a Source. Its lint report has errors only for the objects and tasks that the run uses.
@@ -38,7 +40,8 @@ type Loaded struct {
 	*lint.Inputs
 
 	Target       *lint.Object
-	FromCheckout []string // the Pipelines-as-Code placeholders that were filled from the git checkout, as NAME=VALUE
+	Arguments    Arguments // what New needs: the user's flags, and the changes that make the run test Source.WorkingTree
+	FromCheckout []string  // the Pipelines-as-Code placeholders that were filled from the git checkout, as NAME=VALUE
 }
 
 // Load reads and lints the files, and selects the object to run. It may return a non-nil Loaded together with an error,
@@ -52,14 +55,7 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 		return nil, err
 	}
 	isGiven := func(name string) bool { _, ok := given[name]; return ok }
-	r := &reader{Source: source, config: lint.Config{
-		Disabled:          source.Disabled,
-		Strict:            true,
-		Admission:         validation.Options{Alpha: true, Artifacts: true, ParamEnum: true, CEL: true, MaxMatrix: math.MaxInt32},
-		KeepUnparsed:      true,
-		IsPlaceholder:     func(name string) bool { return isGiven(name) || isStandardPlaceholder(name) },
-		PlaceholderValues: maps.Clone(given),
-	}}
+	r := newReader(source, given)
 	// The first read selects the object to run. That object determines whether {{ }} marks a Pipelines-as-Code placeholder, and which
 	// git checkout supplies the values. The files may then need a second read.
 	var fromGit map[string]string
@@ -77,6 +73,10 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 			l.reportOn(func(o *lint.Object, _ lint.Finding) bool { return o.Typed == nil })
 		}
 		return l, err
+	}
+	if l.Arguments = args; source.WorkingTree != "" {
+		err = l.useWorkingTree(ctx, source.WorkingTree)
+		args = l.Arguments
 	}
 	used := usedObjects(l.Inputs, l.Target, args)
 	pipeline := cmp.Or(pipelineOf(l.Inputs, l.Target), l.Target)
@@ -104,6 +104,20 @@ type reader struct {
 	config lint.Config
 	stdin  bytes.Buffer // what has been read from Stdin
 	loaded *Loaded      // nil if the files cannot be read
+}
+
+func newReader(source Source, placeholders map[string]string) *reader {
+	return &reader{Source: source, config: lint.Config{
+		Disabled:     source.Disabled,
+		Strict:       true,
+		Admission:    validation.Options{Alpha: true, Artifacts: true, ParamEnum: true, CEL: true, MaxMatrix: math.MaxInt32},
+		KeepUnparsed: true,
+		IsPlaceholder: func(name string) bool {
+			_, isGiven := placeholders[name]
+			return isGiven || isStandardPlaceholder(name)
+		},
+		PlaceholderValues: maps.Clone(placeholders),
+	}}
 }
 
 func (r *reader) read() error {
@@ -153,6 +167,8 @@ func (l *Loaded) reportOn(isUsed func(*lint.Object, lint.Finding) bool) {
 	for _, f := range all {
 		switch {
 		case f.Rule == lint.RulePortability, checkedByNew.MatchString(f.Field + ": " + f.Message), !used[f] && f.Severity == lint.Warning:
+			continue
+		case l.Arguments.substitution != nil && strings.Contains(f.Message, "ClusterTasks were removed") && strings.Contains(f.Field, "["): // New replaces it
 			continue
 		case !used[f]:
 			f.Severity = lint.Warning

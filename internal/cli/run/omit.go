@@ -17,8 +17,12 @@ import (
 
 func (a Arguments) omitsTasks() bool { return len(a.Skip)+len(a.Only) > 0 }
 
-// omits reports whether --skip or --only leaves out a task of the top-level pipeline.
+// omits reports whether a task of the top-level pipeline is left out, by a flag or because the working tree replaces it.
 func (a Arguments) omits(task string) bool {
+	return a.omitsByFlag(task) || a.substitution != nil && a.substitution.tasksLeftOut[task]
+}
+
+func (a Arguments) omitsByFlag(task string) bool {
 	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task)
 }
 
@@ -26,7 +30,7 @@ func (a Arguments) omits(task string) bool {
 // PipelineRun that the run's pipelineSpec came from. Call omitTasks before any definitions are embedded in that spec.
 func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
 	spec := run.Spec.PipelineSpec
-	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() {
+	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() && args.substitution == nil {
 		return err
 	}
 	omitted := map[string]crds.PipelineTask{}
@@ -39,6 +43,9 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 	isOmitted := func(t crds.PipelineTask) bool { return args.omits(t.Name) }
 	spec.Tasks, spec.Finally = slices.DeleteFunc(spec.Tasks, isOmitted), slices.DeleteFunc(spec.Finally, isOmitted)
 	if len(spec.Tasks)+len(spec.Finally) == 0 {
+		if len(args.Only) > 0 {
+			return fmt.Errorf("--only %s: your files replace that task; name another task, or %s", strings.Join(args.Only, ","), orAsWritten)
+		}
 		return fmt.Errorf("--skip leaves %s without tasks; skip fewer", describe(owner))
 	}
 	supplier := &resultSupplier{embedder: e, owner: owner, spec: &run.Spec, omitted: omitted, onlyFinally: len(spec.Tasks) == 0}
@@ -63,7 +70,7 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments) error {
 	flag := "--skip"
 	switch {
-	case !args.omitsTasks() && len(args.Results) > 0:
+	case !args.omitsTasks() && len(args.Results) > 0 && args.substitution == nil:
 		return errors.New("--result supplies a result of a task that is left out; add --skip or --only, or remove the flag")
 	case !args.omitsTasks():
 		return nil

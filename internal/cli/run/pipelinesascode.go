@@ -167,8 +167,12 @@ func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 			}
 		}
 		if len(locations) > 0 {
-			e.warnf("%s %q is not in the files, and only Pipelines-as-Code fetches %s; add its file with -f, or apply it to the cluster",
-				ref.kind, ref.name, strings.Join(locations, " or "))
+			advice := "add its file with -f"
+			if e.run.args.substitution != nil { // -f would turn the substitution off
+				advice = "put a copy beside the run"
+			}
+			e.warnf("%s %q is not in the files, and only Pipelines-as-Code fetches %s; %s, or apply it to the cluster",
+				ref.kind, ref.name, strings.Join(locations, " or "), advice)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func (s *resultSupplier) parse(name string) (ref reference.Task, variable, selec
 	}
 	ref, ok := reference.OfTask(name)
 	_, isOmitted := s.omitted[ref.Task]
-	switch {
+	switch isOmitted = isOmitted || s.run.args.substitution.replaces(ref); {
 	case !ok, !isOmitted && (ref.Task != "" || !s.onlyFinally):
 		return ref, "", ""
 	case ref.Kind != reference.Result:
@@ -63,7 +63,8 @@ func (s *resultSupplier) supply(assignments []string) error {
 	pipeline.Results = slices.DeleteFunc(pipeline.Results, func(result crds.PipelineResult) bool {
 		keep := s.canReport(result.Value)
 		rewrite(&result.Value, s.record(keep))
-		if !keep {
+		variable, _ := reference.Whole(result.Value.StringVal)
+		if ref, _ := reference.OfTask(variable); !keep && !s.run.args.substitution.replaces(ref) { // a replaced clone has no commit to report
 			s.warnf("the pipeline result %q is left out, because it must start with a result of a task that runs", result.Name)
 		}
 		return !keep
@@ -82,11 +83,27 @@ func (s *resultSupplier) supply(assignments []string) error {
 		return err
 	}
 	for _, flag := range slices.Sorted(maps.Keys(byFlag)) {
+		s.run.args.substitution.supplyResult(byFlag[flag])
 		s.missing = append(s.missing, byFlag[flag].checkSupplied(s.declaration(byFlag[flag], "")))
 	}
+	s.keepResultOrder()
 	s.rewriteTasks(s.replaceWithParam)
 	s.fillPipelineResults()
 	return nil
+}
+
+// keepResultOrder adds runAfter for each supplied result of a task that still runs, because the reference no longer implies that order.
+func (s *resultSupplier) keepResultOrder() {
+	for i := range s.spec.PipelineSpec.Tasks {
+		t := &s.spec.PipelineSpec.Tasks[i]
+		outside := *t
+		outside.Description, outside.PipelineSpec = "", nil
+		eachReference(outside, func(name string) {
+			if ref, variable, _ := s.parse(name); variable != "" && ref.Task != "" && ref.Task != t.Name && !s.run.args.omits(ref.Task) {
+				appendOnce(&t.RunAfter, ref.Task)
+			}
+		})
+	}
 }
 
 // rewriteTasks rewrites the parts of the run in which the controller substitutes results.

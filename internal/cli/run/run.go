@@ -1,6 +1,6 @@
 // Package run builds and creates the run that `millrace run` starts from local files.
 //
-//	Load: lint, select, fill placeholders ──▶ New: bind -p and -w, omit tasks, embed definitions ──▶ Verify
+//	Load: lint, select, fill placeholders, find the clone ──▶ New: bind -p and -w, omit tasks, embed definitions ──▶ Verify
 //	──▶ Create ──▶ Wait ──▶ VerifyCompleted
 //
 // Guarantees:
@@ -11,6 +11,7 @@
 //  3. New rejects an unknown or missing param, workspace, result or placeholder.
 //  4. The input objects are never modified.
 //  5. If the run may not test what the user sent, Verify and VerifyCompleted return an error or a warning.
+//  6. Load guesses only if Source.WorkingTree is set, and Loaded.Substitutions reports every guess.
 package run
 
 import (
@@ -39,7 +40,10 @@ type Arguments struct {
 	Results            []string // of the tasks that Skip or Only omits
 	Placeholders       []string
 	ServiceAccount     string
-	AllowClone         bool // --allow-clone: let a task clone a repository over uploaded files
+	AllowClone         bool     // --allow-clone: let a task clone a repository over uploaded files
+	CloneTasks         []string // --clone-task: the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
+
+	substitution *substitution // set by Load; nil if the run's clone stays
 }
 
 // A Run is a PipelineRun or TaskRun that is ready to be created.
@@ -123,9 +127,10 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 			return err
 		}
 	}
-	if args.omitsTasks() {
+	if args.omitsTasks() || args.substitution != nil {
 		dropUnusedInputs(run, args)
 	}
+	e.supplyInputs(pipelineDeclarations(owner, run.Spec.PipelineSpec), &run.Spec.Params, &run.Spec.Workspaces)
 	e.missing = slices.Insert(e.missing, 0, pipelineDeclarations(owner, run.Spec.PipelineSpec).checkRequired(run.Spec.Params, run.Spec.Workspaces))
 	e.warnOfRemoteDefinitions(target, local)
 	e.noteEarlierUpload(written, run.Spec.Workspaces)
@@ -137,6 +142,17 @@ func pipelineDeclarations(owner *lint.Object, spec *crds.PipelineSpec) declarati
 		return declarations{owner: describe(owner), external: true}
 	}
 	return declarations{owner: describe(owner), params: spec.Params, workspaces: spec.Workspaces}
+}
+
+func taskDeclarations(owner *lint.Object, spec *crds.TaskSpec) declarations {
+	declared := declarations{owner: describe(owner), external: spec == nil}
+	if spec != nil {
+		declared.params = spec.Params
+		for _, w := range spec.Workspaces {
+			declared.workspaces = append(declared.workspaces, crds.PipelineWorkspaceDeclaration{Name: w.Name, Optional: w.Optional})
+		}
+	}
+	return declared
 }
 
 // embedInRun embeds the definitions that a run's pipelineSpec refers to. The argument owner is the local object that the spec came from.
@@ -186,16 +202,13 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	}
 
 	spec, written := run.Spec.TaskSpec, slices.Clone(run.Spec.Workspaces)
-	declared := declarations{owner: describe(cmp.Or(local, target)), external: spec == nil}
-	if spec != nil {
-		declared.params = spec.Params
-		for _, w := range spec.Workspaces {
-			declared.workspaces = append(declared.workspaces, crds.PipelineWorkspaceDeclaration{Name: w.Name, Optional: w.Optional})
-		}
-	}
-	if err := declared.bind(&run.Spec.Params, &run.Spec.Workspaces, args); err != nil {
+	if err := taskDeclarations(cmp.Or(local, target), spec).bind(&run.Spec.Params, &run.Spec.Workspaces, args); err != nil {
 		return err
 	}
+	unused := args.substitution.dropSteps("", spec, &run.Spec.Params)
+	run.Spec.Workspaces = slices.DeleteFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return slices.Contains(unused, b.Name) })
+	declared := taskDeclarations(cmp.Or(local, target), spec)
+	e.supplyInputs(declared, &run.Spec.Params, &run.Spec.Workspaces)
 	e.noteEarlierUpload(written, run.Spec.Workspaces)
 	e.missing = append(e.missing, declared.checkRequired(run.Spec.Params, run.Spec.Workspaces))
 	if spec != nil {

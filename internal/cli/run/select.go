@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -12,37 +13,98 @@ import (
 )
 
 // selectTarget returns the object to run. It looks for a run first, then for a Pipeline that is not nested in another, and then
-// for a Task. Finding several candidates is an error. The argument choice, NAME or KIND/NAME, narrows the search.
+// for a Task. Finding several candidates is an error. The argument choice, NAME, KIND/NAME or FILE, narrows the search.
 func selectTarget(in *lint.Inputs, choice string) (*lint.Object, error) {
-	var runnable []*lint.Object
+	switch found, runnable := candidates(in, choice); {
+	case len(found) == 1:
+		return found[0], nil
+	case len(found) > 1 && !slices.ContainsFunc(found, func(o *lint.Object) bool { return choiceOf(o) != choiceOf(found[0]) }):
+		return nil, fmt.Errorf("%s is defined %d times; pass only the files that you mean with -f:%s", describe(found[0]), len(found), listChoices(found))
+	case len(found) > 1 && choice == "":
+		return nil, fmt.Errorf("the files have %d objects that could run; name one as an argument:%s", len(found), listChoices(found))
+	case len(found) > 1:
+		return nil, fmt.Errorf("%q matches %d objects; use KIND/NAME, or leave the other files out:%s", choice, len(found), listChoices(found))
+	case len(runnable) == 0:
+		return nil, errors.New("the files have no PipelineRun, TaskRun, Pipeline or Task; check -f")
+	default:
+		return nil, fmt.Errorf("the files have no object named %q; put -f before each path, or name one of these:%s", choice, listChoices(runnable))
+	}
+}
+
+// candidates returns the objects of the most preferred kind that choice matches, and all objects that can run.
+func candidates(in *lint.Inputs, choice string) (found, runnable []*lint.Object) {
 	for _, kinds := range [][]string{{crds.KindPipelineRun, crds.KindTaskRun}, {crds.KindPipeline}, {crds.KindTask}} {
-		var found []*lint.Object
+		decided := len(found) > 0
 		for _, o := range in.Objects {
 			if slices.Contains(kinds, o.Kind) {
 				runnable = append(runnable, o)
-				if choice == "" || choice == nameOf(o) || strings.EqualFold(choice, choiceOf(o)) {
+				if !decided && (choice == "" || choice == nameOf(o) || strings.EqualFold(choice, choiceOf(o)) || isFileOf(o, choice)) {
 					found = append(found, o)
 				}
 			}
 		}
-		if topLevel := withoutNested(in, found); len(topLevel) > 0 {
-			found = topLevel
-		}
-		switch {
-		case len(found) == 1:
-			return found[0], nil
-		case len(found) > 1 && !slices.ContainsFunc(found, func(o *lint.Object) bool { return choiceOf(o) != choiceOf(found[0]) }):
-			return nil, fmt.Errorf("%s is defined %d times; pass only the files that you mean with -f:%s", describe(found[0]), len(found), listChoices(found))
-		case len(found) > 1 && choice == "":
-			return nil, fmt.Errorf("the files have %d objects that could run; name one as an argument:%s", len(found), listChoices(found))
-		case len(found) > 1:
-			return nil, fmt.Errorf("%q matches %d objects; use KIND/NAME, or leave the other files out:%s", choice, len(found), listChoices(found))
+	}
+	if topLevel := withoutNested(in, found); len(topLevel) > 0 {
+		found = topLevel
+	}
+	return found, runnable
+}
+
+// isFileOf reports whether choice is the path of o's file, or the end of that path.
+func isFileOf(o *lint.Object, choice string) bool {
+	if o.File() == "" || filepath.Ext(choice) != filepath.Ext(o.File()) || filepath.Ext(choice) == "" {
+		return false
+	}
+	file, _ := filepath.Abs(o.File())
+	chosen, _ := filepath.Abs(choice)
+	return file == chosen || strings.HasSuffix(file, string(filepath.Separator)+filepath.Clean(choice))
+}
+
+// A Choice is an object that can run.
+type Choice struct {
+	Name       string // a value for Source.Choice that selects the object, from any directory
+	Kind, File string
+}
+
+// Choices returns the objects that source.Choice matches, and all objects that can run. Without a choice, it also offers the Pipelines that
+// nothing refers to, so that a sample TaskRun does not hide them.
+func Choices(source Source) (matching, all []Choice, err error) {
+	r := newReader(source, nil)
+	if err := r.read(); r.loaded == nil {
+		return nil, nil, err
+	}
+	in := r.loaded.Inputs
+	found, runnable := candidates(in, source.Choice)
+	unreferenced := withoutNested(in, runnable)
+	for _, o := range runnable {
+		pipeline := pipelineOf(in, o)
+		unreferenced = slices.DeleteFunc(unreferenced, func(other *lint.Object) bool { return other == pipeline })
+	}
+	for _, o := range runnable {
+		choice := Choice{Name: uniqueName(in, o), Kind: o.Kind, File: o.File()}
+		if all = append(all, choice); slices.Contains(found, o) || source.Choice == "" && o.Kind == crds.KindPipeline && slices.Contains(unreferenced, o) {
+			matching = append(matching, choice)
 		}
 	}
-	if len(runnable) == 0 {
-		return nil, errors.New("the files have no PipelineRun, TaskRun, Pipeline or Task; check -f")
+	return matching, all, nil
+}
+
+// uniqueName returns the shortest choice that selects o: its name, KIND/NAME, or the end of its file's path.
+func uniqueName(in *lint.Inputs, o *lint.Object) string {
+	var choices []string
+	if _, placeholders := in.Unmask(nameOf(o)); len(placeholders) == 0 && nameOf(o) != "" {
+		choices = []string{nameOf(o), choiceOf(o)}
 	}
-	return nil, fmt.Errorf("the files have no object named %q; put -f before each path, or name one of these:%s", choice, listChoices(runnable))
+	elements := strings.Split(filepath.ToSlash(o.File()), "/")
+	for i := range slices.Backward(elements) {
+		choices = append(choices, strings.Join(elements[i:], "/"))
+	}
+	for _, choice := range choices {
+		if found, _ := candidates(in, choice); len(found) == 1 && found[0] == o {
+			return choice
+		}
+	}
+	return choiceOf(o)
 }
 
 // withoutNested removes the Pipelines that one of the objects refers to.

@@ -79,7 +79,9 @@ func (r *Run) verify(run any) (warnings []string, err error) {
 	tasks := r.sourceTasks(run)
 	for _, upload := range slices.Sorted(maps.Keys(r.uploads)) {
 		users := slices.DeleteFunc(slices.Clone(tasks), func(t *sourceTask) bool { return !t.uses(upload) })
-		if len(users) == 0 {
+		if len(users) == 0 && r.args.substitution != nil {
+			err = errors.Join(err, errors.New(unusedUpload(upload, nil)+"; check the -w flag and the tasks' when expressions"))
+		} else if len(users) == 0 {
 			warnings = append(warnings, unusedUpload(upload, tasks))
 		}
 		for _, t := range users {
@@ -111,6 +113,11 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 	usedBefore := slices.ContainsFunc(users, t.follows)
 	usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
 	into := r.uploads[upload]
+	if s := r.args.substitution; s != nil && s.harmless[strings.Join(t.path, "/")] {
+		return "", false
+	}
+	// The user did not choose this upload, so even a doubt is an error, unless an earlier task has already used the files.
+	strict := r.args.substitution != nil && !usedBefore
 	for _, workspace := range slices.Sorted(maps.Keys(t.mounts)) {
 		if t.mounts[workspace].upload != upload || t.final {
 			continue
@@ -128,12 +135,12 @@ func (r *Run) checkClone(t *sourceTask, upload string, users []*sourceTask) (pro
 		case contains(c.dir, into) && c.deletes && !t.guarded && usedAfter && !usedBefore:
 			return fmt.Sprintf("%s replaces the upload in workspace %q with a clone, so your files are not tested; %s"+unless, subject, upload, advice), true
 		case c.isWipe && contains(c.dir, into):
-			return fmt.Sprintf("%s may delete the upload in workspace %q before other tasks use it; if so, %s"+unless, subject, upload, advice), false
+			return fmt.Sprintf("%s may delete the upload in workspace %q before other tasks use it; if so, %s"+unless, subject, upload, advice), strict
 		case contains(c.dir, into) || !known:
-			return fmt.Sprintf("%s looks like a clone and may replace the upload in workspace %q; if so, %s"+unless, subject, upload, advice), false
+			return fmt.Sprintf("%s looks like a clone and may replace the upload in workspace %q; if so, %s"+unless, subject, upload, advice), strict
 		case contains(into, c.dir):
 			return fmt.Sprintf("%s clones into %s of workspace %q, which later tasks may use instead of the upload; "+
-				"if so, %s, and upload with -w %[3]s=DIR,into=%[2]s"+unless, subject, c.dir, upload, advice), false
+				"if so, %s, and upload with -w %[3]s=DIR,into=%[2]s"+unless, subject, c.dir, upload, advice), strict
 		}
 	}
 	return "", false

@@ -141,7 +141,8 @@ test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
 internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/local, internal/cli/logs,
-  internal/cli/man, internal/cli/preflight, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why, internal/controller/config,
+  internal/cli/man, internal/cli/preflight, internal/cli/project, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why,
+  internal/controller/config,
   internal/controller/config/option, internal/controller/inspect, internal/controller/leader, internal/controller/manager, internal/controller/prune,
   internal/controller/runs, internal/controller/settings, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/golden, test/util/released,
   test/util/require, test/util/testserver, wire, workqueue]
@@ -157,6 +158,7 @@ internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
   internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/project: [internal/base/yamlread]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
 internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/lint, reconcile/call,
