@@ -1,14 +1,18 @@
 package cli
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
+
+	"millrace/internal/cli/live"
 )
 
 // An interruptedError means that a signal interrupted the command, and that cleanup is done. The signal determines the exit code.
@@ -24,25 +28,29 @@ func interruption(ctx context.Context) error {
 	return interruptedError{syscall.SIGINT}
 }
 
+// A ctrlCError is the interruptedError for Ctrl-C.
+type ctrlCError struct {
+	interruptedError
+
+	// again receives the next signal if a goroutine is waiting for it. Otherwise that signal exits the process.
+	again chan struct{}
+}
+
+func (e ctrlCError) Unwrap() error { return e.interruptedError }
+
 // interruptContext is like signalContext, but also cancels the context when the terminal or the output pipe closes. A second Ctrl-C
 // exits the process at once, but a second SIGHUP does not, because a closing terminal sends several.
 func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
-	signalled, stopSignals := signalContext(c.Context())
-	ctx, cancel := context.WithCancelCause(signalled)
-	hangups, pipes := make(chan os.Signal, 1), make(chan os.Signal, 1)
+	ctx, cancel := context.WithCancelCause(c.Context())
+	signals, pipes := make(chan os.Signal, 4), make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
-		signal.Notify(hangups, syscall.SIGHUP)
+		signal.Notify(signals, syscall.SIGHUP)
 	}
 	// Subscribing to SIGPIPE makes a write to a closed pipe return an error instead of killing the process. pipeWriter handles that error.
 	// The signal itself must not cancel the command, because a dropped network connection also raises it. So the channel is never read.
 	signal.Notify(pipes, syscall.SIGPIPE)
-	go func() {
-		select {
-		case <-hangups:
-			cancel(interruptedError{syscall.SIGHUP})
-		case <-ctx.Done():
-		}
-	}()
+	go handleSignals(signals, cancel)
 	watch := func(w io.Writer) io.Writer {
 		if isTerminal(w) { // do not wrap a terminal: callers need its *os.File to get the window size
 			return w
@@ -52,10 +60,55 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 	c.SetOut(watch(c.OutOrStdout()))
 	c.SetErr(watch(c.ErrOrStderr()))
 	return ctx, func() {
-		signal.Stop(hangups)
+		signal.Stop(signals)
 		signal.Stop(pipes)
+		close(signals)
 		cancel(nil)
-		stopSignals()
+	}
+}
+
+func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc) {
+	again, interrupted := make(chan struct{}), false
+	for s := range signals {
+		switch number, _ := s.(syscall.Signal); {
+		case number == syscall.SIGHUP:
+			cancel(interruptedError{number})
+		case interrupted:
+			select {
+			case again <- struct{}{}:
+			default:
+				logForcedExit(s)
+				os.Exit(exitSignalBase + int(number))
+			}
+		case number == syscall.SIGINT:
+			interrupted = true
+			cancel(ctrlCError{interruptedError{number}, again})
+		default:
+			interrupted = true
+			cancel(interruptedError{syscall.SIGINT}) // one SIGTERM has the exit code of Ctrl-C
+		}
+	}
+}
+
+// confirmAfterInterrupt asks a question, if Ctrl-C cancelled ctx and the user is at a terminal. It reports whether the answer was yes.
+// Another Ctrl-C means no.
+func confirmAfterInterrupt(ctx context.Context, c *cobra.Command, question string) bool {
+	interrupt, pressed := errors.AsType[ctrlCError](context.Cause(ctx))
+	in, ok := c.InOrStdin().(*os.File)
+	if !pressed || !ok || !isTerminal(in) || !isTerminal(c.ErrOrStderr()) || live.InBackground(in) {
+		return false
+	}
+	answer := make(chan string, 1)
+	go func() { // a terminal read cannot be cancelled, but the process is about to exit
+		c.PrintErrf("\n%s [y/N] ", question)
+		line, _ := bufio.NewReader(in).ReadString('\n') // a closed terminal means no
+		answer <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case word := <-answer:
+		return word == "y" || word == "yes"
+	case <-interrupt.again:
+		return false
 	}
 }
 

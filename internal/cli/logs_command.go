@@ -38,6 +38,8 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
 	c.Flags().BoolVar(&cfg.Failed, "failed", false, "print only the failed step of each failed task; with -f, after the run completes")
 	c.Flags().BoolVar(&cfg.ExitStatus, "exit-status", false, "exit with 1 unless the run has succeeded")
+	c.Flags().StringArrayVar(&cfg.Tasks, "task", nil, "print only the logs of this pipeline task; repeatable")
+	c.Flags().Lookup("task").DefValue = "" // keep "(default [])" out of the help
 	target.addFlags(c.Flags())
 	return c
 }

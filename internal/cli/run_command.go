@@ -35,7 +35,7 @@ func runCommand(getenv func(string) string) *cobra.Command {
 		Long: "millrace run lints the files and creates one run, with the local definitions embedded. It\n" +
 			"follows the logs, prints a summary, and exits with 1 unless the run succeeds.\n" +
 			"It runs the only PipelineRun or TaskRun in the files, or else the only top-level Pipeline, or\n" +
-			"else the only Task. NAME or KIND/NAME selects among several. Ctrl-C leaves the run running.\n" +
+			"else the only Task. NAME or KIND/NAME selects among several. Ctrl-C offers to cancel the run.\n" +
 			"An error in an object that the run does not use is only a warning. An exported run starts fresh.\n\n" +
 			projectHelp + "\n\n" + localHelp,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -72,7 +72,7 @@ func runCommand(getenv func(string) string) *cobra.Command {
 	for _, name := range []string{"filename", "param", "workspace", "skip", "only", "result", "placeholder", "disable", "clone-task"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help
 	}
-	o.add(c.Flags())
+	o.addFollowFlags(c.Flags())
 	o.local.addFlags(c.Flags())
 	o.addProjectFlags(c.Flags())
 	o.addNamespaceFlags(c.Flags())
@@ -91,7 +91,7 @@ func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	}
 	source.Disabled = disabled
 	loaded, err := run.Load(c.Context(), source, o.args)
-	if loaded == nil {
+	if o.noteDefinitions(source.Paths, loaded); loaded == nil {
 		return nil, &usageError{err}
 	}
 	if err := printFindings(c.ErrOrStderr(), "text", loaded.Report); err != nil {

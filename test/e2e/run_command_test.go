@@ -164,7 +164,7 @@ TaskRun NS/slow-xxxxx keeps running.
 To reattach:
   millrace logs taskrun/slow-xxxxx -n NS -f
 To cancel:
-  kubectl patch taskrun/slow-xxxxx -n NS --type=merge -p '{"spec":{"status":"TaskRunCancelled"}}'`)
+  millrace cancel taskrun/slow-xxxxx -n NS`)
 	if t.Failed() {
 		return
 	}
@@ -174,7 +174,7 @@ To cancel:
 	_, name, _ := strings.Cut(lines[0], "/")
 	s.untilReason(name, "Running")
 	interruptAfterFirstLine(t, exec.CommandContext(t.Context(), cli, strings.Fields(reattach)[1:]...), "[wait] started\n")
-	s.expectExit(exec.CommandContext(t.Context(), "bash", "-c", cancel), 0)
+	s.expectExit(exec.CommandContext(t.Context(), cli, strings.Fields(cancel)[1:]...), 0)
 	s.untilReason(name, "TaskRunCancelled")
 }
 

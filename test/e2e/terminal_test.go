@@ -64,8 +64,9 @@ func (term *terminal) Write(p []byte) (int, error) {
 	return term.output.Write(p)
 }
 
-// invisible matches output that does not stay on the screen: the progress bar, escape sequences and carriage returns.
-var invisible = regexp.MustCompile(`\rUploading [^\r]*|\x1b\[[0-9;?]*[A-Za-z]|\r`)
+// invisible matches output that does not stay on the screen: the live view's frames, which are drawn with line wrapping turned off, the
+// progress bar, escape sequences and carriage returns.
+var invisible = regexp.MustCompile(`(?s:\x1b\[\?7l.*?(\x1b\[\?7h|$))|\rUploading [^\r]*|\x1b\[[0-9;?]*[A-Za-z]|\r`)
 
 // screen returns the text that the user has seen.
 func (term *terminal) screen() string {

@@ -63,9 +63,13 @@ type renderer struct {
 	from, to                   time.Time // the ends of the timeline
 }
 
+func newRenderer(s *Summary, opts Options) *renderer {
+	return &renderer{Summary: s, clusterFlags: opts.ClusterFlags, coloured: opts.Colour, width: min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)}
+}
+
 // render returns the lines of the text output. If height is not 0, it returns at most that many.
 func render(s *Summary, opts Options, height int) []string {
-	r := &renderer{Summary: s, clusterFlags: opts.ClusterFlags, coloured: opts.Colour, width: min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)}
+	r := newRenderer(s, opts)
 	rows := tableRows(s)
 	r.layOut(rows)
 	heading, table := r.heading(), r.table(rows)
@@ -251,6 +255,9 @@ func (r *renderer) row(row row) []string {
 	lines := append(make([]string, 0, 1+len(details)), strings.TrimRight(line, " "))
 	for _, detail := range details {
 		lines = append(lines, indent+r.paint(dim, detail))
+	}
+	for _, text := range row.log {
+		lines = append(lines, "  "+r.paint(dim, row.trunk+"› ")+text)
 	}
 	return lines
 }

@@ -18,13 +18,15 @@ type row struct {
 	phases        []Phase
 	times         [3]string // queueing, pod start and steps
 	detail        string
+	runName       string
+	log           []string // the last lines of the running step; only Live sets them
 }
 
 // maxCombinations is the number of rows that a matrix may take.
 const maxCombinations = 8
 
 func taskRow(t *Task) row {
-	r := row{name: plain(t.Name), state: t.State, critical: t.Critical, phases: t.Phases, detail: plain(t.Detail)}
+	r := row{name: plain(t.Name), state: t.State, critical: t.Critical, phases: t.Phases, detail: plain(t.Detail), runName: t.RunName}
 	if s := t.Seconds; s != nil {
 		r.times = [3]string{duration(s.Queueing), "-", "-"}
 		for _, phase := range t.Phases {

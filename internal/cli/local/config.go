@@ -18,4 +18,6 @@ type Config struct {
 	Stdin          *os.File // must be a terminal if --debug is set
 	Stdout, Stderr io.Writer
 	ProgressBar    bool // whether to draw a progress bar, which requires Stderr to be a terminal
+	// ShowProgress, if set, receives each state of the progress bar instead of Stderr. An empty line removes the bar.
+	ShowProgress func(line string)
 }

@@ -60,6 +60,7 @@ func (p *Plan) newHistory() *history {
 			}
 		}
 	}
+	p.history = h
 	return h
 }
 

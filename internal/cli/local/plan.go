@@ -47,6 +47,7 @@ type Plan struct {
 	debug   bool
 	claims  []*corev1.PersistentVolumeClaim
 	secrets []*corev1.Secret
+	history *history // of the download, once it has started
 }
 
 // A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true].

@@ -95,6 +95,8 @@ func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.
 // printNoOutput prints the condition of a run for which nothing else was printed.
 func (p *logPrinter) printNoOutput(kind string, key types.NamespacedName, c crds.Condition) {
 	switch {
+	case len(p.Tasks) > 0 && !p.Failed && kind == crds.KindPipelineRun:
+		p.writer.notef("%s %s has no log for --task %s: %s", kind, key, strings.Join(p.Tasks, ", "), conditionText(c))
 	case p.Failed:
 		p.writer.notef("%s %s has no failed step: %s", kind, key, conditionText(c))
 	case c.Status == corev1.ConditionTrue:

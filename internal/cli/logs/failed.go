@@ -38,7 +38,7 @@ func (p *logPrinter) printFailedTaskRun(ctx context.Context, key types.Namespace
 // printFailedTasks implements Config.Failed for a PipelineRun, and returns its condition.
 func (p *logPrinter) printFailedTasks(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) crds.Condition {
 	run = waitForCompletion(ctx, p, crds.KindPipelineRun, key, run, p.PipelineRun)
-	failures := p.failedDescendants(ctx, key, run)
+	failures := p.failedDescendants(ctx, key, run, p.isSelected)
 	hasCause := slices.ContainsFunc(failures, func(f failedRun) bool { return f.isCause })
 	for _, f := range failures {
 		if !f.cancelled || !hasCause {
@@ -61,11 +61,11 @@ func waitForCompletion[T anyRun](ctx context.Context, p *logPrinter, kind string
 }
 
 // failedDescendants returns the failed runs below a PipelineRun, each child before its parent.
-func (p *logPrinter) failedDescendants(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) []failedRun {
+func (p *logPrinter) failedDescendants(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, selected selection) []failedRun {
 	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited {
 		return nil
 	}
-	children := unseenChildren(run, key.Name, map[string]bool{})
+	children := slices.DeleteFunc(unseenChildren(run, key.Name, map[string]bool{}), func(child childRun) bool { return !selected(run, child) })
 	failures, errs := make([][]failedRun, len(children)), make([]error, len(children))
 	var reads errgroup.Group
 	reads.SetLimit(maxParallelReads)
@@ -95,7 +95,7 @@ func (p *logPrinter) failuresOfChild(ctx context.Context, key types.NamespacedNa
 		if err != nil {
 			return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 		}
-		failures := p.failedDescendants(ctx, key, run)
+		failures := p.failedDescendants(ctx, key, run, allChildren)
 		if !run.IsFailed() {
 			return failures, nil
 		}

@@ -73,6 +73,11 @@ type Config struct {
 	Colour bool
 	// Sidecars includes sidecar logs: alongside the steps with Follow, and otherwise after them.
 	Sidecars bool
+	// Tasks, if not empty, limits the logs to these tasks of a PipelineRun. Naming a nested pipeline selects all its tasks.
+	Tasks []string
+	// OpenStep, if set, is called for each step, and the step's lines go to the result instead of the output. The argument prefix
+	// is the text that would precede each line.
+	OpenStep func(taskRun, prefix string) StepLog
 	// Patience is how long Follow retries an unavailable API server. Default: 5 minutes.
 	Patience time.Duration
 }
@@ -90,6 +95,14 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	if err != nil {
 		return err
 	}
+	if task != nil {
+		err = CheckTasks(task, cfg.Tasks)
+	} else {
+		err = CheckTasks(pipeline, cfg.Tasks)
+	}
+	if err != nil {
+		return err
+	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, useColour: cfg.Colour, onError: stop}, cancel: stop}
@@ -103,7 +116,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	case cfg.Failed:
 		condition = p.printFailedTasks(ctx, key, pipeline)
 	default:
-		condition = p.printPipelineRun(ctx, key, pipeline)
+		condition = p.printPipelineRun(ctx, key, pipeline, p.isSelected)
 	}
 	if p.writer.lineCount() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
 		p.printNoOutput(kind, key, condition)
@@ -193,7 +206,7 @@ func (p *logPrinter) failureCount() int {
 }
 
 // printPipelineRun prints the logs of a PipelineRun's children, and returns its last condition.
-func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) crds.Condition {
+func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, selected selection) crds.Condition {
 	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited { // forged childReferences can form a cycle
 		return run.Succeeded()
 	}
@@ -217,7 +230,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 				for _, other := range upstream {
 					<-other
 				}
-				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child))
+				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, selected(run, child)))
 				return nil
 			})
 		}
@@ -240,8 +253,12 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	return run.Succeeded()
 }
 
-func (p *logPrinter) printChild(ctx context.Context, namespace string, child childRun) error {
+func (p *logPrinter) printChild(ctx context.Context, namespace string, child childRun, selected bool) error {
 	key := types.NamespacedName{Namespace: namespace, Name: child.Name}
+	if !selected {
+		p.reportWaits(ctx, key, child.Kind)
+		return nil
+	}
 	switch child.Kind {
 	case crds.KindTaskRun:
 		run, err := p.getChildTaskRun(ctx, key)
@@ -252,7 +269,7 @@ func (p *logPrinter) printChild(ctx context.Context, namespace string, child chi
 	case crds.KindPipelineRun:
 		run, err := getWithRetry(ctx, p, key, p.PipelineRun)
 		if err == nil {
-			p.printPipelineRun(ctx, key, run)
+			p.printPipelineRun(ctx, key, run, allChildren)
 		}
 		return err
 	default:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"millrace/internal/cli/terminal"
 )
@@ -11,11 +12,11 @@ import (
 // A lineWriter serializes writes, so that lines from concurrent goroutines are not mixed.
 type lineWriter struct {
 	useColour bool
-	onError   func(error) // called when a write fails
+	onError   func(error)  // called when a write fails
+	lines     atomic.Int64 // written so far, including notes
 
 	mu          sync.Mutex
 	out         io.Writer
-	lines       int            // written so far, including notes
 	colourIndex map[string]int // maps each log prefix to an index into colours()
 }
 
@@ -25,15 +26,26 @@ func colours() []int { return []int{36, 33, 32, 35, 34, 31} }
 func (p *lineWriter) writeLine(label, text string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.writeLocked(p.prefixLocked(label) + text + "\n")
+}
+
+// prefix returns the text that precedes each line with the given label.
+func (p *lineWriter) prefix(label string) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.prefixLocked(label)
+}
+
+func (p *lineWriter) prefixLocked(label string) string {
 	before, after := "", ""
 	if p.useColour {
 		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
 	}
-	return p.writeLocked(fmt.Sprintf("%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text))
+	return before + "[" + terminal.Plain(label, "") + "]" + after + " "
 }
 
 func (p *lineWriter) writeLocked(line string) error {
-	p.lines++
+	p.lines.Add(1)
 	_, err := io.WriteString(p.out, line)
 	if err != nil {
 		p.onError(err)
@@ -41,11 +53,7 @@ func (p *lineWriter) writeLocked(line string) error {
 	return err
 }
 
-func (p *lineWriter) lineCount() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.lines
-}
+func (p *lineWriter) lineCount() int64 { return p.lines.Load() }
 
 func (p *lineWriter) colourForLabelLocked(label string) int {
 	if p.colourIndex == nil {

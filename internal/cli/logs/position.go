@@ -27,11 +27,19 @@ type logPosition struct {
 	hashSeed        maphash.Seed
 	kubeletMessage  string // the last line without a timestamp, which comes from the kubelet
 	partialLine     string // a line whose newline has not arrived
+
+	// These bound printedCounts for a step that prints very fast. All lines before forgotten were printed, although their hashes are
+	// gone. Every rememberedLines lines, forgotten advances to checkpoint. Both are in Unix nanoseconds.
+	forgotten, checkpoint int64
+	sinceCheckpoint       int
 }
 
+// rememberedLines is far more than the number of lines by which a log can be out of order.
+const rememberedLines = 20_000
+
 type lineID struct {
-	second int64 // the line's timestamp in Unix seconds
-	hash   uint64
+	at   int64 // the line's timestamp in Unix nanoseconds
+	hash uint64
 }
 
 // resumeTime returns the time from which to resume the stream. It is one second before the latest
@@ -74,23 +82,33 @@ func (r *deduplicator) accept(line string) (text string, isNew bool) {
 		return text, true
 	}
 	second := timestamp.Truncate(time.Second)
-	m := lineID{second.Unix(), maphash.String(r.hashSeed, line)}
+	m := lineID{timestamp.UnixNano(), maphash.String(r.hashSeed, line)}
 	if r.expectedRepeats[m] > 0 {
 		if r.expectedRepeats[m]--; r.expectedRepeats[m] == 0 {
 			delete(r.expectedRepeats, m)
 		}
 		return text, false
 	}
+	if !r.caughtUp && m.at < r.forgotten {
+		return text, false
+	}
 	r.caughtUp, r.partialLine = true, ""
 	if second.After(r.latestTimestamp) {
 		r.latestTimestamp = second
-		oldest := r.resumeTime().Unix()
-		maps.DeleteFunc(r.printedCounts, func(m lineID, _ int) bool { return m.second < oldest })
+		r.dropHashesBefore(r.resumeTime().UnixNano())
+	}
+	if r.sinceCheckpoint++; r.sinceCheckpoint == rememberedLines {
+		r.forgotten, r.checkpoint, r.sinceCheckpoint = r.checkpoint, m.at, 0
+		r.dropHashesBefore(r.forgotten)
 	}
 	if !second.Before(r.resumeTime()) { // record only lines that a resumed stream can repeat
 		r.printedCounts[m]++
 	}
 	return text, true
+}
+
+func (p *logPosition) dropHashesBefore(at int64) {
+	maps.DeleteFunc(p.printedCounts, func(m lineID, _ int) bool { return m.at < at })
 }
 
 // savePartial saves an unterminated line, so that it can be printed if the pod is deleted. It keeps
@@ -129,7 +147,7 @@ var errLogRemoved = apierrors.NewBadRequest("the node cannot find the container,
 // streamLog prints a container's log starting at position, and advances position. progressed is
 // true if output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated
 // last line is saved instead of printed, because the next read returns the whole line.
-func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string,
+func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container string, write func(text string) error,
 	position *logPosition, follow bool) (progressed bool, err error) {
 	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
@@ -143,9 +161,9 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 	defer func() {
 		progressed = progressed || position.partialLine != oldPartial || time.Since(start) >= maxRetryDelay
 	}()
-	reader, dedup := bufio.NewReader(log), position.newDeduplicator()
+	reader, dedup := lineReader{Reader: bufio.NewReader(log), split: p.OpenStep != nil}, position.newDeduplicator()
 	for {
-		line, err := reader.ReadString('\n')
+		line, err := reader.next()
 		eof := errors.Is(err, io.EOF)
 		if strings.HasPrefix(line, removedLogResponse) { // a step's own lines start with a timestamp
 			return progressed, errLogRemoved
@@ -153,7 +171,7 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 		if err == nil || eof && line != "" && !follow {
 			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
 				progressed = true
-				if writeErr := p.writer.writeLine(label, text); writeErr != nil {
+				if writeErr := write(text); writeErr != nil {
 					return progressed, writeErr
 				}
 			}

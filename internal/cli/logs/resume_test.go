@@ -537,8 +537,9 @@ func FuzzDroppedLogStream(f *testing.F) {
 		var out strings.Builder
 		p := &logPrinter{Cluster: s, writer: &lineWriter{out: &out}, cancel: func(err error) { t.Error(err) }}
 		from := logPosition{}
+		write, _ := p.openStep("t", "s")
 		for range drops {
-			if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, true); err != nil && !errors.Is(err, errReset) {
+			if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", write, &from, true); err != nil && !errors.Is(err, errReset) {
 				t.Fatal(err)
 			}
 			was := from // Any buffered partial line must be a prefix of the next expected line.
@@ -546,7 +547,7 @@ func FuzzDroppedLogStream(f *testing.F) {
 				t.Fatalf("printed\n%swould be\n[s] %s\nwant\n%s", out.String(), rest, want)
 			}
 		}
-		if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, false); err != nil || out.String() != want {
+		if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", write, &from, false); err != nil || out.String() != want {
 			t.Errorf("%v, printed\n%swant\n%s", err, out.String(), want)
 		}
 	})

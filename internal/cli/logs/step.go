@@ -74,8 +74,11 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	attempt int, label string, c container) (*crds.TaskRun, error) {
 	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete, scheduling := false, false, schedulingWait{since: time.Now()}
-	label += c.logPrefix
-	defer p.flushPartialLine(label, &position)
+	write, closeLog := p.openStep(key.Name, label+c.logPrefix)
+	defer func() {
+		position.flushPartial(write)
+		closeLog(c.failed(run, attempt))
+	}()
 	for {
 		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt || awaitsRetry(run)
 		finalRead := attemptDone || !p.Follow || c.terminated(run)
@@ -83,7 +86,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		if pod.Name == "" && attemptDone { // the attempt never had a pod
 			return run, nil
 		}
-		progressed, err := p.streamLog(ctx, pod, c.name, label, &position, !finalRead)
+		progressed, err := p.streamLog(ctx, pod, c.name, write, &position, !finalRead)
 		if progressed {
 			retry, pollDelay, complete = p.newRetrier(), 0, false
 		}
@@ -119,9 +122,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	}
 }
 
-func (p *logPrinter) flushPartialLine(label string, position *logPosition) {
-	if text := position.takePartial(); text != "" {
-		_ = p.writer.writeLine(label, text) // a write error cancels all streams
+func (p *logPosition) flushPartial(write func(text string) error) {
+	if text := p.takePartial(); text != "" {
+		_ = write(text) // a write error cancels all streams
 	}
 }
 

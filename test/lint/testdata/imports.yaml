@@ -134,24 +134,26 @@ test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, pred
   transform, wire, workqueue]
 test/util/testcluster: [crds]
 test/util/testserver: [test/simulation/apiserver]
+test/util/testterminal: []
 test/util/reconciletest: [crds, fifo, indexer, reconcile, test/util/transcript, wire]
 test/util/tracetest: []
 test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/local, internal/cli/logs,
-  internal/cli/man, internal/cli/preflight, internal/cli/project, internal/cli/rerun, internal/cli/run, internal/cli/terminal, internal/cli/why,
-  internal/controller/config,
-  internal/controller/config/option, internal/controller/inspect, internal/controller/leader, internal/controller/manager, internal/controller/prune,
-  internal/controller/runs, internal/controller/settings, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/golden, test/util/released,
-  test/util/require, test/util/testserver, wire, workqueue]
+internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/live,
+  internal/cli/local, internal/cli/logs, internal/cli/man, internal/cli/preflight, internal/cli/project, internal/cli/rerun, internal/cli/run,
+  internal/cli/terminal, internal/cli/why,
+  internal/controller/config, internal/controller/config/option, internal/controller/inspect, internal/controller/leader,
+  internal/controller/manager, internal/controller/prune, internal/controller/runs, internal/controller/settings, reconcile, reconcile/call, reflector,
+  test/simulation/apiserver, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/gitdir: [test/util/require]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   reconcile/variables, test/util/cputime, test/util/require, webhook]
+internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/gitdir, internal/cli/logs, internal/cli/terminal, internal/files/uploads,
   reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
@@ -231,7 +233,7 @@ hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes, test/util/require,
-  test/util/testcluster]
+  test/util/testcluster, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
