@@ -1,5 +1,7 @@
 package crds
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // These names connect millrace run to the pods that it copies files through or debugs.
 const (
 	// PathLocalHelper is the path of the helper program that "millrace run" executes in a pod. The helper is present if a step uses
@@ -9,6 +11,16 @@ const (
 	// The step must set a command. The placeholder's host name is invalid, so it cannot clash with a real image.
 	ImageEntrypoint = "entrypoint.millrace.invalid/controller"
 )
+
+// LabelUpload identifies the upload of one "millrace run" command. It is on the run, on its children and reruns, and on the PVCs that hold the
+// files. A later upload from the same machine has a greater value.
+const LabelUpload = "millrace.dev/upload"
+
+// UploadReplaced reports whether a later upload has reused a PVC of run, so that the PVC no longer holds the files of run.
+func UploadReplaced(run, claim metav1.Object) bool {
+	own := run.GetLabels()[LabelUpload]
+	return own != "" && own < claim.GetLabels()[LabelUpload]
+}
 
 // AnnotationChainsSigned makes Tekton Chains leave a run unsigned, if its value is "failed".
 const AnnotationChainsSigned = "chains.tekton.dev/signed"

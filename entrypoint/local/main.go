@@ -4,6 +4,8 @@
 //	local idle           keeps a container running until a signal arrives, or until local stop
 //	local stop           ends the container's idle command
 //	local unpack DIR     extracts standard input into DIR, and then prints the number of files
+//	local blank DIR      describes an empty volume as JSON, and fails if DIR has files
+//	local sync DIR SEED  makes DIR equal to a list on standard input, asking for the files that DIR and the optional SEED lack
 //	local share DIR      makes DIR writable by every user
 //	local pack PATH      writes a file or a directory's contents to standard output
 //	local paused         succeeds if this container's step is paused after a failure
@@ -13,6 +15,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -56,6 +59,15 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 			_, err = fmt.Fprint(stdout, extracted.Files)
 		}
 		return err
+	case "blank":
+		blank, err := uploads.DescribeBlank(argument)
+		if err != nil {
+			return err
+		}
+		return json.NewEncoder(stdout).Encode(blank)
+	case "sync":
+		dirs := slices.Concat(args[1:], []string{"", ""})
+		return uploads.Receive(stdin, stdout, dirs[0], dirs[1])
 	case "share":
 		return os.Chmod(argument, 0o777)
 	case "pack":
@@ -67,7 +79,7 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	case "paused", "shell", "continue", "fail":
 		return debug(command, argument, pauseDir)
 	default:
-		return errors.New("usage: local idle | stop | unpack DIR | share DIR | pack PATH | paused | shell ADVICE | continue | fail")
+		return errors.New("usage: local idle | stop | unpack DIR | blank DIR | sync DIR [SEED] | share DIR | pack PATH | paused | shell ADVICE | continue | fail")
 	}
 }
 

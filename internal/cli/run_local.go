@@ -17,12 +17,14 @@ const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true] uploads a 
 	"without .git and the files that git ignores. git=true adds enough of .git for git describe and git diff,\n" +
 	"without credentials or hooks. The PVC follows the run's own volumeClaimTemplate, or\n" +
 	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
-	"A later upload deletes the PVC, unless the run is one of the two latest failures of its name."
+	"A second run sends only the files that have changed, and still starts from exactly the local files.\n" +
+	"A later upload reuses or deletes the PVC, unless the run is one of the two latest failures of its name."
 
 // localFlags holds the "millrace run" flags that need the user's machine during the run.
 type localFlags struct {
 	outputs []string
 	secrets []string
+	caches  []string
 	debug   bool
 
 	plan *local.Plan // set by newRun
@@ -33,7 +35,9 @@ func (f *localFlags) addFlags(flags *pflag.FlagSet) {
 		"copy a file or a directory's contents back as WORKSPACE:PATH=DIR when the run completes, even if it fails; repeatable")
 	flags.StringArrayVar(&f.secrets, "secret", nil,
 		"give the run its own copy of a Secret that it names, as NAME/KEY=env:VARIABLE or NAME/KEY=file:PATH; repeatable")
-	for _, name := range []string{"out", "secret"} {
+	flags.StringArrayVar(&f.caches, "cache", nil,
+		"keep this directory from the previous run, such as node_modules; it is relative to the uploaded directory; repeatable")
+	for _, name := range []string{"out", "cache", "secret"} {
 		flags.Lookup(name).DefValue = "" // keep "(default [])" out of the help
 	}
 	flags.BoolVar(&f.debug, "debug", false, "open a shell in each step that fails, and then ask whether to continue; Ctrl-C outside the shell cancels the run")
@@ -42,6 +46,9 @@ func (f *localFlags) addFlags(flags *pflag.FlagSet) {
 // newRun calls run.New, and adds support for local directories as workspaces, and for the flags in f.
 func (f *localFlags) newRun(in *lint.Inputs, target *lint.Object, args run.Arguments, getenv func(string) string) (r *run.Run, err error) {
 	if f.plan, args.Workspaces, err = local.NewPlan(args.Workspaces, f.outputs, f.debug); err != nil {
+		return nil, err
+	}
+	if err := f.plan.KeepCaches(f.caches); err != nil {
 		return nil, err
 	}
 	if r, err = run.New(in, target, args); err != nil {

@@ -86,6 +86,10 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 		fmt.Sprintf(refusal, `the PVC of the uploaded workspace "w" has been deleted`): func(c *rerunCluster) {
 			c.Delete("persistentvolumeclaims/ci/shared")
 		},
+		fmt.Sprintf(refusal, `a later run has reused the PVC of the uploaded workspace "w"`): func(c *rerunCluster) {
+			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/upload: "1"}}`)
+			c.put("persistentvolumeclaims/shared", `metadata: {labels: {millrace.dev/upload: "2"}}`)
+		},
 		fmt.Sprintf(refusal, "its upload did not complete"): func(c *rerunCluster) {
 			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/uploading: "true"}}`)
 		},

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -15,6 +16,7 @@ func TestLocalFiles(t *testing.T) {
 	cli := program(t)
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
+		"Reuse": space.laterRunsSendOnlyTheChange,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -42,6 +44,30 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml
 		millrace run -f . -w source=. --dry-run`) // -f . must ignore old.yaml, because that file is in .millrace-backup
 	s.expectOutput(s.expectExit(shell.command("cat ci.log"), 0), strings.ReplaceAll(out, s.ns, "NS"))
+}
+
+// The step runs as a user who is not root. It leaves a read-only directory, and a changed file with its old size and time.
+func (s space) laterRunsSendOnlyTheChange(cli string) {
+	dir, command := s.project(cli, runYAML("PipelineRun", "loop", `taskRunTemplate: {podTemplate: {securityContext: {runAsUser: 1234, fsGroup: 99}}},
+		workspaces: [{name: source, emptyDir: {}}], pipelineSpec: {workspaces: [{name: source}], tasks: [{name: t, taskSpec: {steps: [
+		{name: s, image: busybox, workingDir: $(workspaces.source.path), script: "mkdir -p deps; echo $(ls -A) $(cat a b deps/* .git/HEAD 2>/dev/null)
+			$GIT_CONFIG_PARAMETERS; cp a deps/a; touch -r b time; echo X >b; touch -r time b; mkdir -p ro/dir; chmod 500 ro; grep -qv fail a"}]}}]}`),
+		"git init -qb main; echo b >b")
+	run := func(content string, code int) string {
+		if err := os.WriteFile(dir+"/src/a", []byte(content+"\n"), 0o644); err != nil {
+			s.t.Fatal(err)
+		}
+		s.must("wait", "--for=delete", "pods", "-l", "!tekton.dev/pipelineTask", "--timeout="+patience.String())
+		return s.expectExit(command("-w", "source=./src,git=true", "--cache", "deps"), code)
+	}
+	const git = " ref: refs/heads/main 'safe.directory=*'\n"
+	first := run("one", 0)
+	s.expectParts(first, "starts without the cache deps", "] .git a b deps one b"+git)
+	s.expectParts(run("fail", 1), "to workspace source: 2 changed, ", "] .git a b deps fail b one"+git)
+	s.expectParts(s.cliOutput(cli, 1, "rerun", regexp.MustCompile(`loop-\w+`).FindString(first)), "a later run has reused the PVC")
+	// The failed run keeps its PVC, so this run copies from it.
+	s.expectParts(run("three", 0), "to workspace source: 2 changed, ", "] .git a b deps three b fail"+git)
+	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun PipelineRun")
 }
 
 func (s space) interruptedDownloadChangesNothing(cli string) {

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -17,7 +18,9 @@ import (
 )
 
 // BenchmarkUpload times "millrace run" until the first step prints output. The command uploads 10,000 files of 10 KB, each half random bytes.
-// For comparison, the benchmark also times the manual method: create a PVC and a pod, run tar | kubectl exec, and start a bare pod.
+// First alternates a first upload with the manual method: create a PVC and a pod, run tar | kubectl exec, and start a bare pod.
+// Edit alternates two bare pods with a run after a one-file edit in a git repository. In EditWithKeptPVC, the run may not take over
+// the previous run's PVC, as after a failure.
 func BenchmarkUpload(b *testing.B) {
 	const ns, rounds = "bench-upload", 5
 	dir := b.TempDir()
@@ -34,12 +37,14 @@ func BenchmarkUpload(b *testing.B) {
 	shell("go -C " + root + " build -ldflags=-s -o " + dir + "/millrace .; k create namespace " + ns + "; k wait --for=create serviceaccount/default")
 	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns, "--wait=false") })
 	random, content := rand.NewChaCha8([32]byte{}), []byte(strings.Repeat("source code ", 834)[:10_000])
-	files := map[string]string{"task.yaml": `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {workspaces: [{name: source}],
-		steps: [{name: s, image: busybox, command: [echo, started]}]}}`}
+	const run = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: t, annotations: {%s}}, spec: {taskSpec: {workspaces: [{name: source}],
+		steps: [{name: s, image: busybox, command: [cat, /workspace/source/0/0/0.go]}]}}}`
+	files := map[string]string{"task.yaml": fmt.Sprintf(run, ""), "kept.yaml": fmt.Sprintf(run, `tekton.dev/auto-cleanup-pvc: "false"`)}
 	for i := range 10_000 {
 		_, _ = random.Read(content[:5000])
 		files[fmt.Sprintf("src/%d/%d/%d.go", i/1000, i/20, i)] = string(content)
 	}
+	files["src/0/0/0.go"] = "started\n"
 	for name, text := range files {
 		if err := os.MkdirAll(filepath.Join(dir, filepath.Dir(name)), 0o755); err != nil {
 			b.Fatal(err)
@@ -57,18 +62,47 @@ func BenchmarkUpload(b *testing.B) {
 	const claim = `k create -f - <<<'{"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"name":"v"},
 		"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}}'; `
 	const cleanUp = "k delete taskruns,pods,pvc --all; sync; sleep 5"
+	b.Run("First", func(b *testing.B) {
+		reportMedians(b, rounds, func(int) map[string]float64 {
+			receiver := shell(claim + pod("receiver", `["sleep","3600"]`))
+			copying := shell("tar -C src --exclude=.git -c . | k exec -i receiver -- tar -C /v -x")
+			bare := shell(pod("bare", `["sleep","3600"]`))
+			shell(cleanUp)
+			ours := timeUntilFirstStep(b, dir, ns, "task.yaml", "./src", "")
+			shell(cleanUp)
+			return map[string]float64{
+				"receiver-s": receiver.Seconds(), "tar-s": copying.Seconds(), "bare-pod-s": bare.Seconds(), "millrace-s": ours.seconds, "peak-MiB": ours.peakMiB,
+				"ratio": ours.seconds / (receiver + copying + bare).Seconds(), "ratio-without-receiver": ours.seconds / (copying + bare).Seconds(),
+			}
+		})
+	})
+	shell("cd src; git init -q; git add .; git -c user.name=n -c user.email=e@example.com -c gc.auto=0 commit -qm first; git repack -adq --window=0")
+	for _, c := range []struct{ name, file string }{{"Edit", "task.yaml"}, {"EditWithKeptPVC", "kept.yaml"}} {
+		b.Run(c.name, func(b *testing.B) {
+			shell(claim + pod("first", `["sleep","3600"]`) + "; k delete pod first") // binds the bare pods' PVC
+			first := timeUntilFirstStep(b, dir, ns, c.file, "./src,git=true", "")
+			reportMedians(b, rounds, func(round int) map[string]float64 {
+				const settle = "k delete pods --all; sync; sleep 2"
+				shell(settle)
+				bare := shell(pod("one", `["sleep","3600"]`)) + shell(pod("two", `["sleep","3600"]`))
+				edit := fmt.Sprint(c.name, round)
+				shell("echo " + edit + " >src/0/0/0.go; " + settle)
+				ours := timeUntilFirstStep(b, dir, ns, c.file, "./src,git=true", edit)
+				return map[string]float64{
+					"two-bare-pods-s": bare.Seconds(), "millrace-s": ours.seconds, "ratio": ours.seconds / bare.Seconds(),
+					"sent-kB": ours.sentKB, "peak-MiB": ours.peakMiB, "first-s": first.seconds, "first-peak-MiB": first.peakMiB,
+				}
+			})
+			shell(cleanUp)
+		})
+	}
+}
+
+func reportMedians(b *testing.B, rounds int, measure func(round int) map[string]float64) {
+	b.Helper()
 	samples := map[string][]float64{}
-	for range rounds {
-		receiver := shell(claim + pod("receiver", `["sleep","3600"]`))
-		copying := shell("tar -C src -c . | k exec -i receiver -- tar -C /v -x")
-		bare := shell(pod("bare", `["sleep","3600"]`))
-		shell(cleanUp)
-		ours, peak := timeUntilFirstStep(b, dir, ns)
-		shell(cleanUp)
-		for unit, value := range map[string]float64{
-			"receiver-s": receiver.Seconds(), "tar-s": copying.Seconds(), "bare-pod-s": bare.Seconds(), "millrace-s": ours.Seconds(), "peak-MiB": peak,
-			"ratio": ours.Seconds() / (receiver + copying + bare).Seconds(), "ratio-without-receiver": ours.Seconds() / (copying + bare).Seconds(),
-		} {
+	for round := range rounds {
+		for unit, value := range measure(round) {
 			samples[unit] = append(samples[unit], value)
 		}
 	}
@@ -79,12 +113,16 @@ func BenchmarkUpload(b *testing.B) {
 	}
 }
 
-func timeUntilFirstStep(b *testing.B, dir, ns string) (elapsed time.Duration, peakMiB float64) {
+type uploadCost struct{ seconds, peakMiB, sentKB float64 }
+
+// timeUntilFirstStep runs "millrace run" once. Unless edit is empty, the command must send one file, in which the step must find that line.
+func timeUntilFirstStep(b *testing.B, dir, ns, file, source, edit string) (cost uploadCost) {
 	b.Helper()
 	// Read the peak RSS from /proc, because the value that wait4 reports includes the memory of the parent process.
-	cmd := exec.CommandContext(b.Context(), "bash", "-c", `./millrace run -f task.yaml -w source=./src -n `+ns+` & p=$!
+	cmd := exec.CommandContext(b.Context(), "bash", "-c", `XDG_CACHE_HOME=$PWD/cache ./millrace run -f `+file+` -w source=`+source+` -n `+ns+` & p=$!
 		while peak=$(grep -s VmHWM /proc/$p/status); do last=$peak; sleep 0.2; done; wait $p && echo $last`)
-	cmd.Dir = dir
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stderr = dir, &stderr
 	stdout, err := cmd.StdoutPipe()
 	start := time.Now()
 	if err != nil || cmd.Start() != nil {
@@ -92,11 +130,17 @@ func timeUntilFirstStep(b *testing.B, dir, ns string) (elapsed time.Duration, pe
 	}
 	lines := bufio.NewReader(stdout)
 	first, _ := lines.ReadString('\n')
-	elapsed = time.Since(start)
+	cost.seconds = time.Since(start).Seconds()
 	rest, _ := io.ReadAll(lines)
 	_, peak, _ := strings.Cut(string(rest), "VmHWM:")
-	if _, err := fmt.Sscan(peak, &peakMiB); cmd.Wait() != nil || err != nil || first != "[s] started\n" {
-		b.Fatalf("millrace run printed:\n%s%s", first, rest)
+	_, err = fmt.Sscan(peak, &cost.peakMiB)
+	if err = cmp.Or(cmd.Wait(), err); err == nil && edit != "" {
+		_, sent, _ := strings.Cut(stderr.String(), ": 1 changed, ")
+		_, err = fmt.Sscanf(sent, "%f kB sent", &cost.sentKB)
 	}
-	return elapsed, peakMiB / 1024
+	if err != nil || !strings.HasPrefix(first, "[s] "+edit) {
+		b.Fatalf("%v; millrace run printed:\n%s%s%s", err, &stderr, first, rest)
+	}
+	cost.peakMiB /= 1024
+	return cost
 }

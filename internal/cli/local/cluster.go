@@ -76,10 +76,10 @@ type podError string
 
 func (e podError) Error() string { return string(e) }
 
-// deniedInPod reports whether err is a "permission denied" error from a command that ran in a pod.
+// deniedInPod reports whether err means that a command in a pod lacked a file permission.
 func deniedInPod(err error) bool {
 	failure, ok := errors.AsType[podError](err)
-	return ok && strings.Contains(string(failure), "permission denied")
+	return ok && (strings.Contains(string(failure), "permission denied") || strings.Contains(string(failure), "operation not permitted"))
 }
 
 // checkPermission fails early if the user may not create pods/exec. Otherwise a download or a debug shell would fail only after the tasks had run.

@@ -58,6 +58,7 @@ func (s *Session) admittedByMillrace(ctx context.Context, run metav1.Object) boo
 // a new name, because the finalizers of Tekton Chains and Results can delay the old run's deletion.
 func (s *Session) recreate(ctx context.Context, run metav1.Object) (err error) {
 	old := run.GetName()
+	s.plan.recreated = true
 	if err := s.deleteRun(ctx, run); err != nil {
 		return err
 	}

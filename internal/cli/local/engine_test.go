@@ -19,7 +19,7 @@ func TestAdoptedRunIsReplacedByOneThatBindsItsPVC(t *testing.T) {
 	s, f, run := newSessionBesideTekton(t, `{"kind":"PipelineRun","metadata":{"labels":{"millrace.dev/engine":"millrace"}}}`)
 	must(t, s.Start(t.Context(), run))
 	const want = "GET r-1; PATCH r-1; DELETE r-1; POST pipelineruns; GET persistentvolumeclaims; POST persistentvolumeclaims; " +
-		"POST taskruns; GET helper; unpack /workspace/source/app; DELETE helper; start the run"
+		"POST taskruns; GET helper; blank /workspace/source; unpack /workspace/source/app; DELETE helper; start the run"
 	if got := strings.Join(f.requests, "; "); got != want {
 		t.Errorf("got the requests %s, want %s", got, want)
 	}

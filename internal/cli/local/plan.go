@@ -14,6 +14,7 @@
 //  4. An upload is the tree as it was at one moment (snapshot.go), without the ignored files (ignore.go).
 //  5. A download writes only inside its directory, and never destroys the only copy of a file (merge.go).
 //  6. Files go to an OCI repository only if the run would store its workspaces there anyway (registry.go).
+//  7. A run that reuses an earlier run's PVC starts with the same files as on a new one, except for --cache (reuse.go).
 package local
 
 import (
@@ -48,6 +49,10 @@ type Plan struct {
 	claims  []*corev1.PersistentVolumeClaim
 	secrets []*corev1.Secret
 	history *history // of the download, once it has started
+	// recreated means that Tekton's webhook admits the run, so its workspaces cannot be bound to other PVCs later.
+	recreated bool
+	// leftovers means that an upload may leave an expired PVC behind, because it has used that PVC as its seed.
+	leftovers bool
 }
 
 // A source is the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true].
@@ -58,7 +63,11 @@ type source struct {
 	root     string        // dir as an absolute path without symlinks
 	tree     *uploads.Tree // the files that dir held when the Plan was created
 	warnings []string
+	caches   []string // the values of --cache, relative to the workspace
+	snapshot *snapshot
 	sent     *uploads.Tree // the files that were uploaded, with their hashes
+
+	reuse
 }
 
 // An output is the value of --out WORKSPACE:PATH=DIR.
@@ -264,6 +273,13 @@ func binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 		return &bindings[i]
 	}
 	return nil
+}
+
+func workspacesOf(run metav1.Object) (names []string) {
+	for _, b := range bindingsOf(run) {
+		names = append(names, b.Name)
+	}
+	return names
 }
 
 func bindingsOf(run metav1.Object) []crds.WorkspaceBinding {

@@ -45,11 +45,15 @@ func (s *Session) scopeFlags() string {
 
 // Prepare marks a run as pending before it is created. If the run must wait for the CLI to set up its workspaces, Prepare also adds crds.LabelUploading.
 func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
-	if s.plan.isEmpty() {
-		return nil
+	// A run that was exported from the cluster may still bind the PVC of its upload.
+	if err := s.checkFilesKept(ctx, run, workspacesOf(run)); err != nil || s.plan.isEmpty() {
+		return err
 	}
 	if err := s.checkPermission(ctx); err != nil {
 		return err
+	}
+	if len(s.plan.sources) > 0 {
+		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUpload: newUploadID()}))
 	}
 	switch run := run.(type) {
 	case *crds.PipelineRun:
@@ -68,10 +72,10 @@ func (s *Session) Prepare(ctx context.Context, run metav1.Object) error {
 // Start uploads the local directories and starts the pending run. If that fails or is interrupted, it deletes the run. Start
 // may recreate the run under a new name. In that case it overwrites run with the new object.
 func (s *Session) Start(ctx context.Context, run metav1.Object) error {
-	if s.plan.isEmpty() {
-		return nil
+	err := s.checkFilesKept(ctx, run, workspacesOf(run)) // again, now that run keeps later runs from taking over the PVCs
+	if err == nil && !s.plan.isEmpty() {
+		err = s.start(ctx, run)
 	}
-	err := s.start(ctx, run)
 	if err == nil {
 		return nil
 	}
@@ -116,6 +120,9 @@ func (s *Session) start(ctx context.Context, run metav1.Object) error {
 	}
 	if err := s.patchRun(ctx, run, operations); err != nil {
 		return fmt.Errorf("start the run, unless it was cancelled: %w", err)
+	}
+	if s.plan.leftovers {
+		s.deleteExpiredClaims(ctx, "")
 	}
 	return nil
 }

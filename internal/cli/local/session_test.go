@@ -82,7 +82,9 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand.StreamOptions, args ...string) error {
 	f.requests = append(f.requests, strings.Join(args, " "))
-	if args[0] == "unpack" {
+	if args[0] == "blank" {
+		return errors.New("an older helper lacks this command")
+	} else if args[0] == "unpack" {
 		extracted, err := uploads.Extract(streams.Stdin, filepath.Join(f.volumes, args[1]), uploads.Trusted)
 		_, _ = fmt.Fprint(streams.Stdout, extracted.Files)
 		return err
@@ -120,9 +122,10 @@ func TestRunStartsOnlyAfterTheUploadAndOwnsEverything(t *testing.T) {
 	}
 	want := []string{
 		"PATCH r-1", "GET persistentvolumeclaims", "POST persistentvolumeclaims owned by the run",
-		"POST taskruns owned by the run", "GET helper", "unpack /workspace/source/app",
+		"POST taskruns owned by the run", "GET helper", "blank /workspace/source", "unpack /workspace/source/app",
 		"DELETE helper", "start the run",
-		"POST taskruns owned by the run", "GET helper", "pack /workspace/source/missing", "pack /workspace/source/app", "DELETE helper",
+		"GET " + s.plan.claims[0].Name, "POST taskruns owned by the run", "GET helper", "GET " + s.plan.claims[0].Name,
+		"pack /workspace/source/missing", "pack /workspace/source/app", "DELETE helper",
 	}
 	require.Equal(t, f.requests, want)
 	if got, _ := os.ReadFile("out/main.go"); string(got) != "package main" {

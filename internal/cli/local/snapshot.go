@@ -25,6 +25,10 @@ const (
 // A snapshot holds a directory as it was at one moment, so that saving a file during the upload changes nothing.
 type snapshot struct {
 	source *source
+	// hashOnly means that the snapshot holds only the files' hashes. A sync checks each file that it sends against its hash.
+	hashOnly bool
+	// listed is an earlier listing, which saves the first attempt from making one. The attempt fails if it is out of date.
+	listed *uploads.Tree
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the other fields may be used
 
@@ -38,10 +42,26 @@ type snapshot struct {
 	warnings []string
 }
 
-// startSnapshot reads a source's directory in the background.
-func startSnapshot(ctx context.Context, source *source) *snapshot {
+// A snapshotError is a problem with the local files, which another PVC would not solve.
+type snapshotError struct{ error }
+
+func (e snapshotError) Unwrap() error { return e.error }
+
+// prepareSnapshot returns the source's snapshot. If the source has none of the given kind, prepareSnapshot starts one in the background.
+func (s *source) prepareSnapshot(ctx context.Context, hashOnly bool) *snapshot {
+	if s.snapshot == nil || s.snapshot.hashOnly != hashOnly {
+		s.snapshot.close()
+		s.snapshot = startSnapshot(ctx, s, hashOnly)
+	}
+	return s.snapshot
+}
+
+func startSnapshot(ctx context.Context, source *source, hashOnly bool) *snapshot {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &snapshot{source: source, cancel: cancel, done: make(chan struct{})}
+	s := &snapshot{source: source, hashOnly: hashOnly, cancel: cancel, done: make(chan struct{})}
+	if hashOnly && source.snapshot == nil {
+		s.listed = source.tree
+	}
 	go func() {
 		defer close(s.done)
 		s.err = s.take(ctx)
@@ -51,9 +71,10 @@ func startSnapshot(ctx context.Context, source *source) *snapshot {
 
 func (s *snapshot) take(ctx context.Context) error {
 	for attempt := 1; ; attempt++ {
-		s.closeSpool()
-		if s.spool = newSpool(); s.spool == nil {
-			return nil
+		if s.closeSpool(); !s.hashOnly {
+			if s.spool = newSpool(); s.spool == nil {
+				return nil
+			}
 		}
 		w := &spoolWriter{file: s.spool, cancelled: ctx.Err}
 		err := s.read(ctx, w, attempt > strictAttempts)
@@ -79,10 +100,15 @@ func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err
 		tree, _, err := scan(s.source.dir)
 		return tree, err
 	}
-	if s.tree, err = list(); err == nil && s.source.git {
+	if s.tree, s.listed = s.listed, nil; s.tree == nil {
+		s.tree, err = list()
+	}
+	if err == nil && s.source.git {
 		s.warnings, err = addGit(ctx, s.tree, s.source.root, ".")
 	}
-	if err == nil {
+	if err == nil && s.hashOnly {
+		s.grown, err = s.tree.HashSnapshot(ctx, list, allowGrowth)
+	} else if err == nil {
 		s.grown, err = s.tree.WriteSnapshot(w, list, allowGrowth)
 	}
 	return err
@@ -108,6 +134,9 @@ func (s *snapshot) send(ctx context.Context, w io.Writer, progress func(bytes in
 }
 
 func (s *snapshot) close() {
+	if s == nil {
+		return
+	}
 	s.cancel()
 	<-s.done
 	s.closeSpool()

@@ -8,102 +8,14 @@ import (
 	"io"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
-	"millrace/crds"
 	"millrace/internal/files/uploads"
 )
-
-// uploadAll uploads every local directory to its workspace. If the files go to an OCI registry, it returns the run's new crds.AnnotationWorkspaceInputs.
-// If the upload may not write to a new volume, a helper TaskRun that runs as root makes the volume world-writable, and the upload is repeated.
-func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) (inputs string, err error) {
-	if len(s.plan.sources) == 0 {
-		return "", nil
-	}
-	helper := newHelper(run, s.plan.uploaded(), false)
-	snapshots := make([]*snapshot, len(s.plan.sources))
-	for i := range s.plan.sources {
-		snapshots[i] = startSnapshot(ctx, &s.plan.sources[i]) // reads the files while the helper's pod starts
-		defer snapshots[i].close()
-	}
-	upload := func(c container) error {
-		// Print nothing until all snapshots are done. The CLI's output may be redirected to a file in an uploaded directory, which printing would change.
-		for _, snapshot := range snapshots {
-			<-snapshot.done
-		}
-		for i, snapshot := range snapshots {
-			source := &s.plan.sources[i]
-			if err := s.upload(ctx, c, source, snapshot); err != nil {
-				return fmt.Errorf("upload %s: %w", source.dir, err)
-			}
-			source.sent = snapshot.tree
-			for _, file := range snapshot.grown {
-				s.printf("millrace: warning: %s keeps growing, so only its start is uploaded; add it to .gitignore if no task needs it\n", file)
-			}
-			for _, warning := range snapshot.warnings {
-				s.printf("millrace: warning: %s\n", warning)
-			}
-			s.printf("Uploaded %s from %s to workspace %s\n", count(source.sent.Files, source.sent.Bytes), source.dir, source.workspace)
-		}
-		return nil
-	}
-	if useRegistry(helper, registry) {
-		err := s.withHelper(ctx, helper, func(c container) (err error) {
-			if err = upload(c); err == nil {
-				registry, err = s.push(ctx, c, registry)
-			}
-			return err
-		})
-		return registry.String(), err
-	}
-	if err = s.withHelper(ctx, helper, upload); !deniedInPod(err) {
-		return "", err
-	}
-	s.printf("-- The step's user cannot write to the new volume; changing its mode as root\n")
-	if rootErr := s.withHelper(ctx, asRoot(helper), func(c container) (err error) {
-		for _, workspace := range s.plan.uploaded() {
-			err = errors.Join(err, s.call(ctx, c, nil, nil, "share", path.Join(crds.PathWorkspaces, workspace)))
-		}
-		return err
-	}); rootErr != nil {
-		return "", fmt.Errorf("%w; set securityContext.fsGroup in the run's pod template, or use a storage class with writable volumes\n%w", err, rootErr)
-	}
-	return "", s.withHelper(ctx, helper, upload)
-}
-
-func (s *Session) upload(ctx context.Context, c container, source *source, snapshot *snapshot) error {
-	if snapshot.err != nil {
-		return snapshot.err
-	}
-	bar := s.newProgressBar("Uploading "+source.workspace, source.tree.Bytes)
-	defer bar.clear()
-	stream, sink := io.Pipe()
-	written := make(chan error, 1)
-	go func() {
-		err := snapshot.send(ctx, sink, bar.update)
-		_ = sink.Close() // if send failed, the pod detects that the stream is incomplete
-		written <- err
-	}()
-	confirmed := &limitedBuffer{}
-	err := s.call(withoutLog(ctx), c, stream, confirmed, "unpack", path.Join(crds.PathWorkspaces, source.workspace, source.into))
-	_ = stream.Close()
-	if readErr := <-written; readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
-		return readErr
-	}
-	// After a dropped connection, exec can still report success. So also check the file count that the "unpack" command prints.
-	if err != nil {
-		return err
-	}
-	if files, _ := snapshot.tree.Total(); confirmed.String() != strconv.Itoa(files) {
-		return errors.New("the connection closed before the pod confirmed the files")
-	}
-	return nil
-}
 
 // Download copies files from a completed run's workspaces to the user's machine, once per --out flag. If one download fails, the others still run.
 func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
@@ -119,6 +31,9 @@ func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 			}
 		}
 	}()
+	if err := s.checkFilesKept(ctx, run, s.plan.downloaded()); err != nil {
+		return err
+	}
 	registry, err := s.finalFiles(ctx, run)
 	if err != nil {
 		return err
@@ -126,6 +41,10 @@ func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 	useRegistry(helper, registry)
 	history := s.plan.newHistory()
 	downloadAll := func(c container) error {
+		// Check again, now that the helper TaskRun keeps later runs from taking over the PVCs.
+		if err := s.checkFilesKept(ctx, run, s.plan.downloaded()); err != nil {
+			return err
+		}
 		var failed []output
 		errs = errs[:0]
 		for _, o := range outputs {
@@ -180,7 +99,7 @@ func (s *Session) receive(ctx context.Context, c container, o output, m *merge) 
 	stream, sink := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := s.call(withoutLog(ctx), c, nil, sink, "pack", path.Join(crds.PathWorkspaces, o.workspace, o.path))
+		err := s.call(withoutLog(ctx), c, nil, sink, "pack", path.Join(workspacePath(o.workspace), o.path))
 		_ = sink.CloseWithError(err)
 		sent <- err
 	}()

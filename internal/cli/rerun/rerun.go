@@ -56,6 +56,13 @@ func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, o
 	if err != nil {
 		return key, fmt.Errorf("create PipelineRun: %w", err)
 	}
+	// The new run keeps "millrace run" from taking over the PVCs of an upload, but that may have happened since Source checked them.
+	if source.Labels[crds.LabelUpload] != "" {
+		if err := checkUpload(ctx, api, source); err != nil {
+			deleteErr := tektonRequest(api.Delete(), key.Namespace, crds.ResourcePipelineRuns).Name(created.Name).Do(context.WithoutCancel(ctx)).Error()
+			return key, errors.Join(fmt.Errorf("PipelineRun %s cannot be rerun: %w; use millrace run to upload your files again", key, err), deleteErr)
+		}
+	}
 	return types.NamespacedName{Namespace: key.Namespace, Name: created.Name}, nil
 }
 

@@ -35,6 +35,10 @@ func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineR
 		claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
 		if apierrors.IsNotFound(err) || err == nil && claim.DeletionTimestamp != nil {
 			return fmt.Errorf("the PVC of the uploaded workspace %q has been deleted", b.Name)
+		} else if err == nil && crds.UploadReplaced(source, claim) {
+			return fmt.Errorf("a later run has reused the PVC of the uploaded workspace %q", b.Name)
+		} else if err != nil && !apierrors.IsForbidden(err) && source.Labels[crds.LabelUpload] != "" {
+			return fmt.Errorf("read the PVC of the uploaded workspace %q: %w", b.Name, err)
 		}
 	}
 	return nil

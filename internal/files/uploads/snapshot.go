@@ -71,12 +71,9 @@ func (t *Tree) compare(later *Tree, allowGrowth bool) (grown []string, err error
 
 // checkContent returns a *ChangedError unless a file still starts with the bytes that were streamed.
 func (t *Tree) checkContent(e *Entry, buffer []byte) error {
-	return t.read(e, func(e *Entry, file *os.File) error {
-		hash := sha256.New()
-		_, err := io.CopyBuffer(hash, io.LimitReader(file, e.Size), buffer)
-		if err == nil && [sha256.Size]byte(hash.Sum(nil)) != e.Sum {
-			return &ChangedError{t.file(e)}
-		}
-		return err
-	})
+	sum, err := t.hash(e, buffer)
+	if err == nil && sum != e.Sum {
+		return &ChangedError{t.file(e)}
+	}
+	return err
 }

@@ -1,0 +1,249 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/files/uploads"
+)
+
+// This file lets an upload start from the PVCs of earlier uploads of the same directory, so that it sends only what has changed.
+//
+//	a PVC that would be deleted now    the run takes it over, and the helper changes its files in place
+//	the previous run's PVC             if the run has not taken it over, it is the seed: the helper mounts it read-only, and copies from it
+//
+// A run and its PVCs have the same crds.LabelUpload. A takeover changes the PVC's label before any file, which is how the earlier run's
+// users learn that its files are gone (crds.UploadReplaced).
+
+// annotationRecord holds a PVC's record as JSON. A PVC without it is never reused.
+const annotationRecord = "millrace.dev/upload-record"
+
+// A record says which later uploads can use a PVC.
+type record struct {
+	Source   string        `json:"source"`   // see sourceKey
+	Template string        `json:"template"` // a hash of the volumeClaimTemplate
+	Blank    uploads.Blank `json:"blank"`
+	// Skip is the number of later uploads that attempt no takeover, because a step has left files that the helper's user cannot remove.
+	Skip int `json:"skip,omitempty"`
+}
+
+// skippedTakeovers is the first value of record.Skip. A failed takeover costs an additional pod, and the steps will probably leave such files again.
+const skippedTakeovers = 20
+
+// A reuse holds the PVCs of one source.
+type reuse struct {
+	record
+
+	claim *corev1.PersistentVolumeClaim // an element of Plan.claims; nil if the files go to a registry
+	// taken is the metadata that claim had before the run took it over, or nil if claim is new.
+	taken *metav1.PartialObjectMetadata
+	seed  string // the name of a PVC, or ""
+	dirty bool   // whether a sync has started to change claim
+}
+
+func (r *reuse) active() bool { return r.taken != nil || r.seed != "" }
+
+// newUploadID returns a value for crds.LabelUpload.
+func newUploadID() string { return fmt.Sprintf("%016x", time.Now().UnixNano()) }
+
+func digest(values ...any) string {
+	text, _ := json.Marshal(values) //nolint:errchkjson // the values are strings, numbers and API objects
+	return fmt.Sprintf("%.16x", sha256.Sum256(text))
+}
+
+// sourceKey identifies the user, the machine, the directory and the workspace of an upload, without revealing them. It returns "" if the user has
+// no cache directory. Names alone would not do: two people can have the same user name, host name and path, for example in a container.
+func sourceKey(s *source) string {
+	if cacheDir() == os.TempDir() {
+		return ""
+	}
+	file := filepath.Join(cacheDir(), "upload-key")
+	secret, err := os.ReadFile(file)
+	if err != nil || len(secret) == 0 {
+		if secret = []byte(rand.Text()); os.WriteFile(file, secret, 0o600) != nil {
+			return ""
+		}
+	}
+	host, _ := os.Hostname() // the secret is enough, unless it was copied with an image
+	return digest(secret, host, os.Getuid(), s.root, s.workspace, s.into)
+}
+
+// reuseClaims chooses the PVCs that an upload starts from, and takes one over if it can.
+func (s *Session) reuseClaims(ctx context.Context, run metav1.Object, source *source, found *inventory) error {
+	for _, claim := range found.claims {
+		var r record
+		if json.Unmarshal([]byte(claim.Annotations[annotationRecord]), &r) != nil || r.Source == "" || r.Source != source.Source ||
+			claim.DeletionTimestamp != nil || slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
+			continue
+		}
+		if source.seed == "" {
+			source.Skip = max(r.Skip-1, 0)
+		}
+		// The labels are out of order if the clock was set back. The earlier run could then not tell that its files are gone.
+		if source.Skip == 0 && !s.plan.recreated && r.Template == source.Template && slices.Contains(found.expired, claim) &&
+			claim.Labels[crds.LabelUpload] < run.GetLabels()[crds.LabelUpload] && !s.isMounted(ctx, claim.Name) {
+			if s.takeOver(ctx, run, source, claim) {
+				source.taken, source.Blank = claim, r.Blank
+				return s.rebind(ctx, run, source, claim.Name)
+			}
+			continue // another command may be using it
+		}
+		source.seed = cmp.Or(source.seed, claim.Name)
+	}
+	return nil
+}
+
+// takeOver makes run the owner of an expired PVC, and reports whether it has succeeded. The earlier owner stays an owner until the
+// upload is complete. So the PVC survives if the run is deleted before it starts, as --watch does after a second edit.
+func (s *Session) takeOver(ctx context.Context, run metav1.Object, source *source, claim *metav1.PartialObjectMetadata) bool {
+	taken := metav1.ObjectMeta{
+		ResourceVersion: claim.ResourceVersion, // only one command can win
+		Labels:          labels.Merge(claim.Labels, source.claim.Labels), OwnerReferences: append(ownedBy(run), claim.OwnerReferences...),
+	}
+	if source.claim.Labels[crds.LabelTemporary] == "" {
+		delete(taken.Labels, crds.LabelTemporary)
+	}
+	if s.setOwners(ctx, claim.Name, taken) != nil {
+		return false
+	}
+	// A rerun or a download may have started since the runs were listed. Each checks the PVC's label after it has created its run,
+	// so either it sees the new label or this list has its run. A run without an upload could not tell that its files are gone.
+	runs, err := s.listRuns(ctx)
+	if err != nil || slices.ContainsFunc(runs, func(u *claimUser) bool {
+		return u.uses(claim.Name) && (u.Status.CompletionTime == nil || u.Labels[crds.LabelUpload] == "")
+	}) {
+		_ = s.setOwners(ctx, claim.Name, metav1.ObjectMeta{Labels: claim.Labels, OwnerReferences: claim.OwnerReferences}) // at worst, a rerun is rejected
+		return false
+	}
+	return true
+}
+
+// isMounted reports whether a pod may still write to a PVC. The pod of a cancelled run can outlive the run.
+func (s *Session) isMounted(ctx context.Context, claim string) bool {
+	type pod struct {
+		Spec struct {
+			Volumes []corev1.Volume `json:"volumes"`
+		} `json:"spec"`
+	}
+	pods, err := list[pod](ctx, s.API.Get().Namespace(s.Namespace).Resource("pods").Param("fieldSelector", "status.phase!=Succeeded,status.phase!=Failed"))
+	return err != nil || slices.ContainsFunc(pods, func(p *pod) bool {
+		return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == claim
+		})
+	})
+}
+
+// setOwners sets a PVC's owners and labels. The resourceVersion in meta is a precondition, unless it is empty.
+func (s *Session) setOwners(ctx context.Context, claim string, meta metav1.ObjectMeta) error {
+	changed := map[string]any{crds.LabelTemporary: nil}
+	for name, value := range meta.Labels {
+		changed[name] = value
+	}
+	patch := map[string]any{"labels": changed, "ownerReferences": meta.OwnerReferences}
+	if meta.ResourceVersion != "" {
+		patch["resourceVersion"] = meta.ResourceVersion
+	}
+	return s.patchClaimMetadata(ctx, claim, patch)
+}
+
+func (s *Session) patchClaimMetadata(ctx context.Context, claim string, metadata map[string]any) error {
+	patch, err := json.Marshal(map[string]any{"metadata": metadata})
+	if err != nil {
+		return err
+	}
+	return s.patchClaim(ctx, claim, types.MergePatchType, string(patch))
+}
+
+// rebind binds a source's workspace to the PVC with the given name.
+func (s *Session) rebind(ctx context.Context, run metav1.Object, source *source, name string) error {
+	source.claim.Name, binding(run, source.workspace).PersistentVolumeClaim.ClaimName = name, name
+	if err := s.patchRun(ctx, run, []patchOperation{{"op": "replace", "path": "/spec/workspaces", "value": bindingsOf(run)}}); err != nil {
+		return fmt.Errorf("bind the run's PVCs: %w", err)
+	}
+	return nil
+}
+
+// recordBlank inspects a source's new PVC, and marks it for later uploads. It reports whether the helper in c can sync the PVC. An older
+// helper cannot, and neither can one that finds files in the new volume.
+func (s *Session) recordBlank(ctx context.Context, c container, source *source) bool {
+	described := &limitedBuffer{}
+	if source.claim == nil || source.Source == "" || s.call(ctx, c, nil, described, "blank", workspacePath(source.workspace)) != nil ||
+		json.Unmarshal([]byte(described.String()), &source.Blank) != nil {
+		return false
+	}
+	if text, err := json.Marshal(source.record); err == nil { // without the annotation, the next upload sends all files
+		_ = s.patchClaimMetadata(ctx, source.claim.Name, map[string]any{"annotations": map[string]string{annotationRecord: string(text)}})
+	}
+	return true
+}
+
+// reuseLess is called after an upload has failed with the error cause. It replaces each PVC that the run has taken over or partly
+// filled with a new one. A PVC that was taken over becomes the seed if only its files were the problem. Other seeds are dropped.
+func (s *Session) reuseLess(ctx context.Context, run metav1.Object, cause error) error {
+	_, inPod := errors.AsType[podError](cause)
+	for i := range s.plan.sources {
+		source := &s.plan.sources[i]
+		if !source.active() {
+			continue
+		}
+		old, taken := source.claim.Name, source.taken
+		if taken == nil || !inPod {
+			source.seed = ""
+		} else if source.seed = cmp.Or(source.seed, old); deniedInPod(cause) {
+			source.Skip = skippedTakeovers
+		}
+		switch {
+		case taken != nil: // return the PVC to its earlier owner, but keep the label that says that its files have changed
+			returned := labels.Merge(taken.Labels, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload], crds.LabelTemporary: released})
+			_ = s.setOwners(ctx, old, metav1.ObjectMeta{Labels: returned, OwnerReferences: taken.OwnerReferences}) // at worst, it stays as long as run
+		case !source.dirty || s.plan.recreated: // the PVC is still empty, or Tekton's webhook would reject another one
+			continue
+		default:
+			_ = s.deleteClaim(ctx, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: old}}) // likewise
+		}
+		source.taken, source.dirty, s.plan.leftovers = nil, false, true
+		if err := s.rebind(ctx, run, source, newClaimName(run)); err != nil {
+			return err
+		}
+		if err := s.createClaim(ctx, run, source.claim, true); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkFilesKept returns an error if a later run has taken over one of the PVCs that run binds to the given workspaces.
+func (s *Session) checkFilesKept(ctx context.Context, run metav1.Object, workspaces []string) error {
+	for _, workspace := range workspaces {
+		b := binding(run, workspace)
+		if b == nil || b.PersistentVolumeClaim == nil || run.GetLabels()[crds.LabelUpload] == "" || strings.Contains(b.PersistentVolumeClaim.ClaimName, "$(") {
+			continue
+		}
+		switch claim, err := get[metav1.PartialObjectMetadata](ctx, s, resourceClaims, b.PersistentVolumeClaim.ClaimName); {
+		case apierrors.IsNotFound(err), apierrors.IsForbidden(err): // a takeover needs the permission to read PVCs
+		case err != nil:
+			return fmt.Errorf("read the PVC of workspace %q: %w", workspace, err)
+		case crds.UploadReplaced(run, claim):
+			return fmt.Errorf("the files of workspace %q are gone, because a later run has reused its PVC %s; "+
+				"upload them again with millrace run -w %[1]s=./DIR", workspace, claim.Name)
+		}
+	}
+	return nil
+}
