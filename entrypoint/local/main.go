@@ -79,7 +79,8 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 	case "paused", "shell", "continue", "fail":
 		return debug(command, argument, pauseDir)
 	default:
-		return errors.New("usage: local idle | stop | unpack DIR | blank DIR | sync DIR [SEED] | share DIR | pack PATH | paused | shell ADVICE | continue | fail")
+		return errors.New("usage: local idle | stop | unpack DIR | blank DIR | sync DIR [SEED] | share DIR | pack PATH | " +
+			"paused | shell ADVICE | continue | fail")
 	}
 }
 

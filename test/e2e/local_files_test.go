@@ -57,7 +57,9 @@ func (s space) laterRunsSendOnlyTheChange(cli string) {
 		if err := os.WriteFile(dir+"/src/a", []byte(content+"\n"), 0o644); err != nil {
 			s.t.Fatal(err)
 		}
-		s.must("wait", "--for=delete", "pods", "-l", "!tekton.dev/pipelineTask", "--timeout="+patience.String())
+		eventually(s.t, "the end of the earlier pods", func() bool {
+			return s.must("get", "pods", "--field-selector=status.phase!=Succeeded,status.phase!=Failed", "-o", "name") == ""
+		})
 		return s.expectExit(command("-w", "source=./src,git=true", "--cache", "deps"), code)
 	}
 	const git = " ref: refs/heads/main 'safe.directory=*'\n"

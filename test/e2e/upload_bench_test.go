@@ -71,8 +71,9 @@ func BenchmarkUpload(b *testing.B) {
 			ours := timeUntilFirstStep(b, dir, ns, "task.yaml", "./src", "")
 			shell(cleanUp)
 			return map[string]float64{
-				"receiver-s": receiver.Seconds(), "tar-s": copying.Seconds(), "bare-pod-s": bare.Seconds(), "millrace-s": ours.seconds, "peak-MiB": ours.peakMiB,
-				"ratio": ours.seconds / (receiver + copying + bare).Seconds(), "ratio-without-receiver": ours.seconds / (copying + bare).Seconds(),
+				"receiver-s": receiver.Seconds(), "tar-s": copying.Seconds(), "bare-pod-s": bare.Seconds(), "millrace-s": ours.seconds,
+				"peak-MiB": ours.peakMiB,
+				"ratio":    ours.seconds / (receiver + copying + bare).Seconds(), "ratio-without-receiver": ours.seconds / (copying + bare).Seconds(),
 			}
 		})
 	})

@@ -139,12 +139,18 @@ func (s *Session) takeOver(ctx context.Context, run metav1.Object, source *sourc
 func (s *Session) isMounted(ctx context.Context, claim string) bool {
 	type pod struct {
 		Spec struct {
-			Volumes []corev1.Volume `json:"volumes"`
+			RestartPolicy corev1.RestartPolicy `json:"restartPolicy"`
+			Volumes       []corev1.Volume      `json:"volumes"`
 		} `json:"spec"`
+		Status corev1.PodStatus `json:"status"`
 	}
 	pods, err := list[pod](ctx, s.API.Get().Namespace(s.Namespace).Resource("pods").Param("fieldSelector", "status.phase!=Succeeded,status.phase!=Failed"))
 	return err != nil || slices.ContainsFunc(pods, func(p *pod) bool {
-		return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+		// The phase changes a second or two after the last container has exited, and the user may start the next run sooner.
+		containers := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
+		exited := p.Spec.RestartPolicy == corev1.RestartPolicyNever && len(p.Status.ContainerStatuses) > 0 &&
+			!slices.ContainsFunc(containers, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
+		return !exited && slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
 			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == claim
 		})
 	})

@@ -109,7 +109,8 @@ func (n *namespace) create(args ...string) *localRun {
 	plan, _, err := NewPlan([]string{"source=" + dir}, flags["--out"], false)
 	must(n.t, cmp.Or(err, plan.KeepCaches(flags["--cache"])))
 	r := &localRun{run: decode[crds.PipelineRun](n.t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-},
-		spec: {pipelineSpec: {}, workspaces: [{name: source, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]}}`)}
+		spec: {pipelineSpec: {}, workspaces: [{name: source, volumeClaimTemplate: {
+			spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]}}`)}
 	must(n.t, plan.Apply(r.run, r.run))
 	config := n.Config()
 	config.QPS = -1
@@ -345,6 +346,10 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 		"mounted": {func(n *namespace, _ *localRun, claim string) {
 			n.Apply("pods/ci/p", `{spec: {volumes: [{persistentVolumeClaim: {claimName: `+claim+`}}]}, status: {phase: Running}}`)
 		}, "ab 1"},
+		"just exited": {func(n *namespace, _ *localRun, claim string) {
+			n.Apply("pods/ci/p", `{spec: {restartPolicy: Never, volumes: [{persistentVolumeClaim: {claimName: `+claim+`}}]},
+				status: {phase: Running, containerStatuses: [{state: {terminated: {}}}]}}`)
+		}, "aa 1"},
 		"pods are hidden": {func(n *namespace, _ *localRun, _ string) { n.Forbid("/pods") }, "ab 1"},
 		"bound by name": {func(n *namespace, _ *localRun, claim string) {
 			n.Apply("taskruns/ci/other", fmt.Sprintf(user, "", claim, `completionTime: "2000-01-01T00:00:00Z"`))

@@ -82,9 +82,10 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (f *fakeCluster) exec(_ context.Context, _ container, streams remotecommand.StreamOptions, args ...string) error {
 	f.requests = append(f.requests, strings.Join(args, " "))
-	if args[0] == "blank" {
+	switch args[0] {
+	case "blank":
 		return errors.New("an older helper lacks this command")
-	} else if args[0] == "unpack" {
+	case "unpack":
 		extracted, err := uploads.Extract(streams.Stdin, filepath.Join(f.volumes, args[1]), uploads.Trusted)
 		_, _ = fmt.Fprint(streams.Stdout, extracted.Files)
 		return err

@@ -50,7 +50,8 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 			return inputs, err
 		case deniedInPod(err) && !taken && !shared && !slices.ContainsFunc(s.plan.uploaded(), func(name string) bool { return registry.Find(name) != nil }):
 			if rootErr := s.shareVolumes(ctx, run); rootErr != nil {
-				return "", fmt.Errorf("%w; set securityContext.fsGroup in the run's pod template, or use a storage class with writable volumes\n%w", err, rootErr)
+				return "", fmt.Errorf("%w; set securityContext.fsGroup in the run's pod template, or use a storage class with writable volumes\n%w",
+					err, rootErr)
 			}
 			shared = true
 		case !s.plan.reuses():

@@ -33,11 +33,12 @@ func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineR
 		}
 		request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(b.PersistentVolumeClaim.ClaimName)
 		claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
-		if apierrors.IsNotFound(err) || err == nil && claim.DeletionTimestamp != nil {
+		switch {
+		case apierrors.IsNotFound(err) || err == nil && claim.DeletionTimestamp != nil:
 			return fmt.Errorf("the PVC of the uploaded workspace %q has been deleted", b.Name)
-		} else if err == nil && crds.UploadReplaced(source, claim) {
+		case err == nil && crds.UploadReplaced(source, claim):
 			return fmt.Errorf("a later run has reused the PVC of the uploaded workspace %q", b.Name)
-		} else if err != nil && !apierrors.IsForbidden(err) && source.Labels[crds.LabelUpload] != "" {
+		case err != nil && !apierrors.IsForbidden(err) && source.Labels[crds.LabelUpload] != "":
 			return fmt.Errorf("read the PVC of the uploaded workspace %q: %w", b.Name, err)
 		}
 	}

@@ -60,10 +60,11 @@ type Synced struct {
 // It returns a *ChangedError if a file that it must send has changed since then. progress receives the bytes read so far, and their total.
 func (t *Tree) Sync(w io.WriteCloser, r io.Reader, o SyncOptions, progress func(done, total int64)) (synced Synced, _ error) {
 	req := request{Keep: o.Keep, Blank: o.Blank}
+	var entries []*Entry // parallel to req.Entries
 	for dir := o.Into; dir != "."; dir = path.Dir(dir) {
+		entries = append(entries, nil)
 		req.Entries = slices.Insert(req.Entries, 0, listed{Name: dir, Mode: fs.ModeDir | 0o755, Modified: time.Now().Unix()})
 	}
-	entries := make([]*Entry, len(req.Entries))
 	for e := range t.All {
 		l := listed{Name: path.Join(o.Into, e.Name), Link: e.Link, Mode: e.Mode, Size: e.Size, Modified: e.ModTime().Unix()}
 		if e.Mode.IsRegular() {

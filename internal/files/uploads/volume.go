@@ -70,7 +70,7 @@ func readRequest(in *bufio.Reader, dir string) (*volume, error) {
 	v, decompressor := &volume{dir: dir, index: map[string]int{}}, flate.NewReader(in)
 	err := gob.NewDecoder(decompressor).Decode(&v.request)
 	if err == nil {
-		_, err = io.Copy(io.Discard, decompressor)
+		_, err = io.Copy(io.Discard, io.LimitReader(decompressor, 1)) // reads the end of the compressed data
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the list of files: %w", err)

@@ -155,7 +155,8 @@ internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/gr
   reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/gitdir, internal/cli/logs, internal/cli/terminal, internal/files/uploads,
-  reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
+  reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/filetest, test/util/require,
+  test/util/testserver]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
