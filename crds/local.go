@@ -12,10 +12,6 @@ const (
 	ImageEntrypoint = "entrypoint.millrace.invalid/controller"
 )
 
-// LabelUpload identifies the upload of one "millrace run" command. It is on the run, on its children and reruns, and on the PVCs that hold the
-// files. A later upload from the same machine has a greater value.
-const LabelUpload = "millrace.dev/upload"
-
 // UploadReplaced reports whether a later upload has reused a PVC of run, so that the PVC no longer holds the files of run.
 func UploadReplaced(run, claim metav1.Object) bool {
 	own := run.GetLabels()[LabelUpload]

@@ -228,7 +228,7 @@ type inventory struct {
 func (s *Session) takeInventory(ctx context.Context) *inventory {
 	claims, _ := list[metav1.PartialObjectMetadata](ctx, s.API.Get().Namespace(s.Namespace).Resource(resourceClaims))
 	claims = slices.DeleteFunc(claims, func(claim *metav1.PartialObjectMetadata) bool {
-		return !labels.Set(claim.Labels).Has(crds.LabelTemporary) && claim.Annotations[annotationRecord] == ""
+		return !labels.Set(claim.Labels).Has(crds.LabelTemporary) && claim.Annotations[crds.AnnotationUploadRecord] == ""
 	})
 	if len(claims) == 0 {
 		return &inventory{}

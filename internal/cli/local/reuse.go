@@ -32,10 +32,7 @@ import (
 // A run and its PVCs have the same crds.LabelUpload. A takeover changes the PVC's label before any file, which is how the earlier run's
 // users learn that its files are gone (crds.UploadReplaced).
 
-// annotationRecord holds a PVC's record as JSON. A PVC without it is never reused.
-const annotationRecord = "millrace.dev/upload-record"
-
-// A record says which later uploads can use a PVC.
+// A record is the value of a PVC's crds.AnnotationUploadRecord.
 type record struct {
 	Source   string        `json:"source"`   // see sourceKey
 	Template string        `json:"template"` // a hash of the volumeClaimTemplate
@@ -89,7 +86,7 @@ func sourceKey(s *source) string {
 func (s *Session) reuseClaims(ctx context.Context, run metav1.Object, source *source, found *inventory) error {
 	for _, claim := range found.claims {
 		var r record
-		if json.Unmarshal([]byte(claim.Annotations[annotationRecord]), &r) != nil || r.Source == "" || r.Source != source.Source ||
+		if json.Unmarshal([]byte(claim.Annotations[crds.AnnotationUploadRecord]), &r) != nil || r.Source == "" || r.Source != source.Source ||
 			claim.DeletionTimestamp != nil || slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
 			continue
 		}
@@ -195,7 +192,7 @@ func (s *Session) recordBlank(ctx context.Context, c container, source *source) 
 		return false
 	}
 	if text, err := json.Marshal(source.record); err == nil { // without the annotation, the next upload sends all files
-		_ = s.patchClaimMetadata(ctx, source.claim.Name, map[string]any{"annotations": map[string]string{annotationRecord: string(text)}})
+		_ = s.patchClaimMetadata(ctx, source.claim.Name, map[string]any{"annotations": map[string]string{crds.AnnotationUploadRecord: string(text)}})
 	}
 	return true
 }
