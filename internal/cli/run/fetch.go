@@ -18,6 +18,7 @@ import (
 var (
 	// gitCloneName matches the names of the catalog's git-clone and of its copies. Those only clone, whatever their scripts contain.
 	gitCloneName = regexp.MustCompile(`git-?clone(-(task|repo|repository|ta|oci-ta|stepaction|v?\d+))*($|[^\w-])`)
+	cloneAndMore = regexp.MustCompile(`clone-(and|test|build)`)
 	// konfluxCatalog matches references to Konflux's Tasks. Its git-clone clones into the subdirectory "source" by default.
 	konfluxCatalog = regexp.MustCompile(`(konflux-ci|redhat-appstudio)[/-](tekton-catalog|build-definitions)`)
 	// These match normalized param names.
@@ -166,7 +167,9 @@ func (t *sourceTask) fetches() (found []fetch) {
 	// A name such as "checkout" is not enough, because it may be the name of the service that the task builds.
 	isNamed := slices.ContainsFunc(t.names, gitCloneName.MatchString) || t.hasCloneName() && paramLike(t.params, urlParam) != ""
 	if len(found) == 0 && isNamed && len(t.path) > 0 {
-		return []fetch{t.fetchByParams()}
+		f := t.fetchByParams()
+		f.doesMore = t.spec != nil && len(t.spec.Steps) > 1 || slices.ContainsFunc(t.names, cloneAndMore.MatchString)
+		return []fetch{f}
 	}
 	return found
 }

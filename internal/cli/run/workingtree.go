@@ -281,7 +281,7 @@ func (p *planner) replace(f fetch) error {
 		return fmt.Errorf("%s clones once for each combination of a matrix, so one upload cannot replace it; %s", f, orAsWritten)
 	case f.doesMore && p.runs(t):
 		return fmt.Errorf("%s clones the repository and also does other work, so it cannot be left out; move the clone to a step of its own, "+
-			"or pass --clone-task %s to leave out the whole step", f, f.name())
+			"or pass --clone-task %s to leave it out anyway", f, f.name())
 	case f.workspace == "" && !userUploads:
 		return fmt.Errorf("%s does not seem to clone into a workspace, so an upload cannot replace it; make it clone into one, "+
 			"or pass --clone-task %s with -w WORKSPACE=%s, or %s", f, f.name(), p.root, orAsWritten)
@@ -420,15 +420,18 @@ func (p *planner) uploadWithoutClone() error {
 		}
 	}
 	for _, t := range p.tasks {
-		if address := paramLike(t.params, urlParam); p.runs(t) && !p.args.AllowClone && p.isRepositoryURL(address) {
+		if p.runs(t) && !p.args.AllowClone && (p.isRepositoryURL(paramLike(t.params, urlParam)) || len(candidates) == 0 && p.mentionsRepository(t)) {
 			return fmt.Errorf("%s gets the repository's URL, so it may fetch the source itself; pass --clone-task %s if it only clones, "+
 				"--allow-clone if it does not clone, or %s", t, cmp.Or(path.Join(t.path...), "STEP"), strings.TrimPrefix(orAsWritten, "pass "))
 		}
 	}
-	switch len(candidates) {
-	case 0:
+	switch {
+	case len(candidates) == 0:
 		return nil
-	case 1:
+	case len(candidates) == 1 && !sourceWorkspace.MatchString(candidates[0]) && slices.Contains(names(p.bindings, bindingName), candidates[0]):
+		return fmt.Errorf("cannot tell whether the PVC of workspace %q holds the source or other data; pass -w %[1]s=%s to test your files there, or %s",
+			candidates[0], p.root, orAsWritten)
+	case len(candidates) == 1:
 		return p.upload(fetch{workspace: candidates[0], dir: "."})
 	default:
 		return fmt.Errorf("cannot tell which of the workspaces %s takes your files; name it, as in -w %s=%s", pure.List(candidates), candidates[0], p.root)
@@ -447,6 +450,20 @@ func displayURL(address string) string {
 func (p *planner) isRepositoryURL(value string) bool {
 	own, _ := p.isOwn(value)
 	return own || repositoryURLName.MatchString(normalize(wholeParam(value)))
+}
+
+// mentionsRepository reports whether a param or step of t contains the address of this repository.
+func (p *planner) mentionsRepository(t *sourceTask) bool {
+	parts := []any{t.params}
+	if t.spec != nil {
+		parts = append(parts, valuesOf(t.inherited).Text(jsonOf(t.spec.Steps)))
+	}
+	text, placeholders := p.inputs.Unmask(jsonOf(parts))
+	text = strings.ToLower(strings.ReplaceAll(text, ":", "/")) // an SSH address has a colon after the host
+	return slices.Contains(placeholders, "repo_url") || slices.ContainsFunc(p.remotes, func(remote string) bool {
+		_, address, _ := strings.Cut(strings.ToLower(remote), "://")
+		return strings.Contains(text, strings.ReplaceAll(address, ":", "/"))
+	})
 }
 
 func (p *planner) mayHoldSource(workspace string) bool {

@@ -212,6 +212,14 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			files: pipelineOfTasks(scripted("ci", "", `git clone $(params.url) . && make`)),
 			want:  `error: step "ci/s0" clones the repository and also does other work`,
 		},
+		"remote task that clones and tests": {
+			files: pipelineOfTasks(strings.Replace(catalog, "git-clone", "git-clone-and-test", 1), makeTask),
+			want:  `error: task "fetch" clones the repository and also`,
+		},
+		"unrecognized clone among steps": {
+			files: pipelineOfTasks(scripted("clone", fromParam+", ", `./get $(params.url)`, `make test`)),
+			want:  `error: task "clone" clones the repository and also`,
+		},
 		"clone outside the workspace": {
 			files: pipelineOfTasks(catalog, makeTask, scripted("ci", "", `git clone $(params.url) /tmp/a`, `make -C /tmp/a`)),
 			want:  `error: step "ci/s0" does not seem to clone into a workspace`,
@@ -253,6 +261,14 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		"unknown fetch": {
 			files: pipelineOfTasks(`{name: s2i, taskRef: {name: s2i}, params: [{name: GIT_URL, value: "https://example.com/team/app"}]}`),
 			want:  `error: task "s2i" gets the repository's URL, so it may fetch the source itself`,
+		},
+		"remote build": {
+			files: pipelineOfTasks(`{name: oc, taskRef: {name: oc}, params: [{name: SCRIPT, value: "oc new-build git@example.com:Team/app.git"}]}`),
+			want:  `error: task "oc" gets the repository's URL`,
+		},
+		"existing PVC": {
+			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}], taskSpec: {workspaces: [{name: data}], `+echo+`}`),
+			want:  `error: cannot tell whether the PVC of workspace "data" holds the source`,
 		},
 		"two workspaces": {
 			files: withSpec("Task", "t", `workspaces: [{name: a}, {name: b}], `+echo),
