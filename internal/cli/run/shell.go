@@ -14,8 +14,8 @@ import (
 const (
 	substitutionPattern = `\$\((?:[^()]|\([^()]*\))*\)`
 	wordPattern         = `(?:` + substitutionPattern + `|"(?:` + substitutionPattern + `|\\.|[^"\\])*"|'[^']*'|\\.|[^\s;&|()<>])+`
-	maxVariableBytes    = 1000 // stops assignments such as A=$A$A from growing without bound
-	maxReads            = 500  // stops a variable that makes sh -c run itself
+	maxVariableBytes    = 1000      // stops assignments such as A=$A$A from growing without bound
+	maxScriptBytes      = 256 << 10 // stops a variable that makes sh -c run itself
 )
 
 var (
@@ -50,7 +50,7 @@ type script struct {
 	variables    map[string]string
 	remote       string // the URL in git remote add
 	isNewGitRepo bool   // git init has run, so a fetch is a clone
-	reads        int
+	bytesRead    int
 }
 
 // A gitClone is one clone in a script. Each field is empty or contains a $ if its value is unknown.
@@ -58,7 +58,7 @@ type gitClone struct{ url, revision, dir string }
 
 // read interprets the commands of a shell script.
 func (s *script) read(text string) {
-	if s.reads++; s.reads > maxReads {
+	if s.bytesRead += len(text) + 1; s.bytesRead > maxScriptBytes {
 		s.doesMore = true
 		return
 	}
