@@ -178,6 +178,12 @@ func TestRunSavesFlagsForEachRun(t *testing.T) {
 	require.Contains(t, p.dryRun(0, "a", "--only=deploy"), "name: deploy")
 }
 
+func TestTypedFlagsOverrideTheSavedOnesThatTheyExclude(t *testing.T) {
+	p := newTestProject(t, map[string]string{".tekton/p.yaml": cloningPipeline("p")})
+	p.write(".millrace.yaml", "watch: true\nonly: deploy\nresult: test.r=1\nplain: true")
+	require.Contains(t, p.dryRun(0, "--skip=deploy"), "Using .millrace.yaml: --plain=true\n", "name: test")
+}
+
 func TestRunRejectsAnInvalidProjectFile(t *testing.T) {
 	p := newTestProject(t, map[string]string{".tekton/p.yaml": cloningPipeline("p")})
 	for text, want := range map[string]string{

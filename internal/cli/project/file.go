@@ -33,6 +33,10 @@ var (
 	neverSaved = []string{"kubeconfig", "dry-run", "save", "trust", "help"}
 	// replacedWhole lists the repeatable flags that replace the saved values. The others are merged with them by name.
 	replacedWhole = []string{flagFilename, "only", "clone-task", "task"}
+	// excludes maps a flag to the saved flags that it cannot be combined with, and therefore overrides. Each --result belongs to one selection of tasks.
+	excludes = map[string][]string{
+		"only": {"skip", "result"}, "skip": {"only"}, "dry-run": {"watch"}, "debug": {"watch", "task"}, "watch": {"debug"}, "task": {"debug"},
+	}
 )
 
 // A File holds the flags that are saved in a project, and those on the command line.
@@ -179,13 +183,13 @@ func (f *File) overlay(base, over []entry) []entry {
 	has := func(entries []entry, flag string) bool {
 		return slices.ContainsFunc(entries, func(e entry) bool { return e.flag == flag })
 	}
-	// --skip and --only cannot be combined, and each --result belongs to one selection of tasks.
-	reselects := has(over, "only") || has(over, "skip") && has(base, "only")
+	endsOnly := has(base, "only") && has(over, "skip")
 	return append(slices.DeleteFunc(slices.Clone(base), func(old entry) bool {
-		return reselects && slices.Contains([]string{"skip", "only", "result"}, old.flag) || slices.ContainsFunc(over, func(e entry) bool {
+		return endsOnly && old.flag == "result" || slices.ContainsFunc(over, func(e entry) bool {
 			oldName, _, _ := strings.Cut(old.value, "=")
 			name, _, _ := strings.Cut(e.value, "=")
-			return e.flag == old.flag && (name == oldName || !f.isRepeatable(e.flag) || slices.Contains(replacedWhole, e.flag))
+			return slices.Contains(excludes[e.flag], old.flag) && e.value != "false" ||
+				e.flag == old.flag && (name == oldName || !f.isRepeatable(e.flag) || slices.Contains(replacedWhole, e.flag))
 		})
 	}), over...)
 }
