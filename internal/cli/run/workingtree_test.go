@@ -267,8 +267,9 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			want:  `error: task "oc" gets the repository's URL`,
 		},
 		"existing PVC": {
-			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}], taskSpec: {workspaces: [{name: data}], `+echo+`}`),
-			want:  `error: cannot tell whether the PVC of workspace "data" holds the source`,
+			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}],
+				taskSpec: {workspaces: [{name: data}], `+echo+`}`),
+			want: `error: cannot tell whether the PVC of workspace "data" holds the source`,
 		},
 		"two workspaces": {
 			files: withSpec("Task", "t", `workspaces: [{name: a}, {name: b}], `+echo),
