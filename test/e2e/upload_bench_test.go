@@ -78,12 +78,15 @@ func BenchmarkUpload(b *testing.B) {
 		})
 	})
 	shell("cd src; git init -q; git add .; git -c user.name=n -c user.email=e@example.com -c gc.auto=0 commit -qm first; git repack -adq --window=0")
-	for _, c := range []struct{ name, file string }{{"Edit", "task.yaml"}, {"EditWithKeptPVC", "kept.yaml"}} {
+	for _, c := range []struct {
+		name, file string
+		rounds     int
+	}{{"Edit", "task.yaml", 7}, {"EditWithKeptPVC", "kept.yaml", 3}} {
 		b.Run(c.name, func(b *testing.B) {
 			shell(claim + pod("first", `["sleep","3600"]`) + "; k delete pod first") // binds the bare pods' PVC
 			first := timeUntilFirstStep(b, dir, ns, c.file, "./src,git=true", "")
-			reportMedians(b, rounds, func(round int) map[string]float64 {
-				const settle = "k delete pods --all; sync; sleep 2"
+			reportMedians(b, c.rounds, func(round int) map[string]float64 {
+				const settle = "k delete pods --all; sync; sleep 1"
 				shell(settle)
 				bare := shell(pod("one", `["sleep","3600"]`)) + shell(pod("two", `["sleep","3600"]`))
 				edit := fmt.Sprint(c.name, round)

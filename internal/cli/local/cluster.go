@@ -202,7 +202,7 @@ func (s *Session) awaitHelper(ctx context.Context, name string) (c container, er
 // poll reads a run repeatedly until done returns true or an error. If the API server is unavailable, poll retries for up to a minute.
 func poll[T any](ctx context.Context, s *Session, kind, name string, done func(*T) (bool, error)) error {
 	lastRead := time.Now()
-	backoff := wait.Backoff{Duration: 50 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}
+	backoff := wait.Backoff{Duration: 20 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}
 	return backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
 		run, err := call.Get[T](ctx, s.runRequest(s.API.Get(), kind).Name(name), kind)
 		switch {

@@ -44,7 +44,7 @@ func addGit(ctx context.Context, tree *uploads.Tree, root, name string) (warning
 		err = tree.Attach(path.Join(name, ".git"), dir.Path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("prepare %s: %w", path.Join(name, ".git"), err)
+		return nil, fmt.Errorf("prepare %s: %w; to upload without it, use git=false", path.Join(name, ".git"), err)
 	}
 	if dir.Shortened {
 		warnings = append(warnings, fmt.Sprintf("%s has only the latest %d commits, so git describe prints something else in a step; tag a newer commit",

@@ -87,7 +87,8 @@ func (s *Session) reuseClaims(ctx context.Context, run metav1.Object, source *so
 	for _, claim := range found.claims {
 		var r record
 		if json.Unmarshal([]byte(claim.Annotations[crds.AnnotationUploadRecord]), &r) != nil || r.Source == "" || r.Source != source.Source ||
-			claim.DeletionTimestamp != nil || slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
+			claim.DeletionTimestamp != nil || ownerOf(claim, found.runs) == nil || // the garbage collector deletes a PVC without an owner
+			slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
 			continue
 		}
 		if source.seed == "" {

@@ -221,7 +221,7 @@ func TestEveryRunStartsFromExactlyTheLocalFiles(t *testing.T) {
 				_, err = uploads.Extract(strings.NewReader(stream.String()), filepath.Join(want, into), uploads.Trusted)
 				must(t, err)
 				require.Equal(t, describeVolume(t, r.volume), describeVolume(t, want))
-				if len(left) > 0 && (r.changed() == "all" || strings.Contains(r.printed.String(), "Cannot reuse")) {
+				if len(left) > 0 && (r.changed() == "all" || strings.Contains(r.printed.String(), "Trying again")) {
 					t.Fatalf("the run printed %s", &r.printed)
 				}
 				seen[map[bool]string{true: "taken over", false: "new"}[owners[r.volume]]]++
@@ -337,6 +337,7 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 			shell(n.t, ".", "cp * "+other)
 			n.t.Chdir(other)
 		}, "ab all"},
+		"about to be collected": {func(n *namespace, first *localRun, _ string) { n.Delete("pipelineruns/ci/" + first.run.Name) }, "ab all"},
 		"awaiting a download": {func(n *namespace, _ *localRun, claim string) {
 			n.Apply(resourceClaims+"/ci/"+claim, "metadata: {labels: {millrace.dev/temporary: awaiting-download}}")
 		}, "ab 1"},

@@ -57,7 +57,7 @@ func (s *Session) uploadAll(ctx context.Context, run metav1.Object, registry crd
 		case !s.plan.reuses():
 			return "", err
 		default:
-			s.printf("-- Cannot reuse the PVC of an earlier run: %v\n", err)
+			s.printf("-- Trying again with a new PVC, because an earlier run's cannot be used: %v\n", err)
 			if err := s.reuseLess(ctx, run, err); err != nil {
 				return "", err
 			}

@@ -119,11 +119,37 @@ func (v *volume) fill(e *archive.Extractor, seed string) (answer reply, _ error)
 			if err := e.Add(l.header(), nil); err != nil {
 				return answer, fmt.Errorf("%s: %w", l.Name, err)
 			}
-		case from == nil || !copyFile(e, from, l):
+		default:
 			answer.Missing = append(answer.Missing, i)
 		}
 	}
+	if from != nil {
+		v.copyFiles(seed, answer.Missing)
+	}
+	answer.Missing = slices.DeleteFunc(answer.Missing, func(i int) bool { return v.present[i] })
 	return answer, nil
+}
+
+// copyFiles copies the given entries from the seed where it can, and sets v.present. Each goroutine takes a batch of neighbouring
+// files, because the kernel locks a directory to create a file in it.
+func (v *volume) copyFiles(seed string, entries []int) {
+	batches := slices.Collect(slices.Chunk(entries, 200))
+	_ = inParallel(len(batches), func(batch int, _ []byte) error { // a file that is not copied is sent
+		from, err := archive.OpenDir(seed)
+		if err != nil {
+			return err
+		}
+		defer from.Close()
+		e, err := archive.NewExtractor(v.dir, archive.Policy{})
+		if err != nil {
+			return err
+		}
+		defer e.Close()
+		for _, i := range batches[batch] {
+			v.present[i] = copyFile(e, from, &v.Entries[i])
+		}
+		return nil
+	})
 }
 
 // copyFile reports whether it has copied the right content. It hashes what it writes, because a cancelled run may still be changing the seed.
