@@ -86,6 +86,15 @@ func TestRunCanDisableALintRule(t *testing.T) {
 	}
 }
 
+func TestRunLeavesTheDefaultTimeoutToTheCluster(t *testing.T) {
+	for timeouts, want := range map[string]int{"{tasks: 2h}": 0, "{tasks: 2h, pipeline: 1h}": exitUsage} {
+		input := writeInput(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {pipelineRef: {name: p}, timeouts: "+timeouts+"}}")
+		if code, _, errOut := runCLI(t, nil, "run", "-f", input, "--dry-run"); code != want || !strings.Contains(errOut, "exceeds timeouts.pipeline") {
+			t.Errorf("timeouts %s: exit code %d, stderr %q; want %d and the finding", timeouts, code, errOut, want)
+		}
+	}
+}
+
 func TestRunWarnsOfAnErrorInAnUnusedObject(t *testing.T) {
 	input := writeInput(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: other}, spec: {description: stray, pipelineRef: {name: p}}}
 ---

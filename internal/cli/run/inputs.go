@@ -81,7 +81,7 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 	used := usedObjects(l.Inputs, l.Target, args)
 	pipeline := cmp.Or(pipelineOf(l.Inputs, l.Target), l.Target)
 	l.reportOn(func(o *lint.Object, f lint.Finding) bool {
-		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, args))
+		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, args)) && !assumesDefaultTimeout(o, f)
 	})
 	for _, name := range placeholdersIn(slices.Collect(maps.Keys(used))) {
 		if value, ok := fromGit[name]; ok && !isGiven(name) {
@@ -132,6 +132,12 @@ func (r *reader) read() error {
 	r.loaded = &Loaded{Inputs: in}
 	r.loaded.Target, err = selectTarget(in, r.Choice)
 	return err
+}
+
+// assumesDefaultTimeout reports whether f compares a timeout with the default of timeouts.pipeline, which the cluster may have changed.
+func assumesDefaultTimeout(o *lint.Object, f lint.Finding) bool {
+	run, ok := o.Typed.(*crds.PipelineRun)
+	return ok && (run.Spec.Timeouts == nil || run.Spec.Timeouts.Pipeline == nil) && strings.Contains(f.Message, "timeouts.pipeline")
 }
 
 // isInOmittedTask reports whether field is inside a task that --skip or --only leaves out. field is a path in o, the top-level Pipeline or PipelineRun.
