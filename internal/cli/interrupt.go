@@ -32,8 +32,8 @@ func interruption(ctx context.Context) error {
 type ctrlCError struct {
 	interruptedError
 
-	// again receives the next signal if a goroutine is waiting for it. Otherwise that signal exits the process.
-	again chan struct{}
+	// onNext holds the function to call for the next signal. If it is empty, that signal exits the process.
+	onNext chan func()
 }
 
 func (e ctrlCError) Unwrap() error { return e.interruptedError }
@@ -68,21 +68,22 @@ func interruptContext(c *cobra.Command) (_ context.Context, stop func()) {
 }
 
 func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc) {
-	again, interrupted := make(chan struct{}), false
+	onNext, interrupted := make(chan func(), 1), false
 	for s := range signals {
 		switch number, _ := s.(syscall.Signal); {
 		case number == syscall.SIGHUP:
 			cancel(interruptedError{number})
 		case interrupted:
 			select {
-			case again <- struct{}{}:
+			case handle := <-onNext:
+				handle()
 			default:
 				logForcedExit(s)
 				os.Exit(exitSignalBase + int(number))
 			}
 		case number == syscall.SIGINT:
 			interrupted = true
-			cancel(ctrlCError{interruptedError{number}, again})
+			cancel(ctrlCError{interruptedError{number}, onNext})
 		default:
 			interrupted = true
 			cancel(interruptedError{syscall.SIGINT}) // one SIGTERM has the exit code of Ctrl-C
@@ -98,18 +99,19 @@ func confirmAfterInterrupt(ctx context.Context, c *cobra.Command, question strin
 	if !pressed || !ok || !isTerminal(in) || !isTerminal(c.ErrOrStderr()) || live.InBackground(in) {
 		return false
 	}
-	answer := make(chan string, 1)
+	answer := make(chan string, 2)
+	interrupt.onNext <- func() { answer <- "" }
+	c.PrintErrf("\n%s [y/N] ", question)
 	go func() { // a terminal read cannot be cancelled, but the process is about to exit
-		c.PrintErrf("\n%s [y/N] ", question)
 		line, _ := bufio.NewReader(in).ReadString('\n') // a closed terminal means no
-		answer <- strings.ToLower(strings.TrimSpace(line))
+		answer <- line
 	}()
+	word := strings.ToLower(strings.TrimSpace(<-answer))
 	select {
-	case word := <-answer:
-		return word == "y" || word == "yes"
-	case <-interrupt.again:
-		return false
+	case <-interrupt.onNext:
+	default:
 	}
+	return word == "y" || word == "yes"
 }
 
 // A pipeWriter cancels the command's context when a write fails because the pipe is closed.

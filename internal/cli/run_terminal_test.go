@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -72,7 +73,9 @@ func newStage(t *testing.T, definitions string) *stage {
 	s := &stage{t: t, dir: t.TempDir(), logs: map[string]string{}, ended: map[string]bool{}}
 	s.Server, s.kubeconfig = startCluster(t, apiserver.Config{})
 	s.save("ci.yaml", definitions)
-	reconcileNewRuns(s.Server, "pipelineruns", isRunning)
+	// An old run's durations are shown in days. So the view is not redrawn every second, which could coincide with a resize or a key.
+	reconcileNewRuns(s.Server, "pipelineruns", isRunning,
+		`metadata: {creationTimestamp: "2001-01-01T00:00:00Z"}`, `status: {startTime: "2001-01-01T00:00:00Z"}`)
 	s.Handle("/log$", func(w http.ResponseWriter, r *http.Request) {
 		for pod, sent := path.Base(path.Dir(r.URL.Path)), 0; r.Context().Err() == nil && t.Context().Err() == nil; time.Sleep(10 * time.Millisecond) {
 			s.mu.Lock()
@@ -121,10 +124,10 @@ func (s *stage) pipelineRun(name string) *crds.PipelineRun {
 // startTask starts a task of the first PipelineRun. Its TaskRun and its pod have the task's name.
 func (s *stage) startTask(task string) {
 	s.t.Helper()
-	s.Apply("taskruns/team/"+task, isRunning, fmt.Sprintf(`metadata: {creationTimestamp: "2026-01-01T00:00:00Z",
+	s.Apply("taskruns/team/"+task, isRunning, fmt.Sprintf(`metadata: {creationTimestamp: "2001-01-01T00:00:00Z",
 		labels: {tekton.dev/pipelineRun: ci-00001, tekton.dev/pipelineTask: %s},
 		ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: ci-00001, uid: %q, controller: true}]}`, task, s.pipelineRun("ci-00001").UID),
-		`status: {podName: `+task+`, taskSpec: {steps: [{name: s}]}, steps: [{name: s, container: step-s, running: {startedAt: "2026-01-01T00:00:00Z"}}]}`)
+		`status: {podName: `+task+`, taskSpec: {steps: [{name: s}]}, steps: [{name: s, container: step-s, running: {startedAt: "2001-01-01T00:00:00Z"}}]}`)
 	s.children = append(s.children, fmt.Sprintf("{kind: TaskRun, name: %s, pipelineTaskName: %[1]s}", task))
 	s.Apply("pipelineruns/team/ci-00001", "status: {childReferences: ["+strings.Join(s.children, ", ")+"]}")
 }
@@ -132,14 +135,14 @@ func (s *stage) startTask(task string) {
 func (s *stage) print(pod string, lines ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.logs[pod] += "2026-01-01T00:00:00Z " + strings.Join(lines, "\n2026-01-01T00:00:00Z ") + "\n"
+	s.logs[pod] += "2001-01-01T00:00:00Z " + strings.Join(lines, "\n2001-01-01T00:00:00Z ") + "\n"
 }
 
 func (s *stage) endTask(task string, exitCode int) {
 	s.t.Helper()
 	s.Apply("taskruns/team/"+task, map[bool]string{true: isSucceeded, false: isFailed}[exitCode == 0], fmt.Sprintf(
-		`status: {completionTime: "2026-01-01T00:00:01Z",
-		steps: [{name: s, container: step-s, terminated: {exitCode: %d, containerID: c, startedAt: "2026-01-01T00:00:00Z"}}]}`, exitCode))
+		`status: {completionTime: "2001-01-01T00:00:01Z",
+		steps: [{name: s, container: step-s, terminated: {exitCode: %d, containerID: c, startedAt: "2001-01-01T00:00:00Z"}}]}`, exitCode))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ended[task] = true
@@ -179,7 +182,7 @@ func TestLiveViewShowsTasksAndKeepsAFailedLog(t *testing.T) {
 			s.print("test", numbered("", 1, 3000)...) // more than fits in memory
 			term.Await("✓ succeeded", "› line 3000")
 			s.endTask("test", 3)
-			s.Apply("pipelineruns/team/ci-00001", isFailed, `status: {completionTime: "2026-01-01T00:00:01Z"}`)
+			s.Apply("pipelineruns/team/ci-00001", isFailed, `status: {completionTime: "2001-01-01T00:00:01Z"}`)
 
 			code, text := term.Wait()
 			start := joined([]string{"Created PipelineRun team/ci-00001", "-- [build : s] earlier lines not shown: 22"}, numbered("[build : s] ", 23, 30))
@@ -202,7 +205,8 @@ func TestLiveViewFollowsAResizeAndSurvivesTyping(t *testing.T) {
 	term.Await("› " + strings.Repeat("x", 150) + "\n")
 	term.Resize(70, 8)
 	term.Await("› "+strings.Repeat("x", 61)+"…\n", "not shown: ")
-	term.Type("\n")
+	term.Type("typed\n")
+	term.Await("typed")
 	term.Resize(100, 30)
 	text := term.Await("Created", "› first\n", "› "+strings.Repeat("x", 91)+"…\n", "└─ report")
 	expectCount(t, text, "TASK", 1)
@@ -225,7 +229,7 @@ func TestLiveViewKeepsRunningTasksOfATallTreeVisible(t *testing.T) {
 func TestLiveViewShowsTheStepsOfATaskRun(t *testing.T) {
 	s := newStage(t, localTask)
 	reconcileNewRuns(s.Server, "taskruns", isRunning, `status: {podName: t-00001, taskSpec: {steps: [{name: s}]},
-		steps: [{name: s, container: step-s, running: {startedAt: "2026-01-01T00:00:00Z"}}]}`)
+		steps: [{name: s, container: step-s, running: {startedAt: "2001-01-01T00:00:00Z"}}]}`)
 	term := testterminal.Start(t, s.shell(`NO_COLOR=1 exec "$@"`), 80, 24)
 	s.print("t-00001", "\x1b[32mgreen\x1b[0m")
 	term.Await("TaskRun team/t-00001  ● running", "└─ s", "› green")
@@ -402,4 +406,28 @@ func TestWatchIgnoresItsOwnOutput(t *testing.T) {
 			expectCount(t, term.Await("-- Changed", "Created"), "-- Changed: new.yaml\n", 1)
 		})
 	}
+}
+
+func TestRunChecksTaskNamesOnceARemotePipelineIsResolved(t *testing.T) {
+	s := newStage(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: ci}, spec: {pipelineRef: {name: remote}}}`)
+	term := s.run("--task tset", 120, 24)
+	term.Await("PipelineRun team/ci-00001  ")
+	s.Apply("pipelineruns/team/ci-00001", `status: {pipelineSpec: {tasks: [{name: test}]}}`)
+	s.startTask("test")
+	code, text := term.Wait()
+	require.Contains(t, text, "keeps running", "millrace: --task tset: the run has no such task; use one of test\n")
+	if code != exitFailed {
+		t.Errorf("exit code %d:\n%s", code, text)
+	}
+}
+
+func TestLiveViewSaysWhenItCannotReadTheTasks(t *testing.T) {
+	s := newStage(t, stagePipeline)
+	s.Fail("^GET .*/namespaces/team/taskruns$", apierrors.NewServiceUnavailable("overloaded"))
+	term := s.run("", 120, 24)
+	term.Await("The table is out of date: list taskruns in namespace team: overloaded")
+	s.print("build", "still printed")
+	s.startTask("build")
+	s.endTask("build", 1)
+	term.Await("[build : s] still printed\n-- TaskRun team/build has failed")
 }

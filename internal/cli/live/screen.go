@@ -103,6 +103,7 @@ func (s *Screen) update(text string) error {
 	if s.shown && (text != "" || len(frame) == 0) {
 		// Erase from the second column, because tmux copies the screen to the scrollback if it is erased from the top left corner.
 		out.WriteString("\r" + ansi.EraseLineRight + ansi.CursorForward(1) + ansi.EraseScreenBelow + "\r")
+		out.WriteString(ansi.SetModeAutoWrap) // Ctrl-C discards pending output, which may have been the end of a frame
 	}
 	out.WriteString(text)
 	if s.shown = len(frame) > 0; s.shown {
