@@ -85,6 +85,9 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 		}
 	}
 	if _, ok := structInfoFor(t, !c.V1Beta1).jsonFields[name]; ok {
+		if !c.V1Beta1 && t.Name() == "PipelineRunSpec" && (name == "serviceAccountName" || name == "podTemplate") {
+			return "in v1, it belongs under taskRunTemplate", false
+		}
 		return "it belongs to another API version; rename or remove it", false
 	}
 	return "check its spelling and indentation, or remove it", false

@@ -95,6 +95,9 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	case group != crds.Group && group != crds.GroupResolution:
 		o.report(ruleAdmission, Error, "apiVersion", fmt.Sprintf("the group %q has no %s: check its spelling, as in %s", group, o.Kind, crds.APIVersion))
 		return
+	case o.Kind == "PipelineResource":
+		o.report(ruleAdmission, Error, "kind", "Tekton has removed PipelineResources: use a workspace and a task such as git-clone")
+		return
 	case value == nil:
 		o.reportErrors(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling"))
 		return

@@ -196,7 +196,7 @@ func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[stri
 		switch {
 		case t.PipelineSpec != nil:
 			c.checkClaims(t.PipelineSpec, bound, bindings)
-		case t.PipelineRef != nil, t.TaskRef != nil && isCustomTask(t.TaskRef), t.TaskSpec != nil && t.TaskSpec.IsCustom():
+		case t.PipelineRef != nil, t.TaskRef != nil && IsCustomTask(t.TaskRef), t.TaskSpec != nil && t.TaskSpec.IsCustom():
 		case countDistinct(slices.Collect(maps.Values(bound))) > 1:
 			c.warnf(bindings, "task %q %s", t.Name, severalPVCs)
 		}

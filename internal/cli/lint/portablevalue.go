@@ -105,7 +105,7 @@ func (c portabilityChecker) knownTask(t *crds.PipelineTask) *crds.TaskSpec {
 	if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
 		return &t.TaskSpec.TaskSpec
 	}
-	if ref := t.TaskRef; ref != nil && ref.Name != "" && !isCustomTask(ref) {
+	if ref := t.TaskRef; ref != nil && ref.Name != "" && !IsCustomTask(ref) {
 		if found := c.index.find(c.object, crds.KindTask, ref.Name).likeliest; found != nil && found.signature != nil {
 			task, _ := found.Typed.(*crds.Task)
 			return &task.Spec

@@ -59,7 +59,7 @@ func (r referenceChecker) findTask(ref *crds.TaskRef, at *field.Path) (task *use
 	if ref == nil {
 		return nil
 	}
-	if !isCustomTask(ref) {
+	if !IsCustomTask(ref) {
 		task = r.find(crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef"))
 	}
 	if task != nil && !task.definition.hasVersion(r.referrer.requestedVersions[at.String()]) {
@@ -71,8 +71,9 @@ func (r referenceChecker) findTask(ref *crds.TaskRef, at *field.Path) (task *use
 	return task
 }
 
-func isCustomTask(ref *crds.TaskRef) bool {
-	return ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "")
+// IsCustomTask reports whether ref names something other than a Task.
+func IsCustomTask(ref *crds.TaskRef) bool {
+	return ref.Kind != "" && ref.Kind != crds.KindTask || !crds.IsGroup(ref.APIVersion)
 }
 
 func (r referenceChecker) findPipeline(ref *crds.PipelineRef, at *field.Path) *use {

@@ -102,7 +102,7 @@ func (e *embedder) embedInPipeline(referrer *lint.Object, spec *crds.PipelineSpe
 		case t.TaskSpec != nil:
 			e.dropPipelineSteps(t, &t.TaskSpec.TaskSpec, s)
 			err = e.inlineStepActions(referrer, t.TaskSpec.Steps, append(visibleParams(t.TaskSpec.Params, t.Params), s.params...))
-		case t.TaskRef != nil && t.TaskRef.APIVersion == "": // only a custom task has an apiVersion
+		case refersToTask(t.TaskRef):
 			e.run.args.substitution.replaceClusterTask(t.TaskRef)
 			err = e.embedTask(referrer, t, s)
 		case t.PipelineRef != nil || t.PipelineSpec != nil:
@@ -113,6 +113,11 @@ func (e *embedder) embedInPipeline(referrer *lint.Object, spec *crds.PipelineSpe
 		}
 	}
 	return nil
+}
+
+// refersToTask reports whether ref is set and is not a custom task. An ordinary reference may also have Tekton's own apiVersion.
+func refersToTask(ref *crds.TaskRef) bool {
+	return ref != nil && (ref.APIVersion == "" || !lint.IsCustomTask(ref))
 }
 
 func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scope) error {

@@ -42,6 +42,13 @@ spec:
 	expect(t, r.Warnings, `['Task "t" loses its annotation chains.tekton.dev/x when it is embedded']`)
 }
 
+func TestTaskRefWithTektonsAPIVersionIsEmbedded(t *testing.T) {
+	for _, fields := range []string{"apiVersion: tekton.dev/v1", "apiVersion: tekton.dev/v1beta1, kind: Task"} {
+		r := mustBuild(t, withSpec("Task", "t", "steps: [{image: i}]")+withSpec("Pipeline", "p", "tasks: [{name: a, taskRef: {name: t, "+fields+"}}]"), Arguments{})
+		expect(t, firstTask(r), "{name: a, taskSpec: {metadata: {labels: {tekton.dev/task: t}}, steps: [{image: i}]}}")
+	}
+}
+
 func TestPipelineParamsDoNotOverrideTaskDefaults(t *testing.T) {
 	r := mustBuild(t, object("Task", "t", `, annotations: {millrace.dev/concurrency-group: "$(params.a)"}}, spec: {
   params: [{name: a, default: x}, {name: task-a, default: "$(params.a)"}, {name: passed, default: x}, {name: some, default: x},

@@ -231,7 +231,7 @@ func (w usageWalker) pipeline(o *lint.Object, ref *crds.PipelineRef, spec *crds.
 		case args.omits(t.Name):
 		case t.TaskSpec != nil:
 			w.task(o, nil, &t.TaskSpec.TaskSpec)
-		case t.TaskRef != nil && t.TaskRef.APIVersion == "":
+		case refersToTask(t.TaskRef):
 			w.task(o, t.TaskRef, nil)
 		default:
 			w.pipeline(o, t.PipelineRef, t.PipelineSpec, Arguments{})

@@ -217,7 +217,7 @@ func (s *resultSupplier) declaredResults(t crds.PipelineTask) []crds.TaskResult 
 	if t.TaskSpec != nil {
 		return t.TaskSpec.Results
 	}
-	if ref := t.TaskRef; ref != nil && ref.APIVersion == "" && ref.Resolver == "" {
+	if ref := t.TaskRef; refersToTask(ref) && ref.Resolver == "" {
 		// Ignore the error: the task is omitted, so its definition is allowed to be ambiguous or invalid.
 		if local, _ := s.inputs.Resolve(s.owner, crds.KindTask, ref.Name); local != nil && local.Typed != nil {
 			return definition[crds.Task](local).Spec.Results

@@ -248,7 +248,7 @@ func (l *Loaded) Substitutions() []string {
 	} else if l.Arguments.substitution == nil {
 		first += " as written, without your files"
 	} else {
-		first += "; no task has a workspace for your files, so none are uploaded"
+		first += "; found no workspace for your files, so none are uploaded"
 	}
 	leftOut := names(slices.Sorted(maps.Keys(s.tasksLeftOut)), func(task string) string { return fmt.Sprintf("task %q", task) })
 	for _, task := range slices.Sorted(maps.Keys(s.steps)) {

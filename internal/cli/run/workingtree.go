@@ -160,7 +160,7 @@ func (e *embedder) draftPipelineRun(target *lint.Object) (run *crds.PipelineRun,
 
 // draftTask returns the local Task that ref names, or else spec, with the local StepActions inlined. It ignores errors, which New reports.
 func (e *embedder) draftTask(referrer *lint.Object, ref *crds.TaskRef, spec *crds.TaskSpec) (_ *crds.TaskSpec, name string) {
-	if ref != nil && ref.APIVersion == "" {
+	if refersToTask(ref) {
 		if local, _ := e.find(referrer, crds.KindTask, ref.Name, ref.ResolverRef); local != nil {
 			referrer, spec, name = local, &definition[crds.Task](local).Spec, local.Name
 		}
@@ -273,8 +273,8 @@ func (p *planner) replace(f fetch) error {
 	t, userUploads := f.task, slices.ContainsFunc(p.args.Workspaces, isUpload) && len(p.args.CloneTasks) > 0
 	switch {
 	case p.passesArtifact(t):
-		return fmt.Errorf("%s passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload; %s",
-			t, orAsWritten)
+		return fmt.Errorf("%s passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload; "+
+			"use a variant of it that clones into a workspace, or %s", t, orAsWritten)
 	case len(t.path) > 1:
 		return fmt.Errorf("%s clones inside a nested pipeline, where it cannot be replaced; run that Pipeline by its name, or %s", f, orAsWritten)
 	case p.hasMatrix(t):
@@ -428,7 +428,9 @@ func (p *planner) uploadWithoutClone() error {
 	switch {
 	case len(candidates) == 0:
 		return nil
-	case len(candidates) == 1 && !sourceWorkspace.MatchString(candidates[0]) && slices.Contains(names(p.bindings, bindingName), candidates[0]):
+	case len(candidates) == 1 && !sourceWorkspace.MatchString(candidates[0]) && slices.ContainsFunc(p.bindings, func(b crds.WorkspaceBinding) bool {
+		return b.Name == candidates[0] && b.PersistentVolumeClaim != nil
+	}):
 		return fmt.Errorf("cannot tell whether the PVC of workspace %q holds the source or other data; pass -w %[1]s=%s to test your files there, or %s",
 			candidates[0], p.root, orAsWritten)
 	case len(candidates) == 1:
@@ -472,10 +474,10 @@ func (p *planner) mayHoldSource(workspace string) bool {
 		return false
 	}
 	i := slices.IndexFunc(p.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == workspace })
-	if i < 0 || p.bindings[i].PersistentVolumeClaim != nil {
+	if i < 0 || p.bindings[i].PersistentVolumeClaim != nil || p.bindings[i].VolumeClaimTemplate != nil {
 		return true
 	}
-	return (p.bindings[i].EmptyDir != nil || p.bindings[i].VolumeClaimTemplate != nil) && sourceWorkspace.MatchString(workspace)
+	return p.bindings[i].EmptyDir != nil && sourceWorkspace.MatchString(workspace)
 }
 
 // checkRemainingTasks looks at what the tasks that still run do with git. replaced lists the clones that are left out.

@@ -257,7 +257,11 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		"a service named checkout": {
 			files: pipelineOfTasks(noClone, `{name: checkout, runAfter: [test], taskRef: {name: kaniko}}`), want: "on your files (-w ws=.,git=true)",
 		},
-		"no workspace": {files: withSpec("Task", "t", echo), want: "no task has a workspace for your files, so none are uploaded"},
+		"no workspace": {files: withSpec("Task", "t", echo), want: "found no workspace for your files, so none are uploaded"},
+		"new PVC": {
+			files: withSpec("TaskRun", "r", `workspaces: [{name: shared, volumeClaimTemplate: {}}], taskSpec: {workspaces: [{name: shared}], `+echo+`}`),
+			want:  "(-w shared=.,git=true)",
+		},
 		"unknown fetch": {
 			files: pipelineOfTasks(`{name: s2i, taskRef: {name: s2i}, params: [{name: GIT_URL, value: "https://example.com/team/app"}]}`),
 			want:  `error: task "s2i" gets the repository's URL, so it may fetch the source itself`,
