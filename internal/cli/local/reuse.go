@@ -94,9 +94,11 @@ func (s *Session) reuseClaims(ctx context.Context, run metav1.Object, source *so
 		if source.seed == "" {
 			source.Skip = max(r.Skip-1, 0)
 		}
-		// The labels are out of order if the clock was set back. The earlier run could then not tell that its files are gone.
+		// A run must be able to tell that its files are gone. It cannot if it has no upload, or if the clock was set back since.
+		unaware := claim.Labels[crds.LabelUpload] >= run.GetLabels()[crds.LabelUpload] ||
+			slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.uses(claim.Name) && u.Labels[crds.LabelUpload] == "" })
 		if source.Skip == 0 && !s.plan.recreated && r.Template == source.Template && slices.Contains(found.expired, claim) &&
-			claim.Labels[crds.LabelUpload] < run.GetLabels()[crds.LabelUpload] && !s.isMounted(ctx, claim.Name) {
+			!unaware && !s.isMounted(ctx, claim.Name) {
 			if s.takeOver(ctx, run, source, claim) {
 				source.taken, source.Blank = claim, r.Blank
 				return s.rebind(ctx, run, source, claim.Name)
@@ -118,19 +120,20 @@ func (s *Session) takeOver(ctx context.Context, run metav1.Object, source *sourc
 	if source.claim.Labels[crds.LabelTemporary] == "" {
 		delete(taken.Labels, crds.LabelTemporary)
 	}
-	if s.setOwners(ctx, claim.Name, taken) != nil {
-		return false
-	}
-	// A rerun or a download may have started since the runs were listed. Each checks the PVC's label after it has created its run,
-	// so either it sees the new label or this list has its run. A run without an upload could not tell that its files are gone.
+	return s.setOwners(ctx, claim.Name, taken) == nil
+}
+
+// confirmTakeover returns an error if a rerun or a download has started to use a PVC while run was taking it over. Each of them checks the PVC's
+// label after it has created its own run, so either it sees the new label or this function sees that run.
+func (s *Session) confirmTakeover(ctx context.Context, run metav1.Object, claim string) error {
 	runs, err := s.listRuns(ctx)
-	if err != nil || slices.ContainsFunc(runs, func(u *claimUser) bool {
-		return u.uses(claim.Name) && (u.Status.CompletionTime == nil || u.Labels[crds.LabelUpload] == "")
-	}) {
-		_ = s.setOwners(ctx, claim.Name, metav1.ObjectMeta{Labels: claim.Labels, OwnerReferences: claim.OwnerReferences}) // at worst, a rerun is rejected
-		return false
+	for _, u := range runs {
+		isOurs := u.UID == run.GetUID() || slices.ContainsFunc(u.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == run.GetUID() })
+		if !isOurs && u.uses(claim) && u.Status.CompletionTime == nil {
+			return fmt.Errorf("the run %s has started to use PVC %s", u.Name, claim)
+		}
 	}
-	return true
+	return err
 }
 
 // isMounted reports whether a pod may still write to a PVC. The pod of a cancelled run can outlive the run.
@@ -214,8 +217,11 @@ func (s *Session) reuseLess(ctx context.Context, run metav1.Object, cause error)
 			source.Skip = skippedTakeovers
 		}
 		switch {
-		case taken != nil: // return the PVC to its earlier owner, but keep the label that says that its files have changed
-			returned := labels.Merge(taken.Labels, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload], crds.LabelTemporary: released})
+		case taken != nil: // return the PVC to its earlier owner
+			returned := taken.Labels
+			if source.dirty {
+				returned = labels.Merge(returned, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload], crds.LabelTemporary: released})
+			}
 			_ = s.setOwners(ctx, old, metav1.ObjectMeta{Labels: returned, OwnerReferences: taken.OwnerReferences}) // at worst, it stays as long as run
 		case !source.dirty || s.plan.recreated: // the PVC is still empty, or Tekton's webhook would reject another one
 			continue

@@ -354,7 +354,7 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 		"pods are hidden": {func(n *namespace, _ *localRun, _ string) { n.Forbid("/pods") }, "ab 1"},
 		"bound by name": {func(n *namespace, _ *localRun, claim string) {
 			n.Apply("taskruns/ci/other", fmt.Sprintf(user, "", claim, `completionTime: "2000-01-01T00:00:00Z"`))
-		}, "ab all"},
+		}, "ab 1"},
 		"another command wins": {func(n *namespace, _ *localRun, claim string) {
 			n.Handle("GET .*/pods", func(w http.ResponseWriter, r *http.Request) {
 				n.Apply(resourceClaims+"/ci/"+claim, "metadata: {labels: {changed: x}}")

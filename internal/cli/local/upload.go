@@ -129,7 +129,12 @@ func (s *Session) uploadOnce(ctx context.Context, run metav1.Object, registry cr
 
 // upload sends one directory to the helper in c, and reports the result.
 func (s *Session) upload(ctx context.Context, c container, run metav1.Object, source *source) (err error) {
-	if source.taken == nil && !s.recordBlank(ctx, c, source) && !source.dirty {
+	if source.taken != nil {
+		// The check is this late because the API server delays a list that closely follows another by up to 100 ms.
+		if err := s.confirmTakeover(ctx, run, source.claim.Name); err != nil {
+			return err
+		}
+	} else if !s.recordBlank(ctx, c, source) && !source.dirty {
 		source.seed = ""
 	}
 	lost, details := source.caches, ""
