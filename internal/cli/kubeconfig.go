@@ -1,15 +1,20 @@
 package cli
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
 )
@@ -58,10 +63,29 @@ func (a clusterFlags) clientConfig() clientcmd.ClientConfig {
 func (a clusterFlags) restConfig() (*rest.Config, error) {
 	rc, err := a.clientConfig().ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("load cluster configuration: %w", err)
+		return nil, a.explain(err)
 	}
 	rc.QPS, rc.WarningHandler = -1, newWarningPrinter(os.Stderr)
 	return rc, nil
+}
+
+// explain turns an error from loading the kubeconfig into one that says what to do.
+func (a clusterFlags) explain(err error) error {
+	const chooseFile = "set KUBECONFIG or pass --kubeconfig"
+	file, readErr := a.clientConfig().RawConfig()
+	name, contexts := cmp.Or(a.context, file.CurrentContext), terminal.Plain(pure.List(slices.Sorted(maps.Keys(file.Contexts))), "")
+	switch {
+	case readErr != nil, file.Contexts[name] != nil && !clientcmd.IsEmptyConfig(err):
+		return fmt.Errorf("load cluster configuration: %w", err)
+	case len(file.Contexts) == 0:
+		return errors.New("no cluster is configured; " + chooseFile)
+	case name == "":
+		return fmt.Errorf("the kubeconfig has no current context; pass --context (it has %s), or %s", contexts, chooseFile)
+	case file.Contexts[name] == nil:
+		return fmt.Errorf("the context %q does not exist; pass another with --context (the kubeconfig has %s), or %s", name, contexts, chooseFile)
+	default:
+		return fmt.Errorf("no cluster is configured for the context %q; pass another with --context, or %s", name, chooseFile)
+	}
 }
 
 // A warningPrinter prints each distinct warning from the API server as a "Warning: ..." line, with control characters escaped.

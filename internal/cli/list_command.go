@@ -33,6 +33,7 @@ func listCommand() *cobra.Command {
 			"out the runs that are part of a PipelineRun. The first column can be passed to the other commands.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
+			target.useProjectCluster(c, "", !all)
 			namespace, place := "", "The cluster"
 			switch {
 			case limit < 0:

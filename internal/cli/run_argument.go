@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -19,6 +20,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/complete"
+	"millrace/internal/cli/project"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
 )
@@ -68,14 +70,51 @@ func (f *runFlags) currentNamespace() (string, error) {
 	}
 	namespace, _, err := f.clientConfig().Namespace()
 	if err != nil {
-		return "", fmt.Errorf("find the current namespace: %w; pass --namespace", err)
+		return "", f.explain(err)
 	}
 	return namespace, nil
+}
+
+// useProjectCluster makes a command look where millrace run creates the project's runs, unless -n or arg, the argument RUN, has a namespace.
+// The commands that the CLI suggests always have one, so they also work for a run that was started with -f.
+func (f *runFlags) useProjectCluster(c *cobra.Command, arg string, needsNamespace bool) {
+	if f.namespace != "" {
+		return
+	}
+	p, err := project.Find(c.Context(), os.Getenv)
+	if err != nil { // the current directory is not in a project
+		return
+	}
+	file, err := p.Open(runCommand(os.Getenv).Flags())
+	if err != nil {
+		printWarnings(c, []string{"ignoring " + err.Error()})
+		return
+	}
+	namespace, savedContext, approved := file.Cluster()
+	if namespace+savedContext == "" || f.hasNamespace(c.Context(), arg) {
+		return
+	} else if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
+		printWarnings(c, []string{fmt.Sprintf("ignoring %s: %q is not a namespace name", file.Path(), namespace)})
+		return
+	}
+	var applied []string
+	if !approved && f.context == "" {
+		printWarnings(c, []string{"ignoring the context in " + file.Path() + "; to approve it, run millrace run --trust --dry-run"})
+	} else if savedContext != "" && f.context == "" {
+		f.context, applied = savedContext, append(applied, "--context="+savedContext)
+	}
+	if namespace != "" && needsNamespace {
+		f.namespace, applied = namespace, append(applied, "--namespace="+namespace)
+	}
+	printSavedFlags(c, file, applied)
 }
 
 // resolve returns the run that args and the flags select. It does not check that the run exists.
 // It contacts the cluster only for --last, and for KIND/NAME if KIND could also be a namespace.
 func (f *runFlags) resolve(c *cobra.Command, args []string) (runRef, error) {
+	if f.last && len(args) == 0 || !f.last && len(args) == 1 {
+		f.useProjectCluster(c, strings.Join(args, ""), true)
+	}
 	switch {
 	case len(args) > 1:
 		return runRef{}, &usageError{fmt.Errorf("got %d arguments; name one run, such as build or pipelinerun/build", len(args))}

@@ -3,10 +3,12 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"millrace/internal/cli/lint"
 	"millrace/internal/cli/run"
 	"millrace/internal/cli/terminal"
 )
@@ -23,6 +25,12 @@ type runOptions struct {
 	choice        string // the argument NAME
 	args          run.Arguments
 	disabledRules []string
+
+	// printed holds what the previous build has reported, so that --watch repeats only the errors.
+	printed struct {
+		findings             []lint.Finding
+		substitutions, notes []string
+	}
 }
 
 var errFileWithoutFlag = errors.New("put -f before each file or directory, and name at most one object to run")
@@ -94,33 +102,53 @@ func (o *runOptions) build(c *cobra.Command) (*run.Run, error) {
 	if o.noteDefinitions(source.Paths, loaded); loaded == nil {
 		return nil, &usageError{err}
 	}
-	if err := printFindings(c.ErrOrStderr(), "text", loaded.Report); err != nil {
+	report := loaded.Report
+	report.Findings = slices.DeleteFunc(slices.Clone(report.Findings), func(f lint.Finding) bool {
+		return f.Severity == lint.Warning && slices.Contains(o.printed.findings, f)
+	})
+	o.printed.findings = loaded.Report.Findings
+	if err := printFindings(c.ErrOrStderr(), "text", report); err != nil {
 		return nil, err
 	}
 	if err == nil && loaded.Report.Errors > 0 {
 		err = errors.New("nothing was created; fix the errors above")
 	}
+	if err == nil {
+		err = o.checkChosenKind(loaded.Target)
+	}
 	var r *run.Run
 	if err == nil {
 		if r, err = o.newRun(loaded); o.testsTree {
-			for _, line := range loaded.Substitutions() {
-				c.PrintErrln(terminal.Plain(line, ""))
-			}
+			printChanged(c, &o.printed.substitutions, loaded.Substitutions())
 		}
 	}
 	if err != nil {
 		return nil, invalidInput(c, err)
 	}
-	printWarnings(c, r.Warnings)
+	var notes []string
+	for _, warning := range r.Warnings {
+		notes = append(notes, "millrace: warning: "+warning)
+	}
 	if len(loaded.FromCheckout) > 0 && !o.testsTree {
-		c.PrintErrln("Placeholders from the git checkout:", terminal.Plain(strings.Join(loaded.FromCheckout, ", "), ""))
+		notes = append(notes, "Placeholders from the git checkout: "+strings.Join(loaded.FromCheckout, ", "))
 	}
 	if len(r.External) > 0 {
-		c.PrintErrln("Not in the files, so resolved in the cluster:", terminal.Plain(strings.Join(r.External, ", "), ""))
+		notes = append(notes, "Not in the files, so resolved in the cluster: "+strings.Join(r.External, ", "))
 	}
+	printChanged(c, &o.printed.notes, notes)
 	o.namespace = cmp.Or(o.namespace, r.Object.GetNamespace())
 	r.Object.SetNamespace(o.namespace)
-	return r, o.saveFlags(c, source)
+	return r, nil
+}
+
+// printChanged prints the lines that are not in previous, and then replaces previous with lines.
+func printChanged(c *cobra.Command, previous *[]string, lines []string) {
+	for _, line := range lines {
+		if !slices.Contains(*previous, line) {
+			c.PrintErrln(terminal.Plain(line, ""))
+		}
+	}
+	*previous = lines
 }
 
 // invalidInput prints err, and returns the error that makes the command exit with exitUsage.

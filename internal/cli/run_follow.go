@@ -102,7 +102,7 @@ func (o *runOptions) buildAndCheck(c *cobra.Command) (*run.Run, error) {
 	if err := logs.CheckTasks(r.Object, o.tasks); err != nil {
 		return nil, &usageError{err}
 	}
-	return r, nil
+	return o.saveFlags(c, r)
 }
 
 // newScreen returns the screen for the live view, or nil if the output must be plain lines.

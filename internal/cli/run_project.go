@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"millrace/internal/cli/lint"
 	"millrace/internal/cli/project"
 	"millrace/internal/cli/run"
 	"millrace/internal/cli/terminal"
@@ -31,9 +32,11 @@ type projectFlags struct {
 	// The other fields are set by openProject.
 	project      *project.Project // nil if the command needs none
 	file         *project.File
-	discovers    bool     // no flag names the YAML files
-	testsTree    bool     // the working tree replaces the clone
-	savedSecrets []string // the values of --secret that come from the file
+	chosen       run.Choice // set only if bare
+	bare         bool       // the command line has no -f
+	discovers    bool       // no flag names the YAML files
+	testsTree    bool       // the working tree replaces the clone
+	savedSecrets []string   // the values of --secret that come from the file
 }
 
 func (f *projectFlags) addProjectFlags(flags *pflag.FlagSet) {
@@ -45,6 +48,7 @@ func (f *projectFlags) addProjectFlags(flags *pflag.FlagSet) {
 // openProject applies the saved flags and settles which object runs. It is called once, before the first call of build.
 func (o *runOptions) openProject(c *cobra.Command) (err error) {
 	p, bare := &o.projectFlags, len(o.files) == 0
+	p.bare = bare
 	if p.testsTree = bare || len(o.args.CloneTasks) > 0; !p.testsTree && !p.save {
 		return nil
 	}
@@ -57,6 +61,7 @@ func (o *runOptions) openProject(c *cobra.Command) (err error) {
 	if p.file, err = p.project.Open(c.Flags()); err != nil || !bare {
 		return err
 	}
+	typedFlags := quoteFlags(c.Flags())
 	applied, err := p.file.ApplyFilenames(p.trust)
 	if err != nil {
 		return err
@@ -65,17 +70,21 @@ func (o *runOptions) openProject(c *cobra.Command) (err error) {
 		o.choice, applied = p.file.Run, append(applied, p.file.Run)
 	}
 	p.discovers = len(o.files) == 0
-	name, all, err := o.chooseRun(c)
+	all, err := o.chooseRun(c, typedFlags)
 	if err == nil {
 		typed := slices.Clone(o.local.secrets)
 		var more []string
-		more, err = p.file.Apply(name, all, p.trust)
+		more, err = p.file.Apply(p.chosen.Name, all, p.trust)
 		applied, p.savedSecrets = append(applied, more...), slices.Clone(o.local.secrets[:len(o.local.secrets)-len(typed)])
 	}
-	if len(applied) > 0 {
-		c.PrintErrf("Using %s: %s\n", p.file.Path(), terminal.Plain(strings.Join(applied, " "), ""))
-	}
+	printSavedFlags(c, p.file, applied)
 	return err
+}
+
+func printSavedFlags(c *cobra.Command, file *project.File, applied []string) {
+	if len(applied) > 0 {
+		c.PrintErrf("Using %s: %s\n", file.Path(), terminal.Plain(strings.Join(applied, " "), ""))
+	}
 }
 
 // source returns what to read. It looks for the definitions again each time, because files may have been added.
@@ -83,38 +92,59 @@ func (o *runOptions) source(c *cobra.Command) (source run.Source, err error) {
 	if o.discovers {
 		o.files, err = o.project.Definitions(c.Context())
 	}
-	source = run.Source{Paths: o.files, Stdin: c.InOrStdin(), Choice: o.choice, Namespace: o.namespace}
+	source = run.Source{Paths: o.files, Stdin: c.InOrStdin(), Choice: o.choice, Namespace: o.namespace, FromProject: o.bare}
 	if o.testsTree {
 		source.WorkingTree = o.project.Root()
 	}
 	return source, err
 }
 
-// chooseRun returns the name of the object to run, and the names of all objects that can run. If several match, it asks the user.
-func (o *runOptions) chooseRun(c *cobra.Command) (name string, all []string, err error) {
+// chooseRun sets o.chosen, and returns the names of all objects that can run, or nil if they are not known. If several match, it asks the user.
+// typedFlags is added to the commands that it suggests.
+func (o *runOptions) chooseRun(c *cobra.Command, typedFlags string) (all []string, err error) {
 	source, err := o.source(c)
-	var matching, choices []run.Choice
-	if err == nil {
-		matching, choices, err = run.Choices(source)
+	if err != nil {
+		return nil, err
 	}
-	if _, statErr := os.Stat(o.choice); len(matching) == 0 && statErr == nil {
-		return "", nil, errFileWithoutFlag
-	}
+	matching, choices, err := run.Choices(source, o.args.Placeholders)
 	for _, choice := range choices {
 		all = append(all, choice.Name)
 	}
 	switch stdin, _ := c.InOrStdin().(*os.File); {
-	case err != nil || len(matching) == 0: // build reports a name that matches nothing, with the lint errors that may explain it
-		return "", all, err
+	case err != nil:
 	case len(matching) == 1:
-		return matching[0].Name, all, nil
+		o.chosen = matching[0]
 	case stdin != nil && isTerminal(stdin) && isTerminal(c.ErrOrStderr()):
-		o.choice, err = askForRun(stdin, c.ErrOrStderr(), matching)
-		return o.choice, all, err
+		if o.choice, err = askForRun(stdin, c.ErrOrStderr(), matching); err == nil {
+			o.chosen = matching[slices.IndexFunc(matching, func(choice run.Choice) bool { return choice.Name == o.choice })]
+		}
 	default:
-		return "", nil, fmt.Errorf("the project has %d runs; name one, and add --save to make it the default:%s", len(matching),
-			choiceLines(matching, func(_ int, name string) string { return "millrace run " + shellQuote(name) }))
+		err = fmt.Errorf("the project has %d runs; name one, and add --save to make it the default:%s", len(matching),
+			choiceLines(matching, func(_ int, name string) string { return "millrace run " + shellQuote(name) + typedFlags }))
 	}
+	return all, err
+}
+
+// quoteFlags returns the flags that are set, quoted for a shell and without secrets. Each starts with a space.
+func quoteFlags(flags *pflag.FlagSet) string {
+	var line strings.Builder
+	flags.Visit(func(flag *pflag.Flag) {
+		values := []string{flag.Value.String()}
+		if list, ok := flag.Value.(pflag.SliceValue); ok {
+			values = list.GetSlice()
+		}
+		for _, value := range values {
+			switch value = shellQuote(project.Redact(flag.Name, value)); {
+			case value == flag.NoOptDefVal:
+				line.WriteString(" --" + flag.Name)
+			case flag.Shorthand != "":
+				line.WriteString(" -" + flag.Shorthand + " " + value)
+			default:
+				line.WriteString(" --" + flag.Name + "=" + value)
+			}
+		}
+	})
+	return line.String()
 }
 
 func choiceLines(choices []run.Choice, label func(i int, name string) string) string {
@@ -124,7 +154,11 @@ func choiceLines(choices []run.Choice, label func(i int, name string) string) st
 		width = max(width, len(label(i, choice.Name)))
 	}
 	for i, choice := range choices {
-		list.WriteString("\n  " + terminal.Plain(fmt.Sprintf("%-*s  # %s in %s", width, label(i, choice.Name), choice.Kind, choice.File), ""))
+		comment := choice.Kind + " in " + choice.File
+		if choice.Problem != "" {
+			comment = choice.Kind + " with an error: " + choice.Problem
+		}
+		list.WriteString("\n  " + terminal.Plain(fmt.Sprintf("%-*s  # %s", width, label(i, choice.Name), comment), ""))
 	}
 	return list.String()
 }
@@ -177,19 +211,45 @@ func (o *runOptions) newRun(loaded *run.Loaded) (*run.Run, error) {
 	return o.local.newRun(loaded.Inputs, loaded.Target, loaded.Arguments, o.getenv)
 }
 
-// saveFlags implements --save. It is called once the flags are known to be valid, and saves them only the first time.
-func (o *runOptions) saveFlags(c *cobra.Command, source run.Source) error {
+// checkChosenKind returns an error if a round of --watch selects another kind of object than the command started with. That happens if the run
+// is removed from its file, which leaves its Pipeline.
+func (o *runOptions) checkChosenKind(target *lint.Object) error {
+	if o.chosen.Kind != "" && target.Kind != o.chosen.Kind {
+		return fmt.Errorf("the files now select a %s instead of the %s in %s; undo the change, or start the command again",
+			target.Kind, o.chosen.Kind, o.chosen.File)
+	}
+	return nil
+}
+
+// saveFlags implements --save, and returns r unless it fails. It is called once the run is known to be valid, and saves only the first time.
+// It first makes the checks that otherwise come just before the command connects to the cluster.
+func (o *runOptions) saveFlags(c *cobra.Command, r *run.Run) (_ *run.Run, err error) {
 	if !o.save {
-		return nil
+		return r, nil
+	}
+	if o.namespace != "" {
+		_, err = o.currentNamespace()
+	}
+	if err == nil && !o.dryRun {
+		_, err = o.local.terminalInput(c.InOrStdin())
+	}
+	if err == nil && (!o.dryRun || o.context != "") {
+		_, err = o.restConfig()
+	}
+	if err != nil {
+		return nil, err
 	}
 	o.save = false
-	name := o.choice
-	if matching, _, _ := run.Choices(source); name != "" && len(matching) == 1 {
-		name = matching[0].Name
+	name := cmp.Or(o.chosen.Name, o.choice)
+	if source, err := o.source(c); err == nil && !o.bare {
+		if matching, _, _ := run.Choices(source, o.args.Placeholders); len(matching) == 1 {
+			name = matching[0].Name
+		}
 	}
-	warnings, err := o.file.Save(name)
-	if printWarnings(c, warnings); err == nil {
-		c.PrintErrln("Saved the flags in", o.file.Path())
+	warnings, err := o.file.Save(name, o.choice != "")
+	if printWarnings(c, warnings); err != nil {
+		return nil, err
 	}
-	return err
+	c.PrintErrln("Saved the flags in", o.file.Path())
+	return r, nil
 }

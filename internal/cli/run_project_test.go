@@ -109,12 +109,12 @@ func TestRunListsSeveralRuns(t *testing.T) {
 		".tekton/sample.yaml": "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {generateName: sample-}, spec: {taskRef: {name: t}}}",
 	})
 	require.Equal(t, p.dryRun(exitUsage), `millrace: the project has 3 runs; name one, and add --save to make it the default:
-  millrace run sample  # TaskRun in .tekton/sample.yaml
-  millrace run a.yaml  # Pipeline in .tekton/a.yaml
-  millrace run b.yaml  # Pipeline in .tekton/b.yaml
+  millrace run sample --dry-run  # TaskRun in .tekton/sample.yaml
+  millrace run a.yaml --dry-run  # Pipeline in .tekton/a.yaml
+  millrace run b.yaml --dry-run  # Pipeline in .tekton/b.yaml
 `)
 	require.Contains(t, p.dryRun(0, ".tekton/b.yaml"), "from .tekton/b.yaml")
-	require.Contains(t, p.dryRun(exitUsage, "c"), `no object named "c"`)
+	require.Contains(t, p.dryRun(exitUsage, "c"), `no run named "c"; name one of these:`, "\n  sample\n")
 }
 
 func TestAskForRunRepeatsTheQuestionAndLeavesLaterInput(t *testing.T) {
@@ -188,8 +188,11 @@ func TestRunRejectsAnInvalidProjectFile(t *testing.T) {
 	p := newTestProject(t, map[string]string{".tekton/p.yaml": cloningPipeline("p")})
 	for text, want := range map[string]string{
 		"\nparams: [a=1]":             `.millrace.yaml:2:1: unknown key "params"; did you mean "param"?`,
-		"param: {a: 1}":               ":1:8: param: write the value as on the command line",
-		"namespace: [a]":              ":1:12: namespace: write the value",
+		"param: {a: 1}":               ":1:8: param takes a list of strings; write param: [NAME=VALUE, ...]",
+		"namespace: [a]":              ":1:12: namespace takes one value; write namespace: NAME",
+		"param: [a: 1]":               ":1:9: param takes a list of strings",
+		"run: [a]":                    ":1:6: run takes one value; write run: NAME",
+		"plain:":                      "plain takes one value; write plain: true",
 		"skip: a\nskip: b":            ":2:1: ",
 		"debug: maybe":                `:1:8: invalid argument "maybe"`,
 		"kubeconfig: k":               ":1:1: --kubeconfig cannot be saved",

@@ -142,10 +142,7 @@ func (d *document) reportParseError(err error, cfg Config) {
 	}
 	var o *Object
 	if kind := kindLine.FindSubmatch(d.text); cfg.KeepUnparsed && kind != nil {
-		o = &Object{document: d, Kind: string(kind[1]), passedParams: map[string]bool{}}
-		if name := metadataName.FindSubmatch(d.text); name != nil {
-			o.Name = string(name[1])
-		}
+		o = &Object{document: d, Kind: string(kind[1]), Name: guessName(d.text), unparsed: true, passedParams: map[string]bool{}}
 		d.file.objects = append(d.file.objects, o)
 	}
 	d.addFinding(o, &yamlv3.Node{Line: located.Line, Column: located.Column}, ruleSyntax, Error, "", located.Message)
@@ -154,7 +151,7 @@ func (d *document) reportParseError(err error, cfg Config) {
 // These patterns find the kind and name in a document that cannot be parsed.
 var (
 	kindLine     = regexp.MustCompile(`(?m)(?:^|[{,]\s*)"?kind"?:\s*["']?(\w+)`)
-	metadataName = regexp.MustCompile(`(?s)metadata"?:.*?[\s{,"]name"?:\s*["']?([\w.-]*)`)
+	metadataName = regexp.MustCompile(`(?s)metadata"?:.*?[\s{,"](?:name|generateName)"?:\s*["']?([\w.-]*)`)
 )
 
 // addObjects validates and records value if it is a Tekton object, or the objects in it if it is a

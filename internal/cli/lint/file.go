@@ -33,6 +33,7 @@ type file struct {
 	documents    []*document // only those that have objects
 	objects      []*Object
 	findings     []Finding
+	unidentified []Unidentified
 }
 
 // findFiles expands directories and lists each file once.
@@ -124,9 +125,13 @@ func (f *file) load(stdin io.Reader, batch *yamlread.Batch, cfg Config) {
 	documents, err := f.readDocuments(stdin)
 	if err != nil {
 		f.addFinding(nil, Finding{Line: 1, Column: 1, Severity: Error, Message: err.Error(), Rule: ruleSyntax})
+		f.unidentified = []Unidentified{{File: f.name, Problem: f.name + ": " + err.Error()}}
 	}
 	for _, d := range documents {
-		d.load(batch, cfg)
+		before := len(f.objects)
+		if d.load(batch, cfg); cfg.KeepUnparsed {
+			d.noteUnidentified(f.objects[before:])
+		}
 	}
 }
 

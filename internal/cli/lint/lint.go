@@ -51,6 +51,8 @@ type Report struct {
 type Inputs struct {
 	Objects []*Object // in the order of the files and their documents, without resource templates
 	Report  Report
+	// Unidentified is complete only with Config.KeepUnparsed.
+	Unidentified []Unidentified
 
 	index *objectIndex
 }
@@ -117,6 +119,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	forEachFile(files, (*file).finishFindings)
 	for _, f := range files {
 		in.Report.Findings = append(in.Report.Findings, f.findings...)
+		in.Unidentified = append(in.Unidentified, f.unidentified...)
 	}
 	for _, f := range in.Report.Findings {
 		if f.Severity == Error {

@@ -34,6 +34,7 @@ type Object struct {
 
 	document   *document
 	pathPrefix string // the object's field path within a List, such as "items[0]."
+	unparsed   bool   // the document is not valid YAML, so Kind and Name are guesses
 
 	digest            [sha256.Size]byte // equal for identical copies
 	version           *version.Version  // from labelVersion, or nil

@@ -2,6 +2,7 @@ package project
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,9 +23,11 @@ import (
 const FileName = ".millrace.yaml"
 
 const (
-	keyRun       = "run"  // the run to start if the command names none
-	keyRuns      = "runs" // maps the name of a run to flags for that run only
-	flagFilename = "filename"
+	keyRun        = "run"  // the run to start if the command names none
+	keyRuns       = "runs" // maps the name of a run to flags for that run only
+	flagFilename  = "filename"
+	flagNamespace = "namespace"
+	flagContext   = "context"
 )
 
 //nolint:gochecknoglobals // constant tables
@@ -36,6 +39,12 @@ var (
 	// excludes maps a flag to the saved flags that it cannot be combined with, and therefore overrides. Each --result belongs to one selection of tasks.
 	excludes = map[string][]string{
 		"only": {"skip", "result"}, "skip": {"only"}, "dry-run": {"watch"}, "debug": {"watch", "task"}, "watch": {"debug"}, "task": {"debug"},
+	}
+	// valueForms shows the form of a key's value in error messages.
+	valueForms = map[string]string{ //nolint:gosec // these are not credentials
+		"param": "NAME=VALUE", "placeholder": "NAME=VALUE", "result": "TASK.NAME=VALUE", "workspace": "NAME=SOURCE", "out": "WORKSPACE:PATH=DIR",
+		"secret": "NAME/KEY=env:VARIABLE", "skip": "TASK", "only": "TASK", "task": "TASK", "clone-task": "TASK", "cache": "DIR", flagFilename: "PATH",
+		flagNamespace: "NAME", flagContext: "NAME", keyRun: "NAME",
 	}
 )
 
@@ -158,7 +167,9 @@ func (f *File) readSection(s *section) error {
 		for _, item := range items {
 			switch {
 			case item.Kind != yaml.ScalarNode || item.Tag == "!!null":
-				return f.errorAt(item, "%s: write the value as on the command line, such as NAME=VALUE for a param", name)
+				return f.errorAt(item, "%s", f.expectedForm(name))
+			case name == "secret" && !secretSource.MatchString(item.Value): // do not print the value, which may be the secret itself
+				return f.errorAt(item, "secret must say where a value comes from, never the value; write secret: [%s]", valueForms[name])
 			case name == keyRun:
 				f.Run = item.Value
 			default:
@@ -167,6 +178,17 @@ func (f *File) readSection(s *section) error {
 		}
 		return nil
 	})
+}
+
+// expectedForm says how to write the value of a key.
+func (f *File) expectedForm(key string) string {
+	form := cmp.Or(valueForms[key], "VALUE")
+	if key != keyRun && f.isRepeatable(key) {
+		return fmt.Sprintf("%s takes a list of strings; write %[1]s: [%s, ...]", key, form)
+	} else if key != keyRun && f.flags.Lookup(key).NoOptDefVal != "" {
+		form = "true"
+	}
+	return fmt.Sprintf("%s takes one value; write %[1]s: %s", key, form)
 }
 
 func (f *File) suggestKey(written string) string {
@@ -199,8 +221,8 @@ func (f *File) ApplyFilenames(trust bool) (applied []string, err error) {
 	return f.apply(slices.DeleteFunc(slices.Clone(f.sections[""].entries), func(e entry) bool { return e.flag != flagFilename }), trust)
 }
 
-// Apply sets the flags that are saved for a run, unless the command line overrides them, and returns them. runs lists the names of all runs.
-// With trust, Apply approves the flags that need approval.
+// Apply sets the flags that are saved for a run, unless the command line overrides them, and returns them. runs lists the names of all runs,
+// or is nil if they are not known. With trust, Apply approves the flags that need approval.
 func (f *File) Apply(run string, runs []string, trust bool) (applied []string, err error) {
 	saved := slices.DeleteFunc(slices.Clone(f.sections[""].entries), func(e entry) bool { return e.flag == flagFilename })
 	for _, name := range slices.Sorted(maps.Keys(f.sections)) {
@@ -208,11 +230,24 @@ func (f *File) Apply(run string, runs []string, trust bool) (applied []string, e
 		case name == "":
 		case name == run:
 			saved = f.overlay(saved, s.entries)
-		case !slices.Contains(runs, name):
+		case runs != nil && !slices.Contains(runs, name):
 			return nil, f.errorAt(s.key, "the project has no run named %q; correct the name, or remove the entry", name)
 		}
 	}
 	return f.apply(saved, trust)
+}
+
+// Cluster returns the saved namespace and context for the commands other than run: those at the top level, or else those of the default run.
+// Either may be empty. approved is false if the context still needs the user's approval.
+func (f *File) Cluster() (namespace, context string, approved bool) {
+	values := map[string]string{}
+	for _, s := range []*section{cmp.Or(f.sections[f.Run], &section{}), f.sections[""]} {
+		for _, e := range s.entries {
+			values[e.flag] = e.value
+		}
+	}
+	context = values[flagContext]
+	return values[flagNamespace], context, context == "" || f.checkTrust([]entry{{flag: flagContext, value: context}}, false) == nil
 }
 
 func (f *File) apply(saved []entry, trust bool) (applied []string, err error) {
@@ -233,7 +268,7 @@ func (f *File) apply(saved []entry, trust bool) (applied []string, err error) {
 		if err != nil {
 			return nil, f.errorAt(e.node, "%v", err)
 		}
-		applied = slices.Insert(applied, 0, e.String())
+		applied = slices.Insert(applied, 0, "--"+e.flag+"="+Redact(e.flag, e.value))
 	}
 	return applied, nil
 }

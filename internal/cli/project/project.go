@@ -96,7 +96,8 @@ func (p *Project) Definitions(ctx context.Context) ([]string, error) {
 }
 
 // tektonObject matches either the API group or the kind, so that a typo in one of them does not hide a file.
-var tektonObject = regexp.MustCompile(`apiVersion["']?\s*:\s*["']?tekton\.dev/|kind["']?\s*:\s*["']?(Task|Pipeline|StepAction)(Run)?\b`)
+var tektonObject = regexp.MustCompile(`apiVersion["']?\s*:\s*["']?tekton\.dev/|kind["']?\s*:\s*["']?(Task|Pipeline|StepAction)(Run)?\b` +
+	`|(?im:^kind:\s*(task|pipeline)run\b)`)
 
 // definitionsIn lists the Tekton files below dir, except those that git ignores. It also reports whether it skipped Helm templates of such files.
 func (p *Project) definitionsIn(ctx context.Context, dir string) (files []string, hasChart bool, err error) {

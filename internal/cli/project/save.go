@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"os"
@@ -14,26 +15,47 @@ import (
 // secretValue matches a NAME=VALUE whose name suggests a credential, or whose value is a URL with a user.
 var secretValue = regexp.MustCompile(`(?i)^[^=]*(passw(or)?d|passphrase|token|(api|private|access|secret)[-_]?key|client[-_]?secret)=|https?://[^/\s]+@`)
 
-// Save adds the flags of the command line to the file. If run is not empty, they apply only to that run, which becomes the default.
+// secretSource matches a valid value of --secret.
+var secretSource = regexp.MustCompile(`^[\w.-]+/[\w.-]+=(env|file):.`)
+
+// Redact returns the value of a flag for printing, without the part that may be a secret.
+func Redact(flag, value string) string {
+	if flag == "secret" && !secretSource.MatchString(value) {
+		return valueForms[flag]
+	} else if name, _, _ := strings.Cut(value, "="); mayBeSecret(flag, value) {
+		return name + "=VALUE"
+	}
+	return value
+}
+
+func mayBeSecret(flag, value string) bool {
+	return slices.Contains([]string{"param", "placeholder", "result"}, flag) && secretValue.MatchString(value)
+}
+
+// Save adds the flags of the command line to the file. If the user has named the run, it becomes the default, and the flags apply only to it,
+// except --filename, --namespace and --context. A flag that the run already has is always changed there, because it overrides the top level.
 // Save returns a warning for each flag that it leaves out.
-func (f *File) Save(run string) (warnings []string, err error) {
-	var filenames, others []entry
+func (f *File) Save(run string, named bool) (warnings []string, err error) {
+	var forAll, others []entry
+	own := cmp.Or(f.sections[run], &section{}).entries
 	for _, e := range f.typed {
 		switch name, _, _ := strings.Cut(e.value, "="); {
 		case e.flag == "kubeconfig":
 			warnings = append(warnings, "--kubeconfig is not saved; set KUBECONFIG instead")
 		case slices.Contains(neverSaved, e.flag):
-		case slices.Contains([]string{"param", "placeholder", "result"}, e.flag) && secretValue.MatchString(e.value):
+		case mayBeSecret(e.flag, e.value):
 			warnings = append(warnings, fmt.Sprintf("--%s %s is not saved, because its value may be a secret; pass secrets with --secret", e.flag, name))
-		case e.flag == flagFilename:
-			filenames = append(filenames, e)
+		case len(f.overlay(own, []entry{e})) <= len(own): // e overrides an entry of the run
+			others = append(others, e)
+		case !named, e.flag == flagFilename, e.flag == flagNamespace, e.flag == flagContext:
+			forAll = append(forAll, e)
 		default:
 			others = append(others, e)
 		}
 	}
 	top := f.sections[""]
-	f.update(top, filenames)
-	if run != "" {
+	f.update(top, forAll)
+	if named {
 		setScalar(valueOf(top.mapping, keyRun), run)
 	}
 	if f.sections[run] == nil && len(others) > 0 {
@@ -45,7 +67,7 @@ func (f *File) Save(run string) (warnings []string, err error) {
 	if err := f.write(); err != nil {
 		return nil, fmt.Errorf("--save: %w", err)
 	}
-	if err := f.checkTrust(slices.Concat(filenames, others), true); err != nil { // the user typed these, so they need no further approval
+	if err := f.checkTrust(slices.Concat(forAll, others), true); err != nil { // the user typed these, so they need no further approval
 		warnings = append(warnings, err.Error())
 	}
 	return warnings, nil

@@ -34,7 +34,7 @@ func (p *planner) draft(target *lint.Object) error {
 		if err != nil {
 			return err
 		}
-		p.pipeline = r.Spec.PipelineSpec
+		p.pipeline, p.owner = r.Spec.PipelineSpec, owner
 		run, declared, params, p.bindings = r, pipelineDeclarations(owner, p.pipeline), &r.Spec.Params, r.Spec.Workspaces
 	}
 	if err := declared.bindParams(params, p.args.Params); err != nil {

@@ -44,7 +44,8 @@ spec:
 
 func TestTaskRefWithTektonsAPIVersionIsEmbedded(t *testing.T) {
 	for _, fields := range []string{"apiVersion: tekton.dev/v1", "apiVersion: tekton.dev/v1beta1, kind: Task"} {
-		r := mustBuild(t, withSpec("Task", "t", "steps: [{image: i}]")+withSpec("Pipeline", "p", "tasks: [{name: a, taskRef: {name: t, "+fields+"}}]"), Arguments{})
+		pipeline := withSpec("Pipeline", "p", "tasks: [{name: a, taskRef: {name: t, "+fields+"}}]")
+		r := mustBuild(t, withSpec("Task", "t", "steps: [{image: i}]")+pipeline, Arguments{})
 		expect(t, firstTask(r), "{name: a, taskSpec: {metadata: {labels: {tekton.dev/task: t}}, steps: [{image: i}]}}")
 	}
 }

@@ -33,6 +33,8 @@ type Source struct {
 	Disabled  map[lint.Rule]bool
 	// WorkingTree is the directory to test in place of the run's clone, as a value for -w. If it is empty, the run stays as written.
 	WorkingTree string
+	// FromProject means that the command had no -f, so Paths holds all of the project's definitions.
+	FromProject bool
 }
 
 // Loaded holds the objects read from a Source. Its lint report has errors only for the objects and tasks that the run uses.
@@ -79,6 +81,9 @@ func Load(ctx context.Context, source Source, args Arguments) (*Loaded, error) {
 		args = l.Arguments
 	}
 	used := usedObjects(l.Inputs, l.Target, args)
+	if source.FromProject {
+		l.dropOtherRuns(used)
+	}
 	pipeline := cmp.Or(pipelineOf(l.Inputs, l.Target), l.Target)
 	l.reportOn(func(o *lint.Object, f lint.Finding) bool {
 		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, args)) && !assumesDefaultTimeout(o, f)
@@ -131,7 +136,7 @@ func (r *reader) read() error {
 	}
 	r.loaded = &Loaded{Inputs: in}
 	r.loaded.Target, err = selectTarget(in, r.Choice)
-	return err
+	return cmp.Or(checkProjectChoice(in, r.Source), err)
 }
 
 // assumesDefaultTimeout reports whether f compares a timeout with the default of timeouts.pipeline, which the cluster may have changed.

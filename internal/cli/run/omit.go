@@ -43,9 +43,6 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 	isOmitted := func(t crds.PipelineTask) bool { return args.omits(t.Name) }
 	spec.Tasks, spec.Finally = slices.DeleteFunc(spec.Tasks, isOmitted), slices.DeleteFunc(spec.Finally, isOmitted)
 	if len(spec.Tasks)+len(spec.Finally) == 0 {
-		if len(args.Only) > 0 {
-			return fmt.Errorf("--only %s: your files replace that task; name another task, or %s", strings.Join(args.Only, ","), orAsWritten)
-		}
 		return fmt.Errorf("--skip leaves %s without tasks; skip fewer", describe(owner))
 	}
 	supplier := &resultSupplier{embedder: e, owner: owner, spec: &run.Spec, omitted: omitted, onlyFinally: len(spec.Tasks) == 0}
@@ -85,8 +82,14 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 	known := names(tasksOf(spec), func(t *crds.PipelineTask) string { return t.Name })
 	for _, name := range slices.Concat(args.Skip, args.Only) {
 		if !slices.Contains(known, name) {
+			if s := args.substitution; s != nil {
+				known = slices.DeleteFunc(known, func(task string) bool { return s.tasksLeftOut[task] })
+			}
 			return fmt.Errorf("%s %s: %w", flag, name, declarations{owner: describe(owner)}.unknown("task", known))
 		}
+	}
+	if len(args.Only) > 0 && !slices.ContainsFunc(args.Only, func(task string) bool { return !args.omits(task) }) {
+		return fmt.Errorf("--only %s: your files replace that task; name another task, or %s", strings.Join(args.Only, ","), orAsWritten)
 	}
 	return nil
 }

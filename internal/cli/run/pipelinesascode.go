@@ -189,7 +189,11 @@ func (e *embedder) checkPlaceholders(target *lint.Object) error {
 	raw, err := json.Marshal(e.run.Object)
 	_, missing := e.inputs.Unmask(string(raw))
 	for _, name := range missing {
-		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, placeholderAdvice(name)))
+		advice := placeholderAdvice(name)
+		if s := e.run.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && usesPipelinesAsCode(target) {
+			advice = "the repository has no commit, so commit once, or " + advice
+		}
+		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, advice))
 	}
 	return err
 }

@@ -35,6 +35,7 @@ type wantedResult struct {
 	required bool                 // false if only a pipeline result that is left out refers to it
 	value    *crds.ParamValue
 	param    string // the pipeline param that replaceWithParam adds to hold the value
+	missing  error  // set if the git checkout should have supplied the value
 }
 
 // parse splits a reference to an omitted task into a variable and a selector, such as "tasks.a.results.b" and "[0]".
@@ -258,6 +259,9 @@ func (w *wantedResult) setKeys(spec crds.ParamSpec, keys map[string]string) erro
 
 // checkSupplied returns an error if the run needs w and no --result flag supplies it. For an object, each missing key gets its own error.
 func (w *wantedResult) checkSupplied(spec crds.ParamSpec) (err error) {
+	if w.missing != nil && spec.Type == crds.ParamTypeString {
+		return w.missing
+	}
 	var flags []string
 	for _, use := range w.uses {
 		keys := slices.Sorted(maps.Keys(spec.Properties))

@@ -38,7 +38,7 @@ func candidates(in *lint.Inputs, choice string) (found, runnable []*lint.Object)
 		for _, o := range in.Objects {
 			if slices.Contains(kinds, o.Kind) {
 				runnable = append(runnable, o)
-				if !decided && (choice == "" || choice == nameOf(o) || strings.EqualFold(choice, choiceOf(o)) || isFileOf(o, choice)) {
+				if !decided && (choice == "" || choice == nameOf(o) || strings.EqualFold(choice, choiceOf(o)) || isFile(o.File(), choice)) {
 					found = append(found, o)
 				}
 			}
@@ -50,12 +50,12 @@ func candidates(in *lint.Inputs, choice string) (found, runnable []*lint.Object)
 	return found, runnable
 }
 
-// isFileOf reports whether choice is the path of o's file, or the end of that path.
-func isFileOf(o *lint.Object, choice string) bool {
-	if o.File() == "" || filepath.Ext(choice) != filepath.Ext(o.File()) || filepath.Ext(choice) == "" {
+// isFile reports whether choice is the path of file, or the end of that path.
+func isFile(file, choice string) bool {
+	if filepath.Ext(choice) != filepath.Ext(file) || filepath.Ext(choice) == "" {
 		return false
 	}
-	file, _ := filepath.Abs(o.File())
+	file, _ = filepath.Abs(file)
 	chosen, _ := filepath.Abs(choice)
 	return file == chosen || strings.HasSuffix(file, string(filepath.Separator)+filepath.Clean(choice))
 }
@@ -64,16 +64,23 @@ func isFileOf(o *lint.Object, choice string) bool {
 type Choice struct {
 	Name       string // a value for Source.Choice that selects the object, from any directory
 	Kind, File string
+	Problem    string // the error that keeps the object from being decoded, if any
 }
 
 // Choices returns the objects that source.Choice matches, and all objects that can run. Without a choice, it also offers the Pipelines that
 // nothing refers to, so that a sample TaskRun does not hide them.
-func Choices(source Source) (matching, all []Choice, err error) {
-	r := newReader(source, nil)
+// all is nil if the matching objects are intact, but a broken document may hide another object or its name.
+func Choices(source Source, placeholders []string) (matching, all []Choice, err error) {
+	given, _ := parsePlaceholders(placeholders) // Load reports the error
+	r := newReader(source, given)
+	r.config.IsPlaceholder = func(string) bool { return true } // a custom placeholder is not a syntax error
 	if err := r.read(); r.loaded == nil {
 		return nil, nil, err
 	}
 	in := r.loaded.Inputs
+	if err := checkProjectChoice(in, source); err != nil {
+		return nil, nil, err
+	}
 	found, runnable := candidates(in, source.Choice)
 	unreferenced := withoutNested(in, runnable)
 	for _, o := range runnable {
@@ -81,10 +88,13 @@ func Choices(source Source) (matching, all []Choice, err error) {
 		unreferenced = slices.DeleteFunc(unreferenced, func(other *lint.Object) bool { return other == pipeline })
 	}
 	for _, o := range runnable {
-		choice := Choice{Name: uniqueName(in, o), Kind: o.Kind, File: o.File()}
+		choice := Choice{Name: uniqueName(in, o), Kind: o.Kind, File: o.File(), Problem: decodingError(o)}
 		if all = append(all, choice); slices.Contains(found, o) || source.Choice == "" && o.Kind == crds.KindPipeline && slices.Contains(unreferenced, o) {
 			matching = append(matching, choice)
 		}
+	}
+	if len(brokenDocuments(in)) > 0 && !slices.ContainsFunc(matching, func(c Choice) bool { return c.Problem != "" }) {
+		all = nil
 	}
 	return matching, all, nil
 }

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/base/pure"
 )
 
-// This file applies what workingtree.go has decided, and supplies the values that the clone would have produced.
+// This file applies what the planner has decided, and supplies the values that the clone would have produced.
 
 // These match the normalized names of params and results.
 var (
@@ -81,6 +81,14 @@ func (f commitFacts) result(name string) string {
 	return f.value(name)
 }
 
+// explainMissing returns the error for a result of a clone that has no value. source says where the result would have come from.
+func (f commitFacts) explainMissing(result, source, flag string) error {
+	if complete := (commitFacts{"-", "-", "-", "-"}); f.commit == "" && complete.result(result) != "" {
+		return fmt.Errorf("the run needs %s, but the repository has no commit; commit once, or pass --result %[1]s=VALUE", flag)
+	}
+	return fmt.Errorf("the run needs %s that is left out; pass --result %s=VALUE", source, flag)
+}
+
 // wholeParam returns NAME if text is $(params.NAME), or else "".
 func wholeParam(text string) string {
 	variable, _ := reference.Whole(text)
@@ -116,7 +124,7 @@ func (s *substitution) noteStepResults(t *sourceTask, i int, args *Arguments) {
 			value = strings.TrimPrefix(args.Results[j], flag)
 			args.Results = slices.Delete(args.Results, j, j+1)
 		} else if value == "" {
-			s.problems = append(s.problems, fmt.Errorf("the run needs $(%s) from a step that is left out; pass --result %sVALUE", variable, flag))
+			s.problems = append(s.problems, s.facts.explainMissing(result, "$("+variable+") from a step", strings.TrimSuffix(flag, "=")))
 		} else {
 			appendOnce(&s.supplied, "--result "+flag+value)
 		}
@@ -139,6 +147,9 @@ func (s *substitution) supplyResult(w *wantedResult) {
 		value = "Succeeded"
 	}
 	if value == "" {
+		if w.required {
+			w.missing = s.facts.explainMissing(w.ref.Result, w.flag+" from a task", w.flag)
+		}
 		return
 	}
 	if w.value = new(crds.NewString(value)); w.required {
@@ -243,11 +254,14 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 func (l *Loaded) Substitutions() []string {
 	s := cmp.Or(l.Arguments.substitution, &substitution{})
 	first := fmt.Sprintf("Running %s from %s", describe(l.Target), cmp.Or(l.Target.File(), "stdin"))
-	if uploads := slices.DeleteFunc(slices.Clone(l.Arguments.Workspaces), func(flag string) bool { return !isUpload(flag) }); len(uploads) > 0 {
+	switch uploads := slices.DeleteFunc(slices.Clone(l.Arguments.Workspaces), func(flag string) bool { return !isUpload(flag) }); {
+	case len(uploads) > 0:
 		first += " on your files (-w " + strings.Join(uploads, " -w ") + ")"
-	} else if l.Arguments.substitution == nil {
+	case l.Arguments.substitution == nil:
 		first += " as written, without your files"
-	} else {
+	case len(s.tasksLeftOut)+len(s.steps) > 0:
+		first += " without an upload (no task that runs uses your files)"
+	default:
 		first += "; found no workspace for your files, so none are uploaded"
 	}
 	leftOut := names(slices.Sorted(maps.Keys(s.tasksLeftOut)), func(task string) string { return fmt.Sprintf("task %q", task) })

@@ -41,6 +41,7 @@ type planner struct {
 	workspaces []string
 	bindings   []crds.WorkspaceBinding // as written
 	pipeline   *crds.PipelineSpec      // nil for a TaskRun
+	owner      *lint.Object            // the object that defines pipeline
 	fetches    []fetch
 }
 
@@ -63,6 +64,9 @@ func (l *Loaded) useWorkingTree(ctx context.Context, root string) error {
 	clones = slices.DeleteFunc(clones, func(f fetch) bool { return !p.runs(f.task) && f.workspace == "" && !p.passesArtifact(f.task) })
 	for _, f := range clones {
 		err = cmp.Or(err, p.replace(f))
+	}
+	if p.pipeline != nil { // a misspelt task would make the other messages misleading
+		err = cmp.Or(checkOmissions(p.owner, p.pipeline, *args), err)
 	}
 	if err == nil && len(clones) == 0 {
 		err = p.uploadWithoutClone()

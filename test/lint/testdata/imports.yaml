@@ -164,9 +164,9 @@ internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/
 internal/cli/project: [internal/base/yamlread]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
-internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/lint, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver, test/util/require,
-  test/util/testserver]
+internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/lint,
+  reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver,
+  test/util/require, test/util/testserver]
 internal/cli/terminal: []
 internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/require,
   test/util/testserver, workqueue]
