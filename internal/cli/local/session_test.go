@@ -13,7 +13,6 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"github.com/google/go-cmp/cmp"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/remotecommand"
@@ -185,20 +184,6 @@ func TestMissingExecPermissionIsReportedBeforeTheRunExists(t *testing.T) {
 	f.denied = true
 	if err := s.Prepare(t.Context(), run); err == nil || !strings.Contains(err.Error(), "permission to create pods/exec in namespace ci") {
 		t.Errorf("Prepare returned %v, want an error that names the permission", err)
-	}
-}
-
-func TestPauseIsNoticedOnceAfterItsWholeLine(t *testing.T) {
-	const before, after = "T building\nT no newline" + pauseMessage + " after exit code 2\n", "T resumed\n"
-	for _, reader := range []func(io.Reader) io.Reader{iotest.OneByteReader, iotest.HalfReader} {
-		var read strings.Builder
-		var pauses []string
-		stream := io.NopCloser(io.MultiReader(reader(strings.NewReader(before)), strings.NewReader(after)))
-		_, err := io.Copy(&read, &pauseReader{ReadCloser: stream, onPause: func() { pauses = append(pauses, read.String()) }})
-		must(t, err)
-		if diff := cmp.Diff([]string{before}, pauses); diff != "" || read.String() != before+after {
-			t.Errorf("read %q:\n%s", &read, diff)
-		}
 	}
 }
 

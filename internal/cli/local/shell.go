@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -59,33 +60,86 @@ func (w pauseWatcher) Log(ctx context.Context, pod types.NamespacedName, name st
 	if err != nil {
 		return nil, err
 	}
-	return &pauseReader{ReadCloser: stream, onPause: func() { w.session.debug(ctx, container{pod: pod.Name, name: name}) }}, nil
+	return newPauseReader(stream, func() { w.session.debug(ctx, container{pod: pod.Name, name: name}) }), nil
 }
 
-// A pauseReader watches a log for a line that contains pauseMessage. It lets the caller read that line, and calls onPause in the next Read.
-type pauseReader struct {
-	io.ReadCloser
+// The container runtime copies stdout and stderr separately, so the pause message can overtake a step's last lines. Those lines count as
+// complete once the log has been quiet for lateLinesQuiet. The two limits apply if a background process keeps printing.
+const (
+	lateLinesQuiet    = 500 * time.Millisecond
+	maxLateLinesWait  = 3 * time.Second
+	maxLateLinesBytes = 4 << 20
+)
 
-	onPause func()
-	tail    []byte // the end of the log so far, kept because the line with pauseMessage may span several Reads
-	paused  bool
+// A pauseReader watches a log for a line that contains pauseMessage, and moves it behind the lines that it has overtaken. It lets
+// the caller read all of them, and calls onPause in the next Read.
+type pauseReader struct {
+	io.Closer
+
+	log      *bufio.Reader
+	onPause  func()
+	unread   logLine      // what Read returns next
+	paused   bool         // whether unread ends with the pause message
+	inFlight chan logLine // receives the next line, if a read of log has started
+}
+
+// A logLine is a result of bufio.Reader.ReadBytes.
+type logLine struct {
+	text []byte
+	err  error
+}
+
+func newPauseReader(log io.ReadCloser, onPause func()) *pauseReader {
+	return &pauseReader{Closer: log, log: bufio.NewReader(log), onPause: onPause}
 }
 
 func (r *pauseReader) Read(p []byte) (int, error) {
-	if r.paused {
-		r.paused = false
-		r.onPause()
+	if len(r.unread.text) == 0 && r.unread.err == nil {
+		if r.paused {
+			r.onPause()
+		}
+		r.unread = r.nextLine()
+		if r.paused = r.unread.err == nil && bytes.Contains(r.unread.text, []byte(pauseMessage)); r.paused {
+			r.unread.text = append(r.lateLines(), r.unread.text...)
+		}
 	}
-	n, err := r.ReadCloser.Read(p)
-	r.tail = append(r.tail, p[:n]...)
-	_, rest, found := bytes.Cut(r.tail, []byte(pauseMessage))
-	switch {
-	case found && (bytes.Contains(rest, []byte("\n")) || len(rest) > 100):
-		r.tail, r.paused = r.tail[:0], true
-	case !found:
-		r.tail = append(r.tail[:0], r.tail[max(0, len(r.tail)-len(pauseMessage)):]...)
+	n := copy(p, r.unread.text)
+	if r.unread.text = r.unread.text[n:]; len(r.unread.text) > 0 {
+		return n, nil
 	}
-	return n, err
+	return n, r.unread.err
+}
+
+func (r *pauseReader) nextLine() logLine {
+	if next := r.inFlight; next != nil {
+		r.inFlight = nil
+		return <-next
+	}
+	text, err := r.log.ReadBytes('\n')
+	return logLine{text, err}
+}
+
+// lateLines returns the whole lines that arrive until the log is quiet.
+func (r *pauseReader) lateLines() (text []byte) {
+	for start := time.Now(); time.Since(start) < maxLateLinesWait && len(text) < maxLateLinesBytes; r.inFlight = nil {
+		next := make(chan logLine, 1)
+		r.inFlight = next
+		go func() { // Close ends the read
+			text, err := r.log.ReadBytes('\n')
+			next <- logLine{text, err}
+		}()
+		select {
+		case <-time.After(lateLinesQuiet):
+			return text
+		case line := <-next:
+			if line.err != nil {
+				next <- line // leave it for nextLine
+				return text
+			}
+			text = append(text, line.text...)
+		}
+	}
+	return text
 }
 
 // debug opens a shell in a paused step, and then resumes the step as the user decides.
