@@ -20,7 +20,7 @@ var variableOutput = []struct {
 }{
 	{regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`), "-xxxxx"}, // the suffix of a generated name
 	{regexp.MustCompile(`(?m)^-- .* is waiting.*\n`), ""},
-	{regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [\w+-]+(, after \w+ in the queue)?`), "DATE"},
+	{regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [\w+-]+(, after \w+ (in the queue|for the upload))?`), "DATE"},
 	{regexp.MustCompile(`\b(\d+m)?\d+s\b`), "Ns"},
 	{regexp.MustCompile(`(?m) +[·░█]+$`), ""},
 	{regexp.MustCompile(` +`), " "},

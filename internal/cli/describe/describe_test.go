@@ -422,7 +422,8 @@ func TestOutputFitsTheTerminalWithAndWithoutColour(t *testing.T) {
 				t.Errorf("%s: the coloured output differs:\n%s", name, coloured)
 			}
 			for _, line := range bare {
-				if columns(line) > width && !strings.Contains(line, "Full log") && !strings.Contains(line, " kubectl exec ") { // commands are copied
+				isCommand := strings.Contains(line, "Full log") || strings.Contains(line, " kubectl exec ") || strings.Contains(line, " millrace attach ")
+				if columns(line) > width && !isCommand { // commands are copied
 					t.Errorf("%s: %q is wider than %d columns", name, line, width)
 				}
 			}

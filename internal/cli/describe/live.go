@@ -20,11 +20,12 @@ const liveLogLines = 5
 type Live struct {
 	client *client
 
-	mu      sync.Mutex
-	snap    *snapshot
-	err     error    // why the last Refresh failed
-	summary *Summary // of snap, as of the second in summed
-	summed  int64
+	mu        sync.Mutex
+	snap      *snapshot
+	err       error    // why the last Refresh failed
+	summary   *Summary // of snap, as of the second in summed
+	summed    int64
+	refreshed bool // whether snap is newer than the run's creation
 }
 
 // NewLive returns the table of a run that has just been created. It keeps no reference to run.
@@ -52,7 +53,7 @@ func (l *Live) Refresh(ctx context.Context, target Target) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err = err; err == nil {
-		l.snap, l.summary = snap, nil
+		l.snap, l.summary, l.refreshed = snap, nil, true
 	}
 }
 
@@ -63,8 +64,8 @@ func (l *Live) Render(opts Options, height int, now time.Time, lastLines func(ta
 	defer l.mu.Unlock()
 	if l.summary == nil || l.summed != now.Unix() {
 		l.summary, l.summed = summarize(l.snap, now), now.Unix()
-		if l.summary.State == Queued && l.snap.awaitsUpload() {
-			l.summary.Detail = "" // its advice is for someone who is not running the upload
+		if pending, uploading := l.snap.pending(); l.summary.State == Queued && pending && (uploading || !l.refreshed) {
+			l.summary.Detail, l.summary.uploading = "", uploading // the detail's advice is wrong while this process is about to start the run
 		}
 	}
 	r := newRenderer(l.summary, opts)
@@ -72,7 +73,7 @@ func (l *Live) Render(opts Options, height int, now time.Time, lastLines func(ta
 	r.layOut(rows)
 	heading := r.heading()
 	if r.State == Running && r.Kind == crds.KindPipelineRun {
-		heading = heading[:1] // the rows show the rest
+		heading = r.title() // the rows show the rest
 	}
 	if l.err != nil {
 		heading = append(heading, r.wrapped(yellow, "", "The table is out of date: "+plain(l.err.Error()), 2)...)
@@ -83,12 +84,12 @@ func (l *Live) Render(opts Options, height int, now time.Time, lastLines func(ta
 	return lines[:min(len(lines), height)]
 }
 
-// awaitsUpload reports whether the run is pending until millrace run has uploaded its files.
-func (s *snapshot) awaitsUpload() bool {
+// pending reports whether the run is pending, and whether it is marked as waiting for millrace run to upload its files.
+func (s *snapshot) pending() (pending, uploading bool) {
 	if run := s.pipelineRun; run != nil {
-		return run.IsPending() && run.Labels[crds.LabelUploading] != ""
+		return run.IsPending(), run.Labels[crds.LabelUploading] != ""
 	}
-	return s.taskRun.IsPending() && s.taskRun.Labels[crds.LabelUploading] != ""
+	return s.taskRun.IsPending(), s.taskRun.Labels[crds.LabelUploading] != ""
 }
 
 // addLogs puts the last log lines below the running tasks. The tasks share the room that the table leaves, or else a third of

@@ -44,12 +44,14 @@ var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "
 
 // The table's dimensions, in terminal columns.
 const (
-	defaultWidth, minWidth, maxWidth = 100, 60, 120
+	defaultWidth, minWidth, maxWidth = 100, 30, 120
 
 	stateWidth    = 11
 	timeWidth     = 7
 	fixedWidth    = 2 + 2 + stateWidth + 3*timeWidth + 2 // everything but the names and the bars
 	minBarWidth   = 10
+	keptNameWidth = 24 // the bars and then the times are dropped before a name is shortened to less than this
+	minDetailRoom = 16 // with less room beside a name, a detail goes below it
 	maxLogColumns = 500
 )
 
@@ -58,7 +60,7 @@ type renderer struct {
 	*Summary
 	clusterFlags               string
 	coloured                   bool
-	timed                      bool // some row has times and a bar
+	timed                      bool // some row has times, and there is room for them
 	width, nameWidth, barWidth int
 	from, to                   time.Time // the ends of the timeline
 }
@@ -107,17 +109,29 @@ func (r *renderer) layOut(rows []row) {
 		r.nameWidth = max(r.nameWidth, columns(row.branch+row.name))
 		r.timed = r.timed || len(row.phases) > 0
 	}
-	r.nameWidth = min(r.nameWidth, r.width-fixedWidth-max(minBarWidth, r.width/5))
-	r.barWidth = r.width - fixedWidth - r.nameWidth
+	besideBars, besideTimes := r.width-fixedWidth-max(minBarWidth, r.width/5), r.width-fixedWidth+2
+	switch kept := min(r.nameWidth, keptNameWidth); {
+	case kept <= besideBars:
+		r.nameWidth = min(r.nameWidth, besideBars)
+		r.barWidth = r.width - fixedWidth - r.nameWidth
+	case kept <= besideTimes && r.timed:
+		r.nameWidth = min(r.nameWidth, besideTimes)
+	default:
+		r.nameWidth, r.timed = min(r.nameWidth, besideTimes+3*timeWidth), false
+	}
 	r.from, r.to = r.Phases[0].Start, r.end
 	if r.Kind == crds.KindPipelineRun {
 		r.from = r.Phases[0].End // a long wait in a queue would squeeze the bars; the heading shows it
 	}
 }
 
-func (r *renderer) heading() []string {
+// title returns the run's name and state, on one line if they fit.
+func (r *renderer) title() []string {
 	style := styleOf(r.State)
 	outcome := style.icon + " " + style.word
+	if r.uploading {
+		outcome = style.icon + " uploading files"
+	}
 	switch {
 	case r.StartTime.IsZero() || r.State == Queued:
 		outcome += " for " + between(r.Phases[0].Start, r.end)
@@ -127,28 +141,31 @@ func (r *renderer) heading() []string {
 		outcome += " for " + between(r.from, r.to)
 	}
 	title := r.Kind + " " + plain(r.Namespace+"/"+r.Name)
-	lines := []string{r.paint(bold, title) + "  " + r.paint(style.colour, outcome)}
 	if columns(title+"  "+outcome) > r.width {
-		lines = []string{r.paint(bold, title), r.paint(style.colour, outcome)}
+		return []string{r.paint(bold, title), r.paint(style.colour, outcome)}
 	}
+	return []string{r.paint(bold, title) + "  " + r.paint(style.colour, outcome)}
+}
 
+func (r *renderer) heading() []string {
+	lines := r.title()
 	var facts []string
 	if r.Definition != "" {
 		facts = append(facts, strings.TrimSuffix(r.Kind, "Run")+" "+plain(r.Definition))
 	}
 	if !r.StartTime.IsZero() {
 		facts = append(facts, "started "+r.StartTime.Format("2006-01-02 15:04:05 MST"))
-		if queue := r.Phases[0]; r.Kind == crds.KindPipelineRun && queue.End.Sub(queue.Start) > time.Second {
-			facts = append(facts, "after "+between(queue.Start, queue.End)+" in the queue")
+		if created := r.Phases[0].Start; r.startDelay != "" && r.StartTime.Sub(created) > time.Second {
+			facts = append(facts, "after "+between(created, r.StartTime)+" "+r.startDelay)
 		}
 	}
 	lines = append(lines, r.wrapped(dim, "", strings.Join(facts, ", "), 2)...)
 
 	// A TaskRun's failure is shown below, with its log.
-	explanation := r.Detail
+	explanation := r.shownDetail()
 	if r.Kind == crds.KindPipelineRun && r.State != Queued || r.State == Cancelled && explanation == "" {
 		explanation = joinNonEmpty(": ", r.Reason, r.Message)
-		if strings.EqualFold(r.Reason, style.word) {
+		if strings.EqualFold(r.Reason, styleOf(r.State).word) {
 			explanation = r.Message
 		}
 	}
@@ -171,20 +188,26 @@ func (r *renderer) table(rows []row) []string {
 	for _, row := range rows {
 		lines = append(lines, r.row(row)...)
 	}
-	if !r.timed {
+	var legend string
+	if r.timed && r.barWidth > 0 {
+		legend = "· queueing  ░ pod start  █ steps"
+	}
+	if len(r.CriticalPath) > 0 {
+		legend = joinNonEmpty("  ", "* critical path", legend)
+	}
+	if legend == "" {
 		return lines
 	}
-	legend := "· queueing  ░ pod start  █ steps"
-	if len(r.CriticalPath) > 0 {
-		legend = "* critical path  " + legend
-	}
-	return append(lines, r.paint(dim, strings.Repeat(" ", r.width-columns(legend))+legend))
+	return append(lines, r.paint(dim, pad("", r.width-columns(legend))+legend))
 }
 
 func (r *renderer) tableHeader() string {
 	header := "  " + pad("TASK", r.nameWidth) + "  STATE"
-	if total := between(r.from, r.to); r.timed {
-		header += pad("", stateWidth-len("STATE")) + formatTimes([3]string{"QUEUE", "POD", "STEPS"}) + "  " + pad("0s", r.barWidth-len(total)) + total
+	if r.timed {
+		header += pad("", stateWidth-len("STATE")) + formatTimes([3]string{"QUEUE", "POD", "STEPS"})
+	}
+	if total := between(r.from, r.to); r.timed && r.barWidth > 0 {
+		header += "  " + pad("0s", r.barWidth-len(total)) + total
 	}
 	return r.paint(dim, header)
 }
@@ -235,21 +258,29 @@ func (r *renderer) row(row row) []string {
 	line := marker + r.paint(dim, branch) + r.paint(nameColour, name) + pad("", r.nameWidth-columns(branch+name)+2)
 	trunk, _ := splitAt(row.trunk, r.nameWidth)
 	indent := "  " + r.paint(dim, pad(trunk, r.nameWidth)) + "  "
-	room := r.width - r.nameWidth - 4
+	room, timed := r.width-r.nameWidth-4, r.timed && len(row.phases) > 0
 
 	if row.state != "" {
 		line += r.paint(style.colour, style.icon+" "+style.word) + pad("", stateWidth-2-len(style.word))
 		skip := 2
-		if len(row.phases) == 0 {
+		if !timed {
 			skip = stateWidth + 1
 			line += " "
 		}
 		indent, room = indent+pad("", skip), room-skip
 	}
+	below := room < minDetailRoom
+	if below {
+		trunk, _ = splitAt(row.trunk, r.width-minDetailRoom-4)
+		indent, room = "  "+r.paint(dim, trunk)+"  ", r.width-columns(trunk)-4
+	}
 	details := wrap(row.detail, room, 4)
-	if len(row.phases) > 0 {
+	switch {
+	case timed && r.barWidth > 0:
 		line += formatTimes(row.times) + "  " + r.bar(row.phases, style.colour)
-	} else if len(details) > 0 {
+	case timed:
+		line += formatTimes(row.times)
+	case len(details) > 0 && !below:
 		line, details = line+r.paint(dim, details[0]), details[1:]
 	}
 	lines := append(make([]string, 0, 1+len(details)), strings.TrimRight(line, " "))
@@ -294,8 +325,15 @@ func (r *renderer) criticalPath() []string {
 	for _, phase := range r.Phases[1:] { // the first phase is the run's own wait in a queue
 		total.add(phase)
 	}
-	return []string{r.paint(bold, "Critical path:") + fmt.Sprintf(" %s queueing, %s pod start, %s steps",
-		duration(total.Queueing), duration(total.PodStart), duration(total.Steps))}
+	return r.labelled("Critical path:", fmt.Sprintf("%s queueing, %s pod start, %s steps",
+		duration(total.Queueing), duration(total.PodStart), duration(total.Steps)))
+}
+
+// labelled wraps text after a bold label.
+func (r *renderer) labelled(label, text string) []string {
+	lines := wrap(label+" "+text, r.width, 3)
+	lines[0] = r.paint(bold, label) + strings.TrimPrefix(lines[0], label)
+	return lines
 }
 
 func (r *renderer) transferTime() []string {
@@ -304,7 +342,7 @@ func (r *renderer) transferTime() []string {
 	if total == 0 {
 		return nil
 	}
-	return []string{r.paint(bold, "Moving files:") + fmt.Sprintf(" %.1fs in all tasks, to and from the registry", total)}
+	return r.labelled("Moving files:", fmt.Sprintf("%.1fs in all tasks, to and from the registry", total))
 }
 
 func (r *renderer) failures() []string {

@@ -26,7 +26,7 @@ type row struct {
 const maxCombinations = 8
 
 func taskRow(t *Task) row {
-	r := row{name: plain(t.Name), state: t.State, critical: t.Critical, phases: t.Phases, detail: plain(t.Detail), runName: t.RunName}
+	r := row{name: plain(t.Name), state: t.State, critical: t.Critical, phases: t.Phases, detail: plain(t.shownDetail()), runName: t.RunName}
 	if s := t.Seconds; s != nil {
 		r.times = [3]string{duration(s.Queueing), "-", "-"}
 		for _, phase := range t.Phases {
@@ -45,6 +45,15 @@ func taskRow(t *Task) row {
 		r.detail = "waiting " + r.detail // it is not next to the state
 	}
 	return r
+}
+
+// shownDetail returns Detail for the text output. It replaces the reason Started, which would contradict the state Queued.
+func (t *Task) shownDetail() string {
+	const started = string(crds.TaskRunReasonStarted)
+	if before, ok := strings.CutSuffix(t.Detail, joinNonEmpty(": ", started, t.Message)); ok && t.State == Queued && t.Reason == started {
+		return before + "waiting for the controller to start it"
+	}
+	return t.Detail
 }
 
 // A node is a row and the rows below it.

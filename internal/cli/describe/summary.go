@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,6 +34,9 @@ type Summary struct {
 	// Hints holds advice, such as how to keep a log that was lost.
 	Hints    []string `json:"hints,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
+
+	startDelay string // how the run spent the time before StartTime, such as "in the queue"; empty if the table shows it
+	uploading  bool   // this process is uploading the run's files; only Live sets it
 }
 
 // A Result is a result of a PipelineRun or TaskRun.
@@ -176,6 +180,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 		}
 	}
 	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
+	s.startDelay = startDelay(run)
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)
 	for _, result := range s.results {
@@ -186,6 +191,23 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}
 	return s
+}
+
+func startDelay(run metav1.Object) string {
+	annotations := run.GetAnnotations()
+	// Children and reruns inherit the annotation of an upload, but do not wait for it.
+	isRerun := annotations[crds.AnnotationRerunOf] != "" || strings.HasSuffix(run.GetGenerateName(), "-r-") // as millrace rerun names it
+	uploaded := annotations[crds.AnnotationLocalSource] != "" && metav1.GetControllerOf(run) == nil && !isRerun
+	switch {
+	case uploaded && annotations[crds.AnnotationConcurrencyGroup] != "":
+		return "for the upload and in the queue"
+	case uploaded:
+		return "for the upload"
+	case kindOf(run) == crds.KindPipelineRun:
+		return "in the queue"
+	default:
+		return ""
+	}
 }
 
 // filesWarnings collects the tasks' workspace warnings. Each says how files pulled from an OCI registry may differ from the same files on a PVC.

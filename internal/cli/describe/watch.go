@@ -150,7 +150,7 @@ func (w *watcher) changes(s *Summary) []string {
 		if t.State == Waiting {
 			state = joinNonEmpty(" ", state, plain(t.Detail))
 		} else if t.Kind != kindMatrix {
-			state = joinNonEmpty(": ", state, plain(t.Detail))
+			state = joinNonEmpty(": ", state, plain(t.shownDetail()))
 		}
 		if w.states[path] != state {
 			w.states[path] = state
