@@ -52,7 +52,7 @@ func attachCommand(getenv func(string) string) *cobra.Command {
 				Kind: r.Kind, Follow: true, ExitStatus: true, Progress: session.Share(config.Stderr), Colour: useColour(getenv, config.Stdout),
 			}
 			if err = logs.Print(ctx, session.WatchLogs(api), r.Key, follow, session.Share(config.Stdout)); err != nil && ctx.Err() != nil {
-				c.PrintErrf("\n%s keeps running. To cancel it:\n  millrace cancel %s\n", r, r.argument(target.clusterFlags))
+				c.PrintErrf("\n%s", farewell(c.Context(), r.api, r.runRef, "To cancel:\n  millrace cancel "+r.argument(target.clusterFlags)+"\n"))
 				return interruption(ctx)
 			}
 			return err

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/cli/run"
@@ -36,6 +37,7 @@ func cancelCommand() *cobra.Command {
 				patch = fmt.Sprintf(`{"spec":{"status":%q}}`, crds.PipelineRunSpecStatusCancelledRunFinally)
 			}
 			request := runsRequest(r.api.Patch(types.MergePatchType), r.Kind, r.Key.Namespace).Name(r.Key.Name)
+			request.WarningHandler(rest.NoWarnings{}) // admission repeats the warnings that it gave when the run was created
 			if err := request.Body([]byte(patch)).Do(c.Context()).Error(); err != nil {
 				return fmt.Errorf("cancel %s: %w", r, err)
 			}

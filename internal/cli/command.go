@@ -86,7 +86,11 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	// Errors are printed below, once and without the usage text.
 	root.SilenceErrors, root.SilenceUsage = true, true
 	started := false
-	root.PersistentPreRun = func(*cobra.Command, []string) { started = true }
+	root.PersistentPreRun = func(c *cobra.Command, _ []string) {
+		if started = true; c != root { // discard client-go's log, which reports even a cancelled request as an error
+			c.SetContext(klog.NewContext(c.Context(), klog.Logger{}))
+		}
+	}
 	command, err := root.ExecuteContextC(ctx)
 	var usage *usageError
 	var interrupted interruptedError

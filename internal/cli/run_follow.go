@@ -242,7 +242,7 @@ func (e *execution) follow(ctx context.Context) (crds.Condition, error) {
 	api, err := logs.NewAPI(session.REST)
 	if err == nil {
 		config := logs.Config{Kind: e.r.Kind, Follow: true, Tasks: e.tasks, Progress: session.Share(session.Stderr), Colour: useColour(e.getenv, out)}
-		config.Explain = session.ExplainWaits(e.r.Object)
+		config.Explain, config.Hint = session.ExplainWaits(e.r.Object), secretHint
 		cluster := session.WatchLogs(api)
 		if e.view != nil {
 			cluster = e.view.Follow(ctx, target, cluster, &config)
@@ -250,7 +250,8 @@ func (e *execution) follow(ctx context.Context) (crds.Condition, error) {
 		err = logs.Print(ctx, cluster, key, config, session.Share(session.Stdout))
 	}
 	// With --debug, a log error is fatal while the run is unfinished, because paused steps are detected only through their logs.
-	if errors.As(err, new(local.StorageError)) || errors.As(err, new(logs.UnknownTaskError)) || err != nil && e.local.debug && !e.r.IsDone(ctx, session.API) {
+	if errors.As(err, new(local.StorageError)) || errors.As(err, new(logs.UnknownTaskError)) || errors.Is(err, logs.ErrUnreachable) ||
+		err != nil && e.local.debug && !e.r.IsDone(ctx, session.API) {
 		return crds.Condition{}, err
 	}
 	warn(err)
@@ -284,7 +285,7 @@ func (e *execution) leave(ctx context.Context, cause error) error {
 		return fmt.Errorf("read the result of %s, which may still be running: %w\n%s", name, cause, strings.TrimSuffix(e.detachHelp(), "\n"))
 	}
 	if !e.local.debug && !stalled && !replaced && !confirmAfterInterrupt(ctx, e.c, e.cancelQuestion(name)) {
-		e.c.PrintErrf("\n%s keeps running.\n%s", name, e.detachHelp())
+		e.c.PrintErrf("\n%s", farewell(e.c.Context(), e.session.API, runRef{e.r.Kind, e.key()}, e.detachHelp()))
 		return plainError(cause)
 	}
 	switch err := e.r.Cancel(e.c.Context(), e.session.API); {
@@ -299,12 +300,41 @@ func (e *execution) leave(ctx context.Context, cause error) error {
 	case e.r.IsDone(e.c.Context(), e.session.API):
 		e.c.PrintErrf("\n%s has already completed.\n", name)
 	default:
-		e.c.PrintErrf("\n%s keeps running, because it could not be cancelled: %v\n%s", name, plainError(err), e.detachHelp())
+		e.c.PrintErrf("\n%s may still be running, because it could not be cancelled: %v\n%s", name, plainError(err), e.detachHelp())
 	}
 	if replaced {
 		return cause
 	}
 	return plainError(cause)
+}
+
+// farewell reads a run that the command has stopped following, and returns its state as a message. It appends help unless the run is gone.
+func farewell(ctx context.Context, api rest.Interface, ref runRef, help string) string {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	name := ref.Kind + " " + ref.Key.String()
+	switch object, err := getRun(ctx, api, ref); {
+	case apierrors.IsNotFound(err):
+		return name + " has been deleted.\n"
+	case err != nil:
+		return fmt.Sprintf("%s may still be running; its state cannot be read: %v\n%s", name, plainError(err), help)
+	case object.IsDone():
+		return name + " has already completed.\n" + help
+	default:
+		return name + " keeps running.\n" + help
+	}
+}
+
+// missingSecret matches the kubelet's message about a Secret that a variable or a volume needs.
+var missingSecret = regexp.MustCompile(`\bsecrets? "([a-z0-9.-]+)" not found`)
+
+// secretHint is the logs.Config.Hint of millrace run.
+func secretHint(message string) string {
+	match := missingSecret.FindStringSubmatch(message)
+	if match == nil {
+		return ""
+	}
+	return fmt.Sprintf("Create the Secret %q, or pass each of its keys to millrace run with --secret %[1]s/KEY=env:VARIABLE", match[1])
 }
 
 // cancelPatience is how long --watch waits for a cancelled run to complete.

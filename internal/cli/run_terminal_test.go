@@ -100,6 +100,7 @@ func (s *stage) save(name, text string) {
 func (s *stage) shell(script string) *exec.Cmd {
 	self, err := os.Executable()
 	must(s.t, err)
+	script = "stty noflsh 2>/dev/null; " + script // otherwise Ctrl-C and Ctrl-Z discard the output that the test has not read yet
 	cmd := exec.Command("bash", "-c", script, "bash", self, "run", "-f", "ci.yaml", "--kubeconfig", s.kubeconfig)
 	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), actAsCLI+"=1", "TERM=xterm", "NO_COLOR=", "XDG_CACHE_HOME="+s.t.TempDir())
 	return cmd
@@ -396,9 +397,13 @@ func TestWatchRunsAgainAndCancelsThePreviousRun(t *testing.T) {
 
 // The output goes to a JSON file in the watched directory. If that counted as a change, the message about new.yaml would name it too.
 func TestWatchIgnoresItsOwnOutput(t *testing.T) {
-	for name, script := range map[string]string{"file": `"$@" -f . --watch >out.json 2>&1 & tail -F out.json`, "tee": `"$@" -f . --watch 2>&1 | tee out.json`} {
+	for name, script := range map[string]string{
+		"file": `"$@" -f . --watch >out.json 2>&1 & tail -F out.json`,
+		"tee":  `"$@" -f . --watch 2>&1 | tee -a out.json`,
+	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStage(t, stagePipeline)
+			s.save("out.json", "") // if tee created the file, the watcher could see it before it has the greeting
 			reconcileNewRuns(s.Server, "pipelineruns", isSucceeded)
 			term := testterminal.Start(t, s.shell(script), 100, 40)
 			term.Await("-- Waiting for a file to change")
@@ -430,4 +435,71 @@ func TestLiveViewSaysWhenItCannotReadTheTasks(t *testing.T) {
 	s.startTask("build")
 	s.endTask("build", 1)
 	term.Await("[build : s] still printed\n-- TaskRun team/build has failed")
+}
+
+func TestInterruptDoesNotClaimThatAnUnreadableRunContinues(t *testing.T) {
+	s := newStage(t, stagePipeline)
+	term := s.run("--plain", 200, 24)
+	s.startTask("build")
+	s.print("build", "working")
+	term.Await("working")
+	s.Fail("", apierrors.NewServiceUnavailable("down"))
+	term.Type(ctrlC)
+	term.Await("[y/N]")
+	term.Type("\n")
+	_, text := term.Wait()
+	require.Contains(t, text, "PipelineRun team/ci-00001 may still be running; its state cannot be read: ", "down\nTo reattach:")
+}
+
+func TestRunSuggestsTheFlagForAMissingSecretOnce(t *testing.T) {
+	const missing = `status: {conditions: [{type: Succeeded, status: "%s", reason: %s, message: 'step "s": secret "api" not found'}]}`
+	const hint = `-- Create the Secret "api", or pass each of its keys to millrace run with --secret api/KEY=env:VARIABLE` + "\n"
+	for name, status := range map[string]string{"waiting": fmt.Sprintf(missing, "Unknown", "Pending"), "failed": fmt.Sprintf(missing, "False", "Failed")} {
+		t.Run(name, func(t *testing.T) {
+			s := newStage(t, localTask)
+			reconcileNewRuns(s.Server, "taskruns", status)
+			term := s.run("", 200, 24)
+			term.Await(`secret "api" not found` + "\n" + hint)
+			s.Apply("taskruns/team/t-00001", fmt.Sprintf(missing, "False", "Failed"))
+			_, text := term.Wait()
+			expectCount(t, text, hint, 1)
+		})
+	}
+}
+
+func TestCancellingDoesNotRepeatAdmissionWarnings(t *testing.T) {
+	s := newStage(t, stagePipeline)
+	s.Handle("^PATCH ", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Add("Warning", `299 - "spec.pipelineSpec.tasks[0]: script injection"`)
+		s.Model.ServeHTTP(w, r)
+	})
+	term := s.run("", 120, 24)
+	term.Await("TASK")
+	term.Type(ctrlC)
+	term.Await("[y/N]")
+	term.Type("y\n")
+	_, text := term.Wait()
+	require.Contains(t, text, "is cancelled.")
+	expectCount(t, text, "injection", 0)
+	out, err := s.shell(`"$1" cancel ci-00001 --kubeconfig "$6"`).CombinedOutput()
+	if err != nil || string(out) != "Cancelling PipelineRun team/ci-00001\n" {
+		t.Errorf("cancel printed %q and returned %v", out, err)
+	}
+}
+
+func TestNarrowLiveViewKeepsNamesAndStates(t *testing.T) {
+	newStage(t, stagePipeline).run("", 40, 24).Await("PipelineRun team/ci-00001\n● running for ", "├─ build", "└─ report  ○ waiting")
+}
+
+// A response also breaks off when the command cancels its own request, which is routine.
+func TestBrokenResponseIsNotLoggedByClientGo(t *testing.T) {
+	s := newStage(t, stagePipeline)
+	s.Handle("^GET .*runs/", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Length", "100")
+		_, _ = io.WriteString(w, "{")
+	})
+	out, _ := s.shell(`"$1" logs pipelinerun/ci --kubeconfig "$6"`).CombinedOutput()
+	if text := string(out); !strings.HasPrefix(text, "millrace: ") || !strings.HasSuffix(text, "unexpected EOF\n") || strings.Count(text, "\n") != 1 {
+		t.Errorf("want only the command's own error, got:\n%s", out)
+	}
 }

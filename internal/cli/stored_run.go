@@ -84,6 +84,7 @@ func (a clusterFlags) connect() (*rest.Config, rest.Interface, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	config.WarningHandler = policyWarnings{config.WarningHandler} // these commands cannot change the run's definition
 	core, err := typedcorev1.NewForConfig(config)
 	if err != nil {
 		return nil, nil, err

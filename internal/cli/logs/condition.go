@@ -52,9 +52,24 @@ func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, ke
 }
 
 func (p *logPrinter) reportWait(kind string, key types.NamespacedName, text string) {
+	p.reportProgress(fmt.Sprintf("%s %s is waiting: %s", kind, key, text))
+	p.reportHint(text)
+}
+
+func (p *logPrinter) reportProgress(text string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, text), "")) //nolint:errcheck // best effort
+	fmt.Fprintln(p.Progress, "--", terminal.Plain(text, "")) //nolint:errcheck // best effort
+}
+
+func (p *logPrinter) reportHint(message string) {
+	if p.Hint == nil || p.Progress == nil {
+		return
+	}
+	hint := p.Hint(message)
+	if _, repeated := p.hints.LoadOrStore(hint, true); hint != "" && !repeated {
+		p.reportProgress(hint)
+	}
 }
 
 // A schedulingWait tells the user why a pod is not scheduled yet. A log request does not reveal this: it returns an empty log, not an error.
@@ -89,6 +104,7 @@ func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.Na
 func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
 	if c.Status == corev1.ConditionFalse {
 		p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
+		p.reportHint(c.Message)
 	}
 }
 

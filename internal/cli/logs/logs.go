@@ -8,7 +8,7 @@
 //  2. With Follow, printing ends when the run completes, and includes every step.
 //  3. With Follow, a dropped stream resumes without repeating or losing a line.
 //  4. A log that fails does not stop the others, and its error is reported at the end.
-//     Only a Forbidden response or a failed write to the output stops everything.
+//     Only a Forbidden response, a lost API server or a failed write to the output stops everything.
 //  5. Without Follow, nothing is waited for or retried.
 //  6. A log that is gone or may be incomplete is an error, unless its step never started.
 //     Everything that was received is still printed.
@@ -67,6 +67,8 @@ type Config struct {
 	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
 	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
+	// Hint, if set, receives each message that says why a run waits or has failed. If it returns text, Print writes that text to Progress, once.
+	Hint func(message string) string
 	// Follow streams the logs until the run completes.
 	Follow bool
 	// Colour gives each step's prefix a different colour.
@@ -105,7 +107,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, useColour: cfg.Colour, onError: stop}, cancel: stop}
+	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: &lineWriter{out: out, useColour: cfg.Colour, onError: stop}, cancel: stop}
 	var condition crds.Condition
 	kind := crds.KindPipelineRun
 	switch {
@@ -177,12 +179,15 @@ type logPrinter struct {
 	Cluster
 	Config
 
+	root        types.NamespacedName // the run that Print was called for
 	writer      *lineWriter
+	hints       sync.Map                // the results of Hint that have been printed
 	visitedRuns sync.Map                // names of the PipelineRuns that have been visited
 	cancel      context.CancelCauseFunc // cancels all streams
 
-	mu       sync.Mutex // also serializes writes to Progress
-	failures []error    // permanent errors, which Print returns
+	mu          sync.Mutex // also serializes writes to Progress
+	failures    []error    // permanent errors, which Print returns
+	outageNoted time.Time  // when the last notice about retries was printed
 }
 
 // recordFailure saves err for Print to return. A Forbidden error also cancels all log streams,

@@ -171,7 +171,7 @@ func TestStepsArePrintedInOrder(t *testing.T) {
 	} {
 		s.logs[name] = strings.NewReader(text)
 	}
-	wantLines(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again",
+	wantLines(t, printed(t, s, Config{}), "[fetch] no", "-- Retrying TaskRun ci/build",
 		"[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
 }
 
@@ -291,7 +291,7 @@ func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 				s.taskRuns["build"] = &over
 			})
 		})
-		wantLines(t, got, "[a] 1", "[b] 2", "-- TaskRun ci/build is tried again", "[a] 3", "[b] 4")
+		wantLines(t, got, "[a] 1", "[b] 2", "-- Retrying TaskRun ci/build", "[a] 3", "[b] 4")
 	})
 }
 

@@ -127,7 +127,7 @@ func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 			waiting.Status.PodName, waiting.Status.RetriesStatus = "", []crds.TaskRunStatus{{PodName: "first"}}
 			done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
 			s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
-			wantLines(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again",
+			wantLines(t, printed(t, s, Config{}), "[s] 1", "-- Retrying TaskRun ci/build",
 				"-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
 
 			s.logs["first/step-s"] = strings.NewReader("1\n")
@@ -144,7 +144,7 @@ func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 				time.Sleep(time.Hour) // The backoff outlasts the timeout for retrying API requests.
 				s.change(func() { s.taskRuns["build"] = &final })
 			})
-			wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", last)
+			wantLines(t, got, "[s] 1", "-- Retrying TaskRun ci/build", last)
 			wantLines(t, progress.String(), "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later")
 		})
 	}
@@ -189,7 +189,7 @@ func TestFailedAttemptIsPrintedOnceDuringRetryBackoff(t *testing.T) {
 			time.Sleep(time.Hour)
 			s.change(func() { s.taskRuns["build"] = final })
 		})
-		wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", "[s] 2")
+		wantLines(t, got, "[s] 1", "-- Retrying TaskRun ci/build", "[s] 2")
 		wantLines(t, progress.String(), note)
 	})
 }

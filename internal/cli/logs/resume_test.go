@@ -168,7 +168,7 @@ func TestDroppedLogResumesWithoutDuplicates(t *testing.T) {
 			s.succeed("build", "s")
 		})
 		wantNumberedLines(t, printed, "s", 200)
-		if strings.Count(printed, "\n-- no response from the API server; retrying (connection reset by peer)\n") != 1 {
+		if strings.Count(printed, "\n-- no response from the API server; retrying for up to 5m (connection reset by peer)\n") != 1 {
 			t.Errorf("want exactly one outage notice:\n%s", printed)
 		}
 	})
@@ -280,9 +280,9 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 		"dropped in the last line": {[]string{one, two}, []streamDrop{{len(one+two) - 1, errReset}},
 			[]string{"[s] one", "[s] tw"}, true},
 		"dropped in the last line, and then before it": {[]string{one, two}, []streamDrop{{len(one+two) - 1, errReset}, {len(one) - 1, errReset}},
-			[]string{"[s] one", "-- no response from the API server; retrying (connection reset by peer)", "[s] tw"}, true},
+			[]string{"[s] one", "-- no response from the API server; retrying for up to 5m (connection reset by peer)", "[s] tw"}, true},
 		"dropped in the last line, and then sooner in it": {[]string{one, two}, []streamDrop{{len(one+two) - 1, errReset}, {len(one+two) - 2, errReset}},
-			[]string{"[s] one", "-- no response from the API server; retrying (connection reset by peer)", "[s] tw"}, true},
+			[]string{"[s] one", "-- no response from the API server; retrying for up to 5m (connection reset by peer)", "[s] tw"}, true},
 		"dropped in a timestamp": {[]string{one, two}, []streamDrop{{len(one) + 9, errReset}},
 			[]string{"[s] one"}, true},
 		"EOF, then pod not found": {[]string{one, two}, []streamDrop{{1000, io.EOF}}, []string{"[s] one", "[s] two"}, true},

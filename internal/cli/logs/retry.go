@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/duration"
 )
 
 const (
@@ -53,10 +54,13 @@ func (t *retrier) waitToRetry(ctx context.Context, err error) error {
 	case t.firstFailure.IsZero():
 		t.firstFailure = time.Now()
 	case time.Since(t.firstFailure) >= t.Patience:
+		if t.isUnreachable(ctx) { // otherwise each remaining log would retry for just as long
+			t.cancel(fmt.Errorf("%w for %s: %w", ErrUnreachable, duration.HumanDuration(t.Patience), err))
+		}
 		return fmt.Errorf("gave up after %s: %w", t.Patience, err)
 	case !t.warned: // warn from the second failure; one dropped connection is normal
 		t.warned = true
-		t.writer.notef("no response from the API server; retrying (%v)", err)
+		t.noteOutage(err)
 	}
 	select {
 	case <-time.After(t.delay.next(limit)):
@@ -64,6 +68,30 @@ func (t *retrier) waitToRetry(ctx context.Context, err error) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+}
+
+// noteOutage prints a notice, unless another request has printed one since this request first failed.
+func (t *retrier) noteOutage(err error) {
+	t.mu.Lock()
+	covered := !t.outageNoted.Before(t.firstFailure)
+	if !covered {
+		t.outageNoted = time.Now()
+	}
+	t.mu.Unlock()
+	if !covered {
+		t.writer.notef("no response from the API server; retrying for up to %s (%v)", duration.HumanDuration(t.Patience), err)
+	}
+}
+
+// ErrUnreachable is part of the error that [Print] returns if the API server has been unavailable for Config.Patience.
+var ErrUnreachable = errors.New("no response from the API server")
+
+// isUnreachable reports whether even the run itself cannot be read.
+func (p *logPrinter) isUnreachable(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, maxRetryDelay)
+	defer cancel()
+	_, err := p.TaskRun(ctx, p.root) // for a PipelineRun, NotFound is a response too
+	return err != nil && !isPermanent(err)
 }
 
 // isPermanent reports whether a retry would fail too. A 401 is retried, because many cloud

@@ -24,7 +24,7 @@ const PauseMessage = "entrypoint: paused for debugging"
 // It returns the latest version of the TaskRun.
 func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
 	if attempt > 0 {
-		p.writer.notef("TaskRun %s is tried again", key)
+		p.writer.notef("Retrying TaskRun %s", key)
 	}
 	for p.Follow && !run.IsDone() && run.Status.TaskSpec == nil {
 		var err error

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/vt"
 	"github.com/creack/pty"
 )
@@ -24,9 +25,10 @@ type Terminal struct {
 	master *os.File
 	closed chan struct{} // closed when all output has been interpreted
 
-	mu       sync.Mutex
-	emulator *vt.Emulator
-	raw      strings.Builder
+	mu          sync.Mutex
+	emulator    *vt.Emulator
+	raw         strings.Builder
+	interpreted int // how many bytes of raw the emulator has received
 }
 
 // Start starts cmd in a terminal of the given size, which becomes each of cmd's standard streams that is nil. The command is killed when the test ends.
@@ -58,7 +60,14 @@ func (o output) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.raw.Write(p)
-	return o.emulator.Write(p)
+	// The live view turns wrapping off while it draws a frame. Wait for the whole frame, so that a test never sees or resizes a part of it.
+	pending := o.raw.String()[o.interpreted:]
+	if strings.LastIndex(pending, ansi.ResetModeAutoWrap) > strings.LastIndex(pending, ansi.SetModeAutoWrap) {
+		return len(p), nil
+	}
+	o.interpreted += len(pending)
+	_, err := o.emulator.WriteString(pending)
+	return len(p), err
 }
 
 func (t *Terminal) must(err error) {
