@@ -7,6 +7,8 @@ const (
 	// PathLocalHelper is the path of the helper program that "millrace run" executes in a pod. The helper is present if a step uses
 	// this path as its command, or if the run has AnnotationDebug.
 	PathLocalHelper = PathBin + "/local"
+	// LocalSecretInfix precedes the random suffix in the name of a Secret that "millrace run --secret" creates.
+	LocalSecretInfix = "-local-"
 	// ImageEntrypoint is a placeholder that a step can use as its image. The controller replaces it with the real entrypoint image.
 	// The step must set a command. The placeholder's host name is invalid, so it cannot clash with a real image.
 	ImageEntrypoint = "entrypoint.millrace.invalid/controller"

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -83,6 +84,27 @@ func TestListShowsAgeAndDuration(t *testing.T) {
 	require.NoError(t, printRuns(&out, []listedRun{run}, false, now))
 	if want := "RUN         STATUS    AGE   DURATION\ntaskrun/a   Run\\x1b   5m    70s\n"; out.String() != want {
 		t.Errorf("got\n%swant\n%s", out.String(), want)
+	}
+}
+
+func TestRerunSharesOnlyTheSourcesOwnSecrets(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("pipelineruns/team/a", ranAt(1, "False"), `spec: {pipelineSpec: {}, workspaces: [
+  {name: own, secret: {secretName: api-local-0123456789}}, {name: other, secret: {secretName: api-local-abcdefghij}}]}`)
+	source, _ := server.Object("pipelineruns", types.NamespacedName{Namespace: "team", Name: "a"})
+	server.Apply("secrets/team/api-local-0123456789", "type: Opaque", fmt.Sprintf(
+		"metadata: {ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: a, uid: %s}]}", apiserver.As[crds.PipelineRun](source).UID))
+	server.Apply("secrets/team/api-local-abcdefghij", "type: Opaque")
+	reconcileNewRuns(server, "pipelineruns", "status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}")
+	code, out, errOut := runCLI(t, nil, "rerun", "a", "--kubeconfig", kubeconfig)
+	var owners []string
+	for _, secret := range server.Objects("secrets") {
+		for _, owner := range apiserver.As[corev1.Secret](secret).OwnerReferences {
+			owners = append(owners, "team/"+owner.Name)
+		}
+	}
+	if want := "team/a " + strings.TrimSpace(out); code != 0 || strings.Join(owners, " ") != want {
+		t.Errorf("exit code %d, the Secrets' owners are %v, want %s\n%s", code, owners, want, errOut)
 	}
 }
 

@@ -291,6 +291,7 @@ func (e *execution) leave(ctx context.Context, cause error) error {
 	switch err := e.r.Cancel(e.c.Context(), e.session.API); {
 	case err == nil && replaced:
 		e.c.PrintErrf("\n%s is cancelled, because files have changed.\n", name)
+		e.session.Supersede(ctx)
 		// After a timeout the next run starts anyway, but it needs another PVC.
 		_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, cancelPatience, false, func(ctx context.Context) (bool, error) {
 			return e.r.IsDone(ctx, e.session.API), nil

@@ -117,8 +117,14 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 	case plan.PatchStatus:
 		return call.Judged(&o.StoreErr, r.patchStatus(ctx, key, o, a))
 	case plan.CreatePod:
+		if replan, err := r.checkUpload(ctx, o); replan || err != nil {
+			return replan, err
+		}
 		return r.createPod(ctx, key, o, a.Pod)
 	case plan.AdoptPod:
+		if replan, err := r.checkUpload(ctx, o); replan || err != nil {
+			return replan, err
+		}
 		return adoptPod(ctx, r, key, o, a)
 	case plan.DiscardPod:
 		return discardPod(ctx, r, key, o, a)

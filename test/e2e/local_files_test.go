@@ -67,6 +67,14 @@ func (s space) laterRunsSendOnlyTheChange(cli string) {
 	s.expectParts(first, "starts without the cache deps", "] .git a b deps one b"+git)
 	s.expectParts(run("fail", 1), "to workspace source: 2 changed, ", "] .git a b deps fail b one"+git)
 	s.expectParts(s.cliOutput(cli, 1, "rerun", regexp.MustCompile(`loop-\w+`).FindString(first)), "a later run has reused the PVC")
+	upload, claim, _ := strings.Cut(s.field("pipelinerun/"+regexp.MustCompile(`loop-\w+`).FindString(first),
+		`{.metadata.labels.millrace\.dev/upload} {.spec.workspaces[0].persistentVolumeClaim.claimName}`), " ")
+	s.create(`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: copy, labels: {millrace.dev/upload: "` + upload + `"}}, spec: {
+		workspaces: [{name: source, persistentVolumeClaim: {claimName: ` + claim + `}}],
+		pipelineSpec: {tasks: [{name: t, workspaces: [{name: source}], taskSpec: {steps: [{image: busybox, script: "true"}]}}]}}}`)
+	s.untilPipelineRun("copy", "Failed")
+	s.expectParts(s.field("taskrun/copy-t", "{.status.conditions[0].message}"), "no longer holds this run's uploaded files")
+	s.must("delete", "pipelinerun", "copy")
 	// The failed run keeps its PVC, so this run copies from it.
 	s.expectParts(run("three", 0), "to workspace source: 2 changed, ", "] .git a b deps three b fail"+git)
 	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun PipelineRun")

@@ -114,6 +114,7 @@ func (s space) rerunNamesTheEarlierUpload(cli string) {
 	if out := s.cliOutput(cli, 0, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
 		s.t.Errorf("the warning is not both before and after the log:\n%s", out)
 	}
+	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].name}"), s.field("pipelineruns", "{.items[*].metadata.name}"))
 }
 
 func (s space) cloneInTheClusterIsNoSuccess(cli string) {

@@ -125,7 +125,7 @@ func (s space) remoteTaskWorksOnARootOnlyVolume(cli string) {
 		volumeClaimTemplate: {spec: {storageClassName: root-only, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]`), "echo text >in")
 	out := s.expectExit(command("-w", "source=./src,into=app", "--out", "source:out=.", "--out", "source:typo=."), 1)
 	s.expectParts(out, "changing its mode as root", "✓ succeeded", "trying again as root",
-		"--out source:typo: lstat /workspace/source/typo: no such file or directory")
+		"download source:typo: lstat /workspace/source/typo: no such file or directory")
 	if got, err := os.ReadFile(filepath.Join(dir, "out")); string(got) != "TEXT\n" {
 		s.t.Errorf("out has %q (%v)", got, err)
 	}

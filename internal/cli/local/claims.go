@@ -31,6 +31,7 @@ const (
 	// These are the values of crds.LabelTemporary.
 	awaitingDownload = "awaiting-download"
 	released         = "released"
+	superseded       = "superseded" // --watch has cancelled the run, which therefore does not count as a failure
 
 	// keptFailures is how many failed runs per generateName keep their PVCs, so that "millrace rerun --failed" can reuse the uploaded files.
 	keptFailures = 2
@@ -102,6 +103,12 @@ func (s *Session) createClaims(ctx context.Context, run metav1.Object) error {
 		}
 	}
 	deleted := s.deleteClaims(ctx, found.expired, "")
+	// If the owner of a reused PVC is deleted, the completed pods of the earlier runs keep the PVC from going away.
+	for _, claim := range found.claims {
+		if claim.DeletionTimestamp != nil && !s.isMounted(ctx, claim.Name) {
+			deleted = s.deleteClaim(ctx, claim) == nil || deleted
+		}
+	}
 	for _, claim := range s.plan.claims {
 		if !slices.ContainsFunc(s.plan.sources, func(s source) bool { return s.claim == claim && s.taken != nil }) {
 			if err := s.createClaim(ctx, run, claim, deleted); err != nil {
@@ -185,6 +192,16 @@ func (s *Session) Release(ctx context.Context, run metav1.Object) {
 	}
 	if cleanup && len(s.plan.claims) > 0 {
 		s.deleteExpiredClaims(ctx, run.GetUID())
+	}
+}
+
+// Supersede lets the next upload reuse the run's PVCs, although the run will not succeed.
+func (s *Session) Supersede(ctx context.Context) {
+	for _, claim := range s.plan.claims {
+		if labels.Set(claim.Labels).Has(crds.LabelTemporary) { // if the patch fails, the PVC is kept like that of a failed run
+			claim.Labels[crds.LabelTemporary] = superseded
+			_ = s.patchClaimMetadata(ctx, claim.Name, map[string]any{"labels": map[string]string{crds.LabelTemporary: superseded}})
+		}
 	}
 }
 
@@ -316,6 +333,8 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, no
 		case crds.UploadReplaced(owner, claim): // a later run took the PVC over, but did not start with it
 			expired = append(expired, claim)
 		case cleanup == "false", slices.Contains(kept, owner.UID):
+		case claim.Labels[crds.LabelTemporary] == superseded:
+			expired = append(expired, claim)
 		case claim.Labels[crds.LabelTemporary] == awaitingDownload && now.Sub(last.Status.CompletionTime.Time) < helperTimeout:
 		case cleanup != "true" && outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && len(kept) < keptFailures:
 			failures[owner.GenerateName] = append(kept, owner.UID)

@@ -23,6 +23,7 @@ func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 		"False False True False":          "2 0",
 		"False,other False False":         "",
 		"False,cleanup":                   "0",
+		"False False False,superseded":    "2",
 		"True,keep":                       "",
 		"False,unfinished":                "0",
 		"True,download":                   "",
@@ -54,6 +55,8 @@ func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 				run.Labels = map[string]string{crds.LabelUploading: "true"}
 			case "download":
 				claim.Labels = map[string]string{crds.LabelTemporary: awaitingDownload}
+			case "superseded":
+				claim.Labels = map[string]string{crds.LabelTemporary: superseded}
 			case "rerun":
 				run.Spec.Workspaces[0].PersistentVolumeClaim.ClaimName = "0"
 			}

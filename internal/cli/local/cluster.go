@@ -172,7 +172,8 @@ func (s *Session) awaitHelper(ctx context.Context, name string) (c container, er
 	err = poll(ctx, s, crds.KindTaskRun, name, func(helper *crds.TaskRun) (bool, error) {
 		switch steps := helper.Status.Steps; {
 		case helper.IsDone():
-			return false, fmt.Errorf("the pod that copies the files did not start: %s", helper.Succeeded().Message)
+			return false, fmt.Errorf("the pod that copies the files did not start: %s\n"+
+				"That pod has the image and settings of a step that uses the workspace, so check those", helper.Succeeded().Message)
 		case len(steps) > 0 && steps[0].Running != nil:
 			c = container{helper.Status.PodName, steps[0].Container, name}
 			if warning := helper.Status.Annotations[crds.StatusWorkspaceWarning]; warning != "" {

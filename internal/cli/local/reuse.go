@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -43,6 +44,9 @@ type record struct {
 
 // skippedTakeovers is the first value of record.Skip. A failed takeover costs an additional pod, and the steps will probably leave such files again.
 const skippedTakeovers = 20
+
+// takeoverAttempts limits how often a takeover is tried while something else updates the PVC.
+const takeoverAttempts = 3
 
 // A reuse holds the PVCs of one source.
 type reuse struct {
@@ -120,7 +124,17 @@ func (s *Session) takeOver(ctx context.Context, run metav1.Object, source *sourc
 	if source.claim.Labels[crds.LabelTemporary] == "" {
 		delete(taken.Labels, crds.LabelTemporary)
 	}
-	return s.setOwners(ctx, claim.Name, taken) == nil
+	err := s.setOwners(ctx, claim.Name, taken)
+	// Kubernetes updates a PVC soon after its last pod has ended. Another command's takeover would have changed the labels.
+	for attempt := 1; apierrors.IsConflict(err) && attempt < takeoverAttempts; attempt++ {
+		current, getErr := get[metav1.PartialObjectMetadata](ctx, s, resourceClaims, claim.Name)
+		if getErr != nil || current.UID != claim.UID || current.DeletionTimestamp != nil || !maps.Equal(current.Labels, claim.Labels) {
+			return false
+		}
+		taken.ResourceVersion = current.ResourceVersion
+		err = s.setOwners(ctx, claim.Name, taken)
+	}
+	return err == nil
 }
 
 // confirmTakeover returns an error if a rerun or a download has started to use a PVC while run was taking it over. Each of them checks the PVC's

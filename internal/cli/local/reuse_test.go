@@ -361,6 +361,16 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 				n.Model.ServeHTTP(w, r)
 			})
 		}, "ab all"},
+		"Kubernetes updates it": {func(n *namespace, _ *localRun, claim string) {
+			n.Handle("GET .*/pods", func(w http.ResponseWriter, r *http.Request) {
+				n.Apply(resourceClaims+"/ci/"+claim, "metadata: {annotations: {changed: x}}")
+				n.Model.ServeHTTP(w, r)
+			})
+		}, "aa 1"},
+		"cancelled by --watch": {func(n *namespace, first *localRun, _ string) {
+			n.complete(first, "False").Supersede(n.t.Context())
+			first.Release(n.t.Context(), first.run)
+		}, "aa 1"},
 		"a rerun starts": {func(n *namespace, _ *localRun, claim string) {
 			n.Handle("GET .*/pods", func(w http.ResponseWriter, r *http.Request) {
 				n.Apply("pipelineruns/ci/rerun", fmt.Sprintf(user, "millrace.dev/upload: x", claim, ""))

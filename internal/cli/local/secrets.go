@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,9 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+	"millrace/internal/files/uploads"
 )
 
 // This file implements --secret. Each Secret gets a generated name, so that it neither replaces a Secret of the cluster nor reaches another run.
@@ -32,12 +36,12 @@ func (p *Plan) AddSecrets(run metav1.Object, flags []string, getenv func(string)
 			// The flag is not quoted, because the user may have typed the secret itself.
 			return errors.New("--secret: use NAME/KEY=env:VARIABLE or NAME/KEY=file:PATH, where NAME is the name of a Secret in your YAML")
 		}
-		value, err := readSecret(from, getenv)
+		value, err := p.readSecret(from, getenv)
 		if err != nil {
 			return fmt.Errorf("--secret %s: %w", target, err)
 		}
 		if secrets[name] == nil {
-			generated := strings.TrimRight(name[:min(len(name), 50)], ".-") + "-" + rand.String(10)
+			generated := strings.TrimRight(name[:min(len(name), 45)], ".-") + crds.LocalSecretInfix + rand.String(10)
 			secrets[name] = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: generated}, Immutable: new(true), Data: map[string][]byte{}}
 		}
 		if _, repeated := secrets[name].Data[key]; repeated {
@@ -56,7 +60,7 @@ func (p *Plan) AddSecrets(run metav1.Object, flags []string, getenv func(string)
 	return nil
 }
 
-func readSecret(from string, getenv func(string) string) ([]byte, error) {
+func (p *Plan) readSecret(from string, getenv func(string) string) ([]byte, error) {
 	switch kind, name, _ := strings.Cut(from, ":"); kind {
 	case "env":
 		if getenv(name) == "" {
@@ -72,6 +76,9 @@ func readSecret(from string, getenv func(string) string) ([]byte, error) {
 			return nil, err
 		}
 		defer file.Close()
+		if p.uploadsFile(name) {
+			p.Warnings = append(p.Warnings, name+" holds a secret, but is also uploaded for every task to read; add it to .gitignore")
+		}
 		value, err := io.ReadAll(io.LimitReader(file, corev1.MaxSecretSize+1))
 		if len(value) > corev1.MaxSecretSize {
 			return nil, fmt.Errorf("%s is larger than 1 MiB, the limit of a Secret", name)
@@ -80,6 +87,13 @@ func readSecret(from string, getenv func(string) string) ([]byte, error) {
 	default:
 		return nil, errors.New("write env:VARIABLE or file:PATH after the =; the value itself does not belong on a command line")
 	}
+}
+
+func (p *Plan) uploadsFile(name string) bool {
+	file, err := resolve(name)
+	return err == nil && slices.ContainsFunc(p.sources, func(s source) bool {
+		return slices.ContainsFunc(s.tree.Entries, func(e uploads.Entry) bool { return filepath.Join(s.root, e.Name) == file })
+	})
 }
 
 var (

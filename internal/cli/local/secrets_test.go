@@ -58,6 +58,14 @@ func TestSecretGetsANewNameInEveryReference(t *testing.T) {
 	}
 }
 
+func TestSecretFileThatIsAlsoUploadedCausesAWarning(t *testing.T) {
+	inNewDir(t, ".gitignore=ignored", "ignored=a", "exposed=b")
+	plan, _, err := NewPlan([]string{"source=."}, nil, false)
+	require.NoError(t, err)
+	require.NoError(t, plan.AddSecrets(runWithSecret(t, "gh"), []string{"gh/token=file:ignored", "gh/id=file:exposed"}, tokenEnv))
+	require.Equal(t, plan.Warnings, []string{"exposed holds a secret, but is also uploaded for every task to read; add it to .gitignore"})
+}
+
 func TestSecretErrorsNameTheFixButNotTheValue(t *testing.T) {
 	large := require.TempFile(t, "large", strings.Repeat("x", 1<<20+1))
 	for flags, want := range map[string]string{

@@ -49,7 +49,7 @@ func (s *Session) Download(ctx context.Context, run metav1.Object) (err error) {
 		errs = errs[:0]
 		for _, o := range outputs {
 			if err := s.download(ctx, c, o, history); err != nil {
-				failed, errs = append(failed, o), append(errs, fmt.Errorf("--out %s: %w", o, err))
+				failed, errs = append(failed, o), append(errs, fmt.Errorf("download %s: %w", o, err))
 			}
 		}
 		outputs = failed

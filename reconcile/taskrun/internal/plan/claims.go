@@ -99,6 +99,11 @@ func claimLostError(run *crds.TaskRun, claim string) *failure.Error {
 	owner := "this run"
 	if slices.Contains(parentPipelineClaims(run), claim) {
 		owner = "the parent PipelineRun"
+	} else if run.Labels[crds.LabelUpload] != "" && slices.ContainsFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+		return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim
+	}) {
+		return failure.Newf(crds.TaskRunReasonClaimLost,
+			"the PersistentVolumeClaim %q no longer holds this run's uploaded files, because a later run has reused it; upload them again with millrace run", claim)
 	}
 	return failure.Newf(crds.TaskRunReasonClaimLost,
 		"the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)

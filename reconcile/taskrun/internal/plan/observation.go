@@ -51,7 +51,7 @@ type Observation struct {
 	Images               map[string]pod.ImageLookup
 	CreateErr            error  // the error with which the API server rejected a new pod, PVC or ResolutionRequest
 	StoreErr             error  // set if the API server rejected an update of the run as invalid or too large
-	LostClaim            string // a PVC that FindClaim did not find
+	LostClaim            string // a PVC that FindClaim did not find, or that holds a later upload
 	ResultsLog           []byte // the log of the results sidecar; nil until it is read
 	ResultsLogErr        error  // a permanent error from reading the log of the results sidecar
 	Events               EventCheck
