@@ -277,7 +277,7 @@ func TestDestinationInsideGitIsRejected(t *testing.T) {
 }
 
 func TestIncompleteDownloadChangesNothing(t *testing.T) {
-	const incomplete = "--out source:.: the download is incomplete, so dl is unchanged: "
+	const incomplete = "download source:.: the download is incomplete, so dl is unchanged: "
 	for name, c := range map[string]struct {
 		arrange      func(*testing.T, *trip, context.CancelFunc)
 		err, printed string

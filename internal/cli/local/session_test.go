@@ -117,7 +117,7 @@ func TestRunStartsOnlyAfterTheUploadAndOwnsEverything(t *testing.T) {
 	if b := run.Spec.Workspaces[0]; !run.IsPending() || b.VolumeClaimTemplate != nil || b.PersistentVolumeClaim.ClaimName != s.plan.claims[0].Name {
 		t.Errorf("the run is not pending with its own PVC: %+v", run.Spec)
 	}
-	if err := s.Download(t.Context(), run); err == nil || err.Error() != "--out source:missing: not found\x1b[2J" {
+	if err := s.Download(t.Context(), run); err == nil || err.Error() != "download source:missing: not found\x1b[2J" {
 		t.Errorf("Download returned %q", err)
 	}
 	want := []string{
