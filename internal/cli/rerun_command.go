@@ -60,9 +60,7 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 				return err
 			}
 			c.Println(key)
-			if err := rerun.ShareInputs(c.Context(), core.RESTClient(), source, key); err != nil {
-				printWarnings(c, []string{err.Error()})
-			}
+			printWarnings(c, rerun.ShareInputs(c.Context(), core.RESTClient(), source, key))
 			if follow {
 				defer preview.Remind(c.ErrOrStderr())
 				cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, Colour: useColour(getenv, c.OutOrStdout()), Progress: c.ErrOrStderr()}

@@ -3,7 +3,6 @@ package rerun
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,7 +22,7 @@ var localSecret = regexp.MustCompile(`"([a-z0-9.-]+` + crds.LocalSecretInfix + `
 
 // ShareInputs makes a rerun an additional owner of the PVCs and Secrets that "millrace run" created for its source, so that they outlive the source.
 // The controller does the same for the PVCs that it has created.
-func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineRun, rerun types.NamespacedName) error {
+func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineRun, rerun types.NamespacedName) (warnings []string) {
 	type input struct{ kind, name string }
 	var inputs []input
 	for _, b := range source.Spec.Workspaces {
@@ -37,7 +36,6 @@ func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineR
 			inputs = append(inputs, secret)
 		}
 	}
-	var errs []error
 	for _, in := range inputs {
 		object := func(request *rest.Request) *rest.Request {
 			return request.AbsPath("/api/v1").Namespace(source.Namespace).Resource(strings.ToLower(in.kind) + "s").Name(in.name)
@@ -58,8 +56,9 @@ func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineR
 			err = object(api.Patch(types.JSONPatchType)).Body([]byte(patch)).Do(ctx).Error()
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("do not delete %s before the rerun completes, because it alone owns %s %s: %w", source.Name, in.kind, in.name, err))
+			warnings = append(warnings, fmt.Sprintf("do not delete %s before the rerun completes, because it alone owns %s %s: %v",
+				source.Name, in.kind, in.name, err))
 		}
 	}
-	return errors.Join(errs...)
+	return warnings
 }

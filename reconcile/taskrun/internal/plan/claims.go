@@ -103,7 +103,8 @@ func claimLostError(run *crds.TaskRun, claim string) *failure.Error {
 		return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim
 	}) {
 		return failure.Newf(crds.TaskRunReasonClaimLost,
-			"the PersistentVolumeClaim %q no longer holds this run's uploaded files, because a later run has reused it; upload them again with millrace run", claim)
+			"the PersistentVolumeClaim %q no longer holds this run's uploaded files, because a later run has reused it; "+
+				"upload them again with millrace run", claim)
 	}
 	return failure.Newf(crds.TaskRunReasonClaimLost,
 		"the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)
