@@ -308,6 +308,16 @@ func pattern(values []string) (letters string) {
 	return letters
 }
 
+func TestMisspeltCacheIsReported(t *testing.T) {
+	for _, status := range []string{"True", "False"} { // the second run takes the PVC over, or copies from it
+		n := newNamespace(t, "a=a")
+		shell(t, n.complete(n.start(), status).volume, "mkdir deps; w deps/x x")
+		if got := n.start("--cache=deps", "--cache=dpes").printed.String(); !strings.Contains(got, "starts without the cache dpes, because") {
+			t.Errorf("after a run with the status %s, the command did not name only the missing cache:\n%s", status, got)
+		}
+	}
+}
+
 func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 	const user = `{metadata: {labels: {%s}}, spec: {workspaces: [{persistentVolumeClaim: {claimName: %s}}]}, status: {%s}}`
 	failOn := func(n *namespace, failing, message string, times int) {

@@ -47,13 +47,13 @@ type listed struct {
 
 type reply struct {
 	Missing []int    // indexes into request.Entries, in ascending order
-	Lost    []string // the elements of request.Keep that could not be copied from the seed
+	Lost    []string // the elements of request.Keep that the volume lacks
 }
 
 // Synced describes what Sync did.
 type Synced struct {
 	Files int      // the files whose content was sent, without the attached ones
-	Lost  []string // the elements of SyncOptions.Keep that could not be copied from the seed
+	Lost  []string // the elements of SyncOptions.Keep that the volume lacks
 }
 
 // Sync makes a volume equal to a tree that HashSnapshot has read. It talks to Receive through w and r, and closes w after the last write.

@@ -107,11 +107,10 @@ func (v *volume) fill(e *archive.Extractor, seed string) (answer reply, _ error)
 		var err error
 		if from, err = archive.OpenDir(seed); err == nil {
 			defer from.Close()
-			answer.Lost = v.copyKept(from, seed)
-		} else {
-			answer.Lost = v.Keep
+			v.copyKept(from, seed)
 		}
 	}
+	answer.Lost = slices.DeleteFunc(slices.Clone(v.Keep), func(name string) bool { return slices.Contains(v.kept, name) })
 	for i := range v.Entries {
 		switch l := &v.Entries[i]; {
 		case v.present[i], slices.ContainsFunc(v.kept, func(kept string) bool { return Within(l.Name, kept) }):
@@ -167,15 +166,12 @@ func copyFile(e *archive.Extractor, from *archive.Dir, l *listed) bool {
 	return e.Add(l.header(), io.TeeReader(io.LimitReader(file, l.Size), hash)) == nil && bytes.Equal(hash.Sum(nil), l.Sum)
 }
 
-// copyKept copies the directories in Keep from the seed. It returns those that it could not copy. A partial copy is deleted, because a
+// copyKept copies the directories in Keep from the seed where it can, and sets v.kept. A partial copy is deleted, because a
 // tool may trust an incomplete cache.
-func (v *volume) copyKept(from *archive.Dir, seed string) (lost []string) {
+func (v *volume) copyKept(from *archive.Dir, seed string) {
 	for _, name := range v.Keep {
 		dir, err := from.Open(name) // fails if the path has a symlink
 		if err != nil {
-			if errors.Is(err, fs.ErrPermission) {
-				lost = append(lost, name)
-			}
 			continue
 		}
 		info, err := dir.Stat()
@@ -186,10 +182,8 @@ func (v *volume) copyKept(from *archive.Dir, seed string) (lost []string) {
 			v.kept = append(v.kept, name)
 		} else {
 			_ = removeAll(filepath.Join(v.dir, name)) // this process has created all of it
-			lost = append(lost, name)
 		}
 	}
-	return lost
 }
 
 // copyDir copies a directory from the seed. It keeps the owners if this process may set them, so that the same step can write there again.
