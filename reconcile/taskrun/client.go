@@ -166,10 +166,14 @@ func eventTime(e corev1.Event) time.Time {
 	}
 }
 
-// CreatePod creates a pod.
+// CreatePod creates a pod. If the pod is large, a second request shortens its managedFields.
 func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	created := &corev1.Pod{}
-	return created, c.coreClient.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
+	err := c.coreClient.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
+	if err == nil {
+		c.disownImmutableFields(ctx, created)
+	}
+	return created, err
 }
 
 // HasClaim reports whether a PVC exists and is not being deleted.
