@@ -332,7 +332,7 @@ bench-informer: ### bench informer: compare the informer pipeline with client-go
 bench-e2e: ### bench e2e: compare the latency of a one-step TaskRun with a bare pod, on the cluster in KUBECONFIG
 	@$(GO) run ./test/latency taskrun $(if $(AUDIT_LOG),-audit "$(AUDIT_LOG)")
 
-bench-pipeline: ### bench pipeline: compare task overhead and etcd writes with bare pods and 0.2.0 (ONLY=chain, ROUNDS=5, WRITE=1)
+bench-pipeline: ### bench pipeline: compare the overhead and cost of pipelines with bare pods, Tekton and a release (ONLY=build, ROUNDS=5, WRITE=1)
 	@test/latency/pipeline.sh
 
 bench-scale: ### bench scale: measure throughput and memory on a temporary cluster with kwok nodes (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)

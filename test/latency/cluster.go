@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -13,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/test/util/benchmark"
 	"millrace/test/util/testcluster"
 )
 
@@ -25,7 +29,8 @@ type cluster struct {
 
 	version   string // the Kubernetes version, such as 1.34
 	namespace string
-	hasCI     bool // true once the Pipeline of the etcd workload has been created
+	bundle    string           // the reference of the build pipeline's Tasks, once they are published
+	idleRates benchmark.Sample // the cost of one idle second
 }
 
 func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
@@ -43,9 +48,21 @@ func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
 }
 
 func (c *cluster) close(ctx context.Context) {
+	if _, err := os.Stat(c.Kubeconfig); err != nil {
+		return // the scale workload has removed the cluster
+	}
 	if err := c.DeleteNamespace(ctx, c.namespace); err != nil {
 		log.Print(err)
 	}
+}
+
+// devcluster runs one of devcluster's scripts on the cluster, which may belong to another checkout, and returns its output.
+func (c *cluster) devcluster(ctx context.Context, script string, args ...string) (string, error) {
+	state := filepath.Dir(c.Kubeconfig) // devcluster/.state/NAME
+	cmd := exec.CommandContext(ctx, filepath.Join(state, "..", "..", script), args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "NAME="+filepath.Base(state)), os.Stderr
+	out, err := cmd.Output()
+	return strings.TrimSpace(string(out)), err
 }
 
 // tektonVersion returns the version that Tekton's installation reports.
@@ -74,12 +91,13 @@ func (c *cluster) collection(kind string) (apiVersion, path string) {
 type side struct {
 	*cluster
 
-	name string
+	name   string
+	labels object // for the objects that it creates
 }
 
 func (s side) create(ctx context.Context, kind, name string, spec object) error {
 	apiVersion, path := s.collection(kind)
-	metadata := object{"name": name}
+	metadata := object{"name": name, "labels": s.labels}
 	if s.name == prestart && kind == crds.KindPipelineRun {
 		metadata["annotations"] = object{crds.AnnotationPrestart: "true"}
 	}

@@ -1,4 +1,4 @@
-// Latency measures the time and the etcd writes that a run costs on real kubelets.
+// Latency measures what a run costs on real kubelets: time, CPU time, memory and etcd writes.
 //
 //	latency taskrun [flags]    compares a one-step TaskRun with a bare pod, on kubectl's current cluster
 //	latency pipeline [flags]   compares Millrace with bare pods, Tekton and an earlier release, on the clusters of pipeline.sh

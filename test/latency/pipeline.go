@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -8,8 +9,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"millrace/test/util/benchmark"
 	"millrace/test/util/testcluster"
@@ -19,7 +18,7 @@ import (
 const (
 	bare     = "Bare pods"
 	tekton   = "Tekton"
-	released = "0.2.0"
+	released = "Release"
 	current  = "Millrace"
 	prestart = "With prestart"
 )
@@ -36,7 +35,7 @@ type comparison struct {
 func comparePipelines(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
 	ours := flags.String("current", "", "kubeconfig of a devcluster that runs this checkout")
-	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs "+released+" (optional)")
+	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs an earlier release (optional)")
 	theirs := flags.String("tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
 	variant := flags.String("variant", "", "text to add to the Kubernetes version in the title")
 	c := comparison{titles: map[string]string{}}
@@ -64,7 +63,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 			defer connected.close(ctx)
 			clusters[each.kubeconfig] = connected
 		}
-		c.sides = append(c.sides, side{clusters[each.kubeconfig], each.name})
+		c.sides = append(c.sides, side{cluster: clusters[each.kubeconfig], name: each.name})
 	}
 	c.kind = "Kubernetes " + c.sides[0].version + *variant
 	if err := c.prepare(ctx); err != nil {
@@ -101,33 +100,22 @@ func (c *comparison) prepare(ctx context.Context) error {
 // runAll measures the workloads in order. On error, it also returns the results of those that completed.
 func (c *comparison) runAll(ctx context.Context, selected []workload) (measured benchmark.Results, err error) {
 	for _, w := range selected {
-		groups := c.groups(w)
-		results := make([]benchmark.Results, len(groups))
-		running, ctx := errgroup.WithContext(ctx)
-		for i, sides := range groups {
-			running.Go(func() (err error) {
-				results[i], err = benchmark.Workload{Name: w.name, Cluster: c.kind, Sides: sides, Rounds: c.Rounds}.Run(ctx)
-				return err
-			})
-		}
-		if err := running.Wait(); err != nil {
+		results, err := benchmark.Workload{Name: w.name, Cluster: c.kind, Sides: c.sidesOf(w), Rounds: cmp.Or(w.rounds, c.Rounds)}.Run(ctx)
+		if err != nil {
 			return measured, err
 		}
-		measured = append(measured, slices.Concat(results...)...)
+		measured = append(measured, results...)
 	}
 	return measured, nil
 }
 
-// groups splits the compared setups ("sides") into groups. Groups run concurrently, and the sides within a group take turns.
-// There is one group per cluster. But if w measures time, all sides share one group, so that only one runs at a time.
-func (c *comparison) groups(w workload) [][]benchmark.Side {
-	groups := make([][]benchmark.Side, len(c.sides))
+// sidesOf returns the setups that do a workload.
+func (c *comparison) sidesOf(w workload) (sides []benchmark.Side) {
 	for i, s := range c.sides {
-		if s.name == w.without {
+		if slices.Contains(w.without, s.name) {
 			continue
 		}
-		group := slices.IndexFunc(c.sides, func(other side) bool { return w.timed || other.cluster == s.cluster })
-		groups[group] = append(groups[group], benchmark.Side{
+		sides = append(sides, benchmark.Side{
 			Name: s.name, Title: c.titles[s.name],
 			Measure: func(ctx context.Context, round int) (benchmark.Sample, error) {
 				// The kubelet polls containers once a second. Wait a random time, so that the samples do not all start at the same point in that cycle.
@@ -138,5 +126,5 @@ func (c *comparison) groups(w workload) [][]benchmark.Side {
 			},
 		})
 	}
-	return slices.DeleteFunc(groups, func(sides []benchmark.Side) bool { return sides == nil })
+	return sides
 }

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# make bench WHAT=pipeline: starts two clusters with a default kubelet, installs release 0.2.0 in one and
+# make bench WHAT=pipeline: starts two clusters with a default kubelet, installs an earlier release in one and
 # this checkout in the other, measures, and removes the clusters.
 #   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
-#   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it
-#   ONLY=PATTERN        only the workloads that match: noop, chain, pull, etcd
-#   RELEASED=0          leave out 0.2.0, and compare prestart with this checkout
+#   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the workload scale removes that cluster
+#   ONLY=PATTERN        only the workloads that match: noop, chain, pull, steps, build, scale
+#   RELEASED=0          leave out the earlier release
 #   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
 #   WRITE=1             update results.json and bench/README.md for this Kubernetes version
@@ -14,9 +14,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 unset KUBECONFIG # never use the developer's cluster
 export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
+export APISERVER_ARGS=--etcd-compaction-interval=0 # the benchmark counts bytes in etcd's history
 if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
 current=race-$port released=race-$((port + 1))
-release=a227d94
+release=0a8e3eb0
 dir=.build/pipeline
 
 case ${IMAGE_VOLUMES:-1} in
@@ -35,6 +36,7 @@ build() {
   local platform
   platform=linux/$(go env GOARCH)
   go build -o .build/bin/latency ./test/latency
+  make --silent .build/bin/kwok
   make image PLATFORM="$platform"
   if [ -n "$released" ] && ! [ -e $dir/$release/.build/image/index.json ]; then
     mkdir -p $dir/$release
@@ -51,7 +53,7 @@ cluster() (
   eval "$(devcluster/env.sh)"
   image=$(devcluster/load-image.sh "$3/.build/image")
   cd "$3"
-  install_millrace "$image" ENTRYPOINT_MODE=$mode
+  install_millrace "$image" ENTRYPOINT_MODE=$mode RESOLVER_ALLOWED_HOSTS=10.99.0.1
 )
 
 kubeconfig() (

@@ -58,20 +58,21 @@ func (r row) cell(result benchmark.Result) string {
 	return fmt.Sprintf(r.format, result.Median(r.value))
 }
 
-// targets returns the performance goals. The goals for prestart (early pod creation) are relative to the earlier Millrace release. If
-// that release was not measured, they are relative to the current code with prestart turned off.
+// targets returns the performance goals.
 func targets(results benchmark.Results) []benchmark.Target {
-	baseline := current
-	if slices.ContainsFunc(results, func(r benchmark.Result) bool { return r.Side == released }) {
-		baseline = released
-	}
 	of := func(workload, side string) float64 { return results.Of(workload, side).Median(total) }
+	toTekton := func(workload, value string) float64 {
+		return results.Of(workload, current).Ratio(results.Of(workload, tekton), value)
+	}
 	return []benchmark.Target{
 		benchmark.AtMost("`noop`, s above a bare pod", of("noop", current)-of("noop", bare), 0.3),
-		benchmark.AtMost("`chain`, s per task above bare pods", (of("chain", current)-of("chain", bare))/tasks, 0.3),
-		benchmark.AtMost("`chain` with prestart, relative to "+baseline, of("chain", prestart)/of("chain", baseline), 0.6),
-		benchmark.AtMost("`pull` with prestart, relative to "+baseline, of("pull", prestart)/of("pull", baseline), 0.35),
-		benchmark.AtMost("`etcd`, KB", of("etcd", current), 500),
+		benchmark.AtMost("`chain`, relative to Tekton", toTekton("chain", total), 0.3),
+		benchmark.AtMost("`chain` with prestart, relative to Tekton", of("chain", prestart)/of("chain", tekton), 0.2),
+		benchmark.AtMost("`steps`, relative to the release", of("steps", current)/of("steps", released), 1),
+		benchmark.AtMost("`build`, etcd bytes relative to Tekton", toTekton("build", etcdTotal), 0.33),
+		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),
+		benchmark.AtMost("`build`, engine CPU relative to Tekton", toTekton("build", engineCPU), 0.1),
+		benchmark.AtMost("`scale`, engine memory relative to Tekton", toTekton("scale", engineMemory), 0.2),
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -15,20 +14,22 @@ func TestDocumentedTablesMatchRecordedResults(t *testing.T) {
 	}
 }
 
-func TestReportComparesPrestartWithTheReleaseOrElseWithThisCheckout(t *testing.T) {
+func TestReportComparesWithBarePodsTektonAndTheRelease(t *testing.T) {
 	of := func(workload, side string, value float64) benchmark.Result {
 		return benchmark.Result{Workload: workload, Side: side, Rounds: 1, Samples: []benchmark.Sample{{total: value}}}
 	}
-	without := benchmark.Results{of("noop", bare, 2), of("noop", current, 2.5), of("chain", bare, 7), of("chain", current, 8), of("chain", prestart, 4)}
-	with := append(slices.Clone(without), of("chain", released, 5))
-	for want, results := range map[string]benchmark.Results{
-		"`chain`, s | 7.0 (1) | – | 5.0 (1) | 8.0 (1) | 4.0 (1)":          with,
-		"`noop`, s above a bare pod | 0.5 | ≤ 0.3 | missed":               with,
-		"`chain`, s per task above bare pods | 0.2 | ≤ 0.3 | met":         with,
-		"`chain` with prestart, relative to 0.2.0 | 0.8 | ≤ 0.6 | missed": with,
-		"`chain` with prestart, relative to Millrace | 0.5 | ≤ 0.6 | met": without,
+	got := regexp.MustCompile(`  +`).ReplaceAllString(report(benchmark.Results{
+		of("noop", bare, 2), of("noop", current, 2.5), of("chain", tekton, 20), of("chain", current, 8), of("chain", prestart, 4),
+		of("steps", released, 5), of("steps", current, 4),
+	}), " | ")
+	for _, want := range []string{
+		"`chain`, s | – | 20.0 (1) | – | 8.0 (1) | 4.0 (1)",
+		"`noop`, s above a bare pod | 0.5 | ≤ 0.3 | missed",
+		"`chain`, relative to Tekton | 0.4 | ≤ 0.3 | missed",
+		"`chain` with prestart, relative to Tekton | 0.2 | ≤ 0.2 | met",
+		"`steps`, relative to the release | 0.8 | ≤ 1 | met",
 	} {
-		if got := regexp.MustCompile(`  +`).ReplaceAllString(report(results), " | "); !strings.Contains(got, want+"\n") {
+		if !strings.Contains(got, want+"\n") {
 			t.Errorf("the report has no line %q:\n%s", want, got)
 		}
 	}

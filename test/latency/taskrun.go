@@ -29,7 +29,7 @@ func compareTaskRun(ctx context.Context, args []string) error {
 		return err
 	}
 	defer c.close(ctx)
-	sides := oneStepSides(side{c, current}, *image)
+	sides := oneStepSides(side{cluster: c, name: current}, *image)
 	// The first round pulls the image and warms caches.
 	if _, err := (benchmark.Workload{Name: "warm-up", Sides: sides, Rounds: 1}).Run(ctx); err != nil {
 		return err

@@ -3,13 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
-	"regexp"
-	"strings"
+	"slices"
+	"strconv"
 	"time"
 
 	"millrace/test/util/benchmark"
-	"millrace/test/util/testcluster"
 )
 
 // total names the main value of a workload's samples.
@@ -18,8 +16,8 @@ const total = "total"
 // A workload is a job that each side does once per round.
 type workload struct {
 	name    string
-	timed   bool   // the result is a duration, so nothing else may run meanwhile
-	without string // the side that skips this workload, if any
+	without []string // the sides that skip this workload
+	rounds  int      // if set, it overrides -rounds
 	// measure runs the workload once. The names of the objects that it creates start with name.
 	measure func(ctx context.Context, s side, name string) (benchmark.Sample, error)
 	rows    []row
@@ -28,16 +26,28 @@ type workload struct {
 // workloads returns all workloads, in the order of the results table. Their targets are in table.go.
 func workloads() []workload {
 	return []workload{
-		{name: "noop", timed: true, without: prestart, measure: noop, rows: []row{{total, "s", "%.2f"}}},
-		{name: "chain", timed: true, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
-		{name: "pull", timed: true, without: bare, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
-		{name: "etcd", without: bare, measure: etcdWrites, rows: []row{
-			{total, "KB", "%.0f"},
-			{"pods", "KB for pods", "%.0f"},
-			{"taskruns", "KB for TaskRuns", "%.0f"},
-			{"pipelineruns", "KB for the PipelineRun", "%.0f"},
-			{"other", "KB for other objects", "%.0f"},
-		}},
+		{name: "noop", without: []string{released, prestart}, measure: noop, rows: []row{{total, "s", "%.2f"}}},
+		{name: "chain", without: []string{released}, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "pull", without: []string{bare, released}, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "steps", without: []string{bare, prestart}, measure: manySteps, rows: []row{{total, "s", "%.2f"}}},
+		{name: "build", without: []string{bare, released, prestart}, measure: build, rows: append([]row{{total, "s", "%.1f"}}, costRows()...)},
+		{name: "scale", without: []string{bare, released, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
+			[]row{{startupSeconds, "s until the restarted engine is idle", "%.0f"}, {idleMemory, "engine memory then, MiB", "%.0f"}},
+			[]row{{total, "s to start the builds", "%.0f"}}, costRows(), []row{{enginePeak, "engine peak memory, MiB", "%.0f"}})},
+	}
+}
+
+func costRows() []row {
+	return []row{
+		{etcdTotal, "KB written to etcd", "%.0f"},
+		{"pods", "KB of that for pods", "%.0f"},
+		{"taskruns", "KB for TaskRuns", "%.0f"},
+		{"pipelineruns", "KB for PipelineRuns", "%.0f"},
+		{"other", "KB for other objects", "%.0f"},
+		{apiCPU, "API server CPU, s", "%.2f"},
+		{apiMemory, "API server memory, MiB", "%.0f"},
+		{engineCPU, "engine CPU, s", "%.2f"},
+		{engineMemory, "engine memory, MiB", "%.0f"},
 	}
 }
 
@@ -57,6 +67,19 @@ func noop(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	start := time.Now()
 	_, err := s.run(ctx, kind, name, spec)
 	return benchmark.Sample{total: time.Since(start).Seconds()}, err
+}
+
+// manySteps measures the seconds from the creation of a TaskRun with 20 steps until its first step runs.
+func manySteps(ctx context.Context, s side, name string) (benchmark.Sample, error) {
+	scripts := slices.Repeat([]string{"true"}, 20)
+	scripts[0] = "#!/bin/bash\nprintf %s $EPOCHREALTIME >$(results.out.path)"
+	start := time.Now()
+	run, err := s.run(ctx, "TaskRun", name, object{"taskSpec": object{"results": []object{{"name": "out"}}, "steps": steps(busybox, scripts...)}})
+	if err != nil {
+		return nil, err
+	}
+	ran, err := strconv.ParseFloat(run.Result("out"), 64)
+	return benchmark.Sample{total: ran - float64(start.UnixMicro())/1e6}, err
 }
 
 // work returns how many seconds task i sleeps. The durations differ so that container exits do not line up with
@@ -125,101 +148,17 @@ func checkValue(value string) error {
 	return nil
 }
 
-// etcdWrites measures the kilobytes written to etcd during a PipelineRun of five Tasks. The Tasks are as large as typical CI Tasks.
-func etcdWrites(ctx context.Context, s side, name string) (benchmark.Sample, error) {
-	if err := s.createCI(ctx); err != nil {
-		return nil, err
-	}
-	name = strings.Replace(name, "etcd-", "ci", 1) // keep the run's name short, because its length affects the measured bytes
-	before, err := s.EtcdRevision(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := s.run(ctx, "PipelineRun", name, object{"pipelineRef": object{"name": "ci"}}); err != nil {
-		return nil, err
-	}
-	if err := testcluster.Sleep(ctx, 5*time.Second); err != nil { // wait for the kubelet's final pod updates, so that they are counted
-		return nil, err
-	}
-	after, err := s.EtcdRevision(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.checkResult(ctx, name); err != nil {
-		return nil, err
-	}
-	written, err := s.EtcdWrites(ctx, before, after)
-	sample := benchmark.Sample{}
-	for resource, size := range written {
-		if resource != "pods" && resource != "taskruns" && resource != "pipelineruns" {
-			resource = "other"
-		}
-		sample[resource] += float64(size) / 1000
-		sample[total] += float64(size) / 1000
-	}
-	return sample, err
-}
-
-// createCI creates the Pipeline and Tasks that are used to measure etcd writes, unless the cluster already has them.
-func (s side) createCI(ctx context.Context) error {
-	if s.hasCI {
-		return nil
-	}
-	// Fill the scripts with words from Debian's copy of the GPL, because English compresses about as well as a real script.
-	license, err := os.ReadFile("/usr/share/common-licenses/GPL-3")
-	if err != nil {
-		return err
-	}
-	words := regexp.MustCompile(`[a-z]{3,}`).FindAllString(string(license), -1)
-	for i := range tasks {
-		if err := s.create(ctx, "Task", fmt.Sprint("t", i), ciTask(words, i)); err != nil {
-			return err
-		}
-	}
-	s.hasCI = true
-	return s.create(ctx, "Pipeline", "ci", pipelineSpec(func(i int) object { return object{"taskRef": object{"name": fmt.Sprint("t", i)}} }))
-}
-
-// ciTask returns a Task spec of realistic size: three steps with about 2 KB of script each, and ten params with descriptions.
-func ciTask(words []string, i int) object {
-	text := func(at, count int) string { return strings.Join(words[at:at+count], " ") }
-	scripts := make([]string, 3)
-	for step := range scripts {
-		lines := make([]string, 30)
-		for line := range lines {
-			at := i*600 + step*200 + line*6
-			lines[line] = fmt.Sprintf("[ -d /%s ] || echo %q", words[at], text(at, 6))
-		}
-		scripts[step] = strings.Join(lines, "\n")
-	}
-	params := make([]object, 10)
-	for k := range params {
-		params[k] = object{"name": fmt.Sprint("p", k), "default": "v", "description": text(3500+k*15, 15)}
-	}
-	spec := passingTask(busybox, scripts, params)
-	spec["description"] = text(3000+i*50, 50)
-	return spec
-}
-
+// chainSpec returns a Pipeline spec in which each task sleeps, appends "y" to the previous task's result and writes that as its own.
 func chainSpec(image func(task int) string) object {
-	return pipelineSpec(func(i int) object { return object{"taskSpec": passingTask(image(i), []string{sleepScript(i)}, nil)} })
-}
-
-// pipelineSpec returns a Pipeline spec in which each task receives the previous task's result as a param.
-func pipelineSpec(task func(i int) object) object {
 	all, value := make([]object, tasks), firstValue
 	for i := range all {
-		all[i] = task(i)
-		all[i]["name"], all[i]["params"] = fmt.Sprint("t", i), []object{{"name": "in", "value": value}}
+		script := sleepScript(i) + "\nprintf %s \"$(params.in)y\" >$(results.out.path)"
+		all[i] = object{"name": fmt.Sprint("t", i), "params": []object{{"name": "in", "value": value}}, "taskSpec": object{
+			"params": []object{{"name": "in"}}, "results": []object{{"name": "out"}}, "steps": steps(image(i), script),
+		}}
 		value = fmt.Sprintf("$(tasks.t%d.results.out)", i)
 	}
 	return object{"tasks": all}
-}
-
-// passingTask returns a Task spec with one step per script. The last step appends "y" to the param "in" and writes it as the result "out".
-func passingTask(image string, scripts []string, params []object) object {
-	scripts[len(scripts)-1] += "\nprintf %s \"$(params.in)y\" >$(results.out.path)"
-	return object{"params": append([]object{{"name": "in"}}, params...), "results": []object{{"name": "out"}}, "steps": steps(image, scripts...)}
 }
 
 func steps(image string, scripts ...string) []object {

@@ -1,4 +1,4 @@
-# kwok stages for the scale benchmark. Nodes become Ready, and pods run and succeed immediately.
+# kwok stages for the scale benchmark. Nodes become Ready, and pods run and succeed immediately. A pod with the label "hold" keeps running.
 # Each step gets the termination message that the entrypoint would write (see entrypoint/doc.go).
 apiVersion: config.kwok.x-k8s.io/v1alpha1
 kind: KwokConfiguration
@@ -74,6 +74,7 @@ spec:
     matchExpressions:
     - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.phase, operator: In, values: [Running]}
+    - {key: .metadata.labels.hold, operator: DoesNotExist}
   next:
     statusTemplate: |
       {{ $now := Now }}

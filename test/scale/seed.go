@@ -1,12 +1,8 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
-	"net/http"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,8 +19,6 @@ import (
 // After every 1,000 runs, seed calls catchUp to wait for the API server to process them.
 func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(context.Context) error) error {
 	original := newCopier()
-	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: writers}}
-	defer client.CloseIdleConnections()
 	const perBatch = 1000
 	for from := 0; from < n; from += perBatch {
 		s.progress("stored runs", from, n)
@@ -33,10 +27,7 @@ func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(
 			if err != nil {
 				return err
 			}
-			if err := run.put(ctx, client); err != nil {
-				return err
-			}
-			return pod.put(ctx, client)
+			return s.EtcdPut(ctx, run, pod)
 		})
 		if err != nil {
 			return err
@@ -48,14 +39,8 @@ func (s benchEnv) seed(ctx context.Context, n int, where []string, catchUp func(
 	return nil
 }
 
-// An entry is an object as etcd stores it.
-type entry struct {
-	Key   []byte `json:"key"`
-	Value []byte `json:"value"`
-}
-
 // entries encodes copy i of the run as JSON and its pod as protobuf, like the API server.
-func (c copier) entries(i int, namespace string) (runEntry, podEntry entry, err error) {
+func (c copier) entries(i int, namespace string) (runEntry, podEntry testcluster.EtcdEntry, err error) {
 	uid := uuid.NewUUID()
 	runJSON, podJSON, err := c.copyOf(i, namespace, string(uid))
 	if err != nil {
@@ -85,28 +70,4 @@ func (c copier) entries(i int, namespace string) (runEntry, podEntry entry, err 
 func encodePod(pod *corev1.Pod) ([]byte, error) {
 	pod.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}
 	return runtime.Encode(protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), pod)
-}
-
-func (e entry) put(ctx context.Context, client *http.Client) error {
-	body, err := json.Marshal(e)
-	if err != nil {
-		return err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, testcluster.EtcdURL+"kv/put", bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	response, err := client.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	var reply bytes.Buffer
-	if _, err := reply.ReadFrom(response.Body); err != nil {
-		return err
-	}
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("store %s in etcd: %s", e.Key, &reply)
-	}
-	return nil
 }

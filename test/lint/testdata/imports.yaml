@@ -236,7 +236,7 @@ hack/site: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/remotes, test/util/require,
   test/util/testcluster, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
-test/latency: [crds, test/util/audit, test/util/benchmark, test/util/testcluster]
+test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
   workqueue]
 test/lint: [crds, test/util/released]

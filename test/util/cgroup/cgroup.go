@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -15,16 +16,16 @@ import (
 // root is where the kernel's cgroups are mounted.
 const root = "/sys/fs/cgroup"
 
-// Find returns the PIDs of the processes that run the named program in the given pod. An empty result is
+// Find returns the PIDs of the processes that run one of the named programs in the given pod. An empty result is
 // not an error, because the container may be restarting.
-func Find(uid, program string) ([]int, error) {
+func Find(uid string, programs ...string) ([]int, error) {
 	pids, err := processes(root, uid)
 	if err != nil {
 		return nil, err
 	}
 	var found []int
 	for pid := range pids {
-		if exe, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/exe"); err == nil && filepath.Base(exe) == program {
+		if exe, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/exe"); err == nil && slices.Contains(programs, filepath.Base(exe)) {
 			found = append(found, pid)
 		}
 	}

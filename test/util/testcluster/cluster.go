@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
@@ -50,6 +51,7 @@ type Cluster struct {
 
 	dynamic *dynamic.DynamicClient
 	mapper  meta.RESTMapper
+	inNode  *http.Transport // reaches addresses in the network of a devcluster's node
 }
 
 // Connect returns a client for the cluster that a kubeconfig file names. An empty path selects the same cluster as kubectl does.
@@ -63,6 +65,7 @@ func Connect(kubeconfig string, timeout time.Duration) (*Cluster, error) {
 	}
 	config.QPS, config.Timeout, config.WarningHandler = -1, timeout, rest.NoWarnings{}
 	c := &Cluster{Config: config, Kubeconfig: kubeconfig}
+	c.inNode = &http.Transport{DialContext: c.dialInNode, MaxIdleConnsPerHost: 64}
 	if c.Clientset, err = kubernetes.NewForConfig(config); err != nil {
 		return nil, err
 	}

@@ -1,10 +1,13 @@
 package testcluster
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os/exec"
 	"slices"
 	"strings"
@@ -32,15 +35,49 @@ func (c *Cluster) EtcdCommand(ctx context.Context, path string, request any, n i
 
 // Etcd posts one request to a devcluster's etcd, and decodes the response.
 func (c *Cluster) Etcd(ctx context.Context, path string, request, response any) error {
-	cmd, err := c.EtcdCommand(ctx, path, request, 1)
+	body, err := json.Marshal(request)
 	if err != nil {
 		return err
 	}
-	out, err := cmd.Output()
+	post, err := http.NewRequestWithContext(ctx, http.MethodPost, EtcdURL+path, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	reply, err := c.inNode.RoundTrip(post)
 	if err != nil {
 		return fmt.Errorf("etcd request %s: %w", path, err)
 	}
-	return json.Unmarshal(out, response)
+	defer reply.Body.Close()
+	text, err := io.ReadAll(reply.Body)
+	if err != nil || reply.StatusCode != http.StatusOK {
+		return errors.Join(fmt.Errorf("etcd request %s: %s: %s", path, reply.Status, text), err)
+	}
+	return json.Unmarshal(text, response)
+}
+
+// An EtcdEntry is an object as etcd stores it.
+type EtcdEntry struct {
+	Key   []byte `json:"key"`
+	Value []byte `json:"value"`
+}
+
+// EtcdGet returns the entries whose keys start with prefix.
+func (c *Cluster) EtcdGet(ctx context.Context, prefix string) ([]EtcdEntry, error) {
+	var response struct {
+		Entries []EtcdEntry `json:"kvs"`
+	}
+	err := c.Etcd(ctx, "kv/range", map[string]any{"key": []byte(prefix), "range_end": []byte(prefix + "\xff")}, &response)
+	return response.Entries, err
+}
+
+// EtcdPut stores objects directly, which avoids the API server's work for a write. Each gets its own revision, as the API server expects.
+func (c *Cluster) EtcdPut(ctx context.Context, entries ...EtcdEntry) error {
+	for _, entry := range entries {
+		if err := c.Etcd(ctx, "kv/put", entry, &struct{}{}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // EtcdRevision returns etcd's current revision.

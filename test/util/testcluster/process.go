@@ -1,11 +1,16 @@
 package testcluster
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
+	"runtime"
+	"sync"
 
 	"github.com/prometheus/procfs"
+	"golang.org/x/sys/unix"
 )
 
 // A Process is the PID of a process on this machine.
@@ -28,6 +33,28 @@ func (c *Cluster) Process(component string) (Process, error) {
 		return 0, fmt.Errorf("%s is not running", component)
 	}
 	return p, nil
+}
+
+// dialInNode connects to an address in the network namespace of a devcluster's node.
+func (c *Cluster) dialInNode(ctx context.Context, network, address string) (conn net.Conn, err error) {
+	node, err := c.Process("node")
+	if err != nil {
+		return nil, err
+	}
+	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", node))
+	if err != nil {
+		return nil, err
+	}
+	defer namespace.Close()
+	var dialing sync.WaitGroup
+	dialing.Go(func() {
+		runtime.LockOSThread() // never unlocked, so the thread ends with the goroutine
+		if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err == nil {
+			conn, err = new(net.Dialer).DialContext(ctx, network, address)
+		}
+	})
+	dialing.Wait()
+	return conn, err
 }
 
 // Usage holds a process's CPU time and memory use.
