@@ -124,7 +124,7 @@ func (t *mountTask) addContainers(c chooser) {
 		t.account.addHome(c, template, t.sourcePath(nil), 40)
 		t.spec["stepTemplate"] = template
 	}
-	names := c.atLeastOne(60, "s1", "s2", "s3")
+	names := c.atLeastOne(60, "s1", "s2", "s3", "s4", "s5", "s6") // from four steps, the pod has other volumes
 	steps := make([]object, 0, len(names))
 	for _, name := range names {
 		steps = append(steps, t.step(c.at(name), name, steps))
