@@ -28,6 +28,7 @@ func (c *APIClient) disownImmutableFields(ctx context.Context, pod *corev1.Pod) 
 	if err != nil || len(entry.FieldsV1.GetRawBytes())-len(fields) < minDisownedBytes {
 		return
 	}
+	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}
 	// The patch leaves other managers' entries alone. The kubelet may already have added one, which can sort first.
 	for index := range 2 {
 		path := fmt.Sprint("/metadata/managedFields/", index)
@@ -37,7 +38,7 @@ func (c *APIClient) disownImmutableFields(ctx context.Context, pod *corev1.Pod) 
 			{"op": "replace", "path": path + "/fieldsV1", "value": fields},
 		})
 		if err == nil {
-			err = c.podRequest(c.coreClient.Patch(types.JSONPatchType), types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}).Body(patch).Do(ctx).Error()
+			err = c.podRequest(c.coreClient.Patch(types.JSONPatchType), key).Body(patch).Do(ctx).Error()
 		}
 		if !apierrors.IsInvalid(err) { // a failed test operation has this reason
 			return

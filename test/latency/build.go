@@ -91,7 +91,7 @@ func (c *cluster) publishBundle(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover temporary directory does no harm
 	if err := writeBundle(dir); err != nil {
 		return "", err
 	}
@@ -102,7 +102,8 @@ func (c *cluster) publishBundle(ctx context.Context) (string, error) {
 func writeBundle(dir string) error {
 	bundle := empty.Image
 	for i, shape := range buildShapes() {
-		task := encode(object{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": object{"name": shape.name}, "spec": shape.spec(newTextSource(uint64(i)))})
+		spec := shape.spec(newTextSource(uint64(i)))
+		task := encode(object{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": object{"name": shape.name}, "spec": spec})
 		var file bytes.Buffer
 		archive := tar.NewWriter(&file)
 		headerErr := archive.WriteHeader(&tar.Header{Name: shape.name, Size: int64(len(task))})

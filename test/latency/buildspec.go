@@ -137,14 +137,14 @@ func (shape taskShape) step(t textSource, i int) object {
 	if s.dir != "" {
 		step["workingDir"] = strings.TrimSuffix("$(workspaces.source.path)/"+s.dir, "/.")
 	}
-	commands := ""
+	var commands strings.Builder
 	for result := 0; i == len(shape.steps)-1 && result < shape.results; result++ {
-		commands += fmt.Sprintf("printf %%s \"$(params.%s)\" >$(results.%s.path)\n", paramName(0), resultName(result))
+		fmt.Fprintf(&commands, "printf %%s \"$(params.%s)\" >$(results.%s.path)\n", paramName(0), resultName(result))
 	}
 	if s.scriptBytes == 0 {
 		step["command"] = []string{"true"}
 	} else {
-		step["script"] = t.script(s.scriptBytes, commands)
+		step["script"] = t.script(s.scriptBytes, commands.String())
 	}
 	return step
 }
@@ -214,6 +214,9 @@ func generate(n int, element func(i int) object) []object {
 }
 
 func encode(o object) []byte {
-	text, _ := json.Marshal(o) // an object holds only strings, numbers, lists and objects
+	text, err := json.Marshal(o)
+	if err != nil {
+		panic(err) // unreachable: an object holds only strings, numbers, lists and objects
+	}
 	return text
 }

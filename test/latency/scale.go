@@ -35,7 +35,10 @@ const (
 // scale measures an engine that starts many builds beside many completed ones. The pods run on a kwok node. It removes the
 // cluster afterwards, because two clusters of this size need more than 24 GB of memory.
 func scale(ctx context.Context, s side, name string) (benchmark.Sample, error) {
-	if err := errors.Join(s.prepareBuild(ctx), s.scaleEngine(ctx, 0)); err != nil {
+	if err := s.prepareBuild(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.scaleEngine(ctx, 0); err != nil {
 		return nil, err
 	}
 	if err := s.addCompletedBuilds(ctx); err != nil {
@@ -220,7 +223,8 @@ func (s side) startBuilds(ctx context.Context, name string) error {
 	if err := creating.Wait(); err != nil {
 		return err
 	}
-	pods, err := s.CoreV1().Pods(s.namespace).Watch(ctx, metav1.ListOptions{LabelSelector: holdLabel + ",tekton.dev/taskRun", FieldSelector: "status.phase=Running"})
+	runningTasks := metav1.ListOptions{LabelSelector: holdLabel + ",tekton.dev/taskRun", FieldSelector: "status.phase=Running"}
+	pods, err := s.CoreV1().Pods(s.namespace).Watch(ctx, runningTasks)
 	if err != nil {
 		return err
 	}
