@@ -86,13 +86,16 @@ start_in_node() {
   start "$name" nsenter --net="/proc/$(pid_of node)/ns/net" "$@"
 }
 
+# node_has_addresses succeeds once node.sh has added its last address. Until then, etcd cannot listen.
+node_has_addresses() { in_own_network node && [ -n "$(in_node ip -o address show to 10.96.0.1)" ]; }
+
 start_node() {
   # Running components would stay in the old node's namespaces, so restart them with the node.
   pid_of node >/dev/null || stop_all
   machine_join
   start node unshare --net --mount --pid --fork --kill-child --mount-proc /bin/bash "$here/node.sh"
   machine_note
-  wait_for 60 "the node's namespaces" in_own_network node
+  wait_for 60 "the node's network" node_has_addresses
   start relay "$bin/relay" -listen "127.0.0.1:$PORT" -to 127.0.0.1:6443 -netns "/proc/$(pid_of node)/ns/net"
 }
 
