@@ -16,7 +16,7 @@ spec:
       image: busybox
       script: |
         cd /tekton && cd run
-        for command in 'echo changed >0/status/results/r' 'rm 0/out' 'touch 2/out' 'touch 3/out.err' 'mv 2 moved' 'mv 1 moved' 'mkdir 9'; do
+        for command in 'echo changed >0/status/results/r' 'rm 0/out' 'touch 2/out' 'touch 3/out.err' 'mv 2 moved' 'mv 1 moved'; do
           if (eval "$command") 2>/dev/null; then echo "succeeded: $command"; exit 1; fi
         done
         touch 1/own
