@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -188,6 +189,8 @@ func (s *variableScope) checkReference(name, text string, rules fieldRules) *ref
 		return &refProblem{isError: true, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: artifactsDisabledMessage}
 	case reference.IsStepResult(name):
 		return s.checkStepResult(name, rules)
+	case strings.HasPrefix(name, "steps.") && strings.HasSuffix(name, exitCodeSuffix) && len(s.steps) > 0:
+		return s.checkExitCode(strings.TrimSuffix(strings.TrimPrefix(name, "steps."), exitCodeSuffix))
 	case strings.HasPrefix(name, "workspaces.") && !s.allowsUndeclared && !s.isStepAction:
 		return s.checkWorkspace(name)
 	default:
@@ -361,6 +364,21 @@ func (s *variableScope) checkStepResult(name string, rules fieldRules) *refProbl
 	default:
 		return nil
 	}
+}
+
+const exitCodeSuffix = ".exitCode.path"
+
+// checkExitCode checks the name in $(steps.NAME.exitCode.path). Unlike a step result's, it is the container's name.
+func (s *variableScope) checkExitCode(container string) *refProblem {
+	step, hasPrefix := strings.CutPrefix(container, "step-")
+	mayBeTruncated := len(container) >= content.DNS1123LabelMaxLength-1 // truncation also removes a final dash
+	if _, ok := s.steps[step]; hasPrefix && (ok || mayBeTruncated) {
+		return nil
+	}
+	if _, ok := s.steps[container]; ok {
+		return refWarning("the reference is not replaced without the prefix step-: use $(steps.step-%s%s)", container, exitCodeSuffix)
+	}
+	return refWarning("no such step, so the reference is not replaced: use $(steps.step-<name>%s)", exitCodeSuffix)
 }
 
 func (s *variableScope) checkWorkspace(name string) *refProblem {
