@@ -8,16 +8,13 @@ import (
 	"testing"
 )
 
-func TestStepsThatShareARunVolumeCannotChangeEachOthersState(t *testing.T) {
+func TestStepsCannotChangeEachOthersState(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(scenario(t, "isolated-steps"))
 	r := s.untilReason("isolated", "Succeeded")
 	if got := fmt.Sprint(r.Status.Results); got != "[{seen original 7}]" {
 		t.Errorf("the last step saw %s, want original 7", got)
-	}
-	if got := s.field("pod/"+r.Status.PodName, "{.spec.containers[1].volumeMounts[*].subPath}"); got != "dirs dirs/1" {
-		t.Errorf("the second step has the subPaths %q, want dirs dirs/1", got)
 	}
 }
 

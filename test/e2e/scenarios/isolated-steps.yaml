@@ -1,5 +1,5 @@
-# A step can read the state of the other steps, but cannot change it. The scripts avoid the text of the directory's
-# path, because a task that names it gets a separate volume for each step.
+# A step can read the state of the other steps, but cannot change it. Root can create other files beside that state,
+# even if the Task does not contain the directory's path.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: isolated}
@@ -20,6 +20,7 @@ spec:
           if (eval "$command") 2>/dev/null; then echo "succeeded: $command"; exit 1; fi
         done
         touch 1/own
+        mkdir 9
     - {name: fails, image: busybox, securityContext: {runAsUser: 2000}, onError: continue, script: exit 7}
     - name: last
       image: busybox

@@ -38,8 +38,7 @@ type Pod struct {
 
 	StateVolume     string                              // an emptyDir, in which the pull container leaves state for the push container
 	WorkspaceVolume func(crds.RegistryWorkspace) string // returns the name of a workspace's volume
-	StepDirs        []string                            // the directories in which the steps signal that they have ended
-	StepMounts      []corev1.VolumeMount                // the mounts that show StepDirs
+	StepMounts      []corev1.VolumeMount                // the directories in which the steps signal that they have ended
 }
 
 // Access holds the settings for connecting to the registry.
@@ -79,8 +78,8 @@ func Containers(p Pod) (pull, push corev1.Container) {
 
 	push = *shared.DeepCopy()
 	push.Name = PushContainer
-	for _, dir := range p.StepDirs {
-		push.Args = append(push.Args, "-wait_file", dir+"/out")
+	for _, step := range p.StepMounts {
+		push.Args = append(push.Args, "-wait_file", step.MountPath+"/out")
 	}
 	push.Args = append(push.Args, "-author", registryworkspaces.Author(p.Run), "push")
 	push.VolumeMounts = append(push.VolumeMounts, p.StepMounts...)

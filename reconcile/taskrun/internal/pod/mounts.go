@@ -47,7 +47,7 @@ func sidecarMounts(sidecar crds.Sidecar, name string, workspaces []workspace.Mou
 	for i, m := range mounts { // a sidecar may read the volumes that hold the steps' state, but not write to them
 		if m.Name == layout.VolumePrefix+"steps" {
 			mounts[i].Name, mounts[i].ReadOnly = stepLinksVolumeName(0), true
-		} else if strings.HasPrefix(m.Name, runVolumePrefix) {
+		} else if strings.HasPrefix(m.Name, layout.VolumePrefix+"run-") {
 			mounts[i].ReadOnly = true
 		}
 	}

@@ -101,7 +101,6 @@ type resolvedPodInputs struct {
 	template   crds.PodTemplate
 	workspaces workspace.Set
 	steps      []mergedStep
-	runDirs    runDirs
 
 	sidecarResources []corev1.ResourceRequirements
 }
@@ -126,7 +125,6 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	if inputs.steps, err = mergeStepTemplate(b.Spec, inputs.workspaces); err != nil {
 		return inputs, failure.PodCreation(b.Run, err)
 	}
-	inputs.runDirs = newRunDirs(b.Spec, inputs)
 	applyStepResources(b.Run, inputs.steps)
 	for i, step := range inputs.steps {
 		inputs.steps[i].container.Resources = b.Config.resourcesFor(layout.StepContainer(step.Step, i), step.container.Resources)
@@ -162,8 +160,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		ObjectMeta: b.objectMeta(),
 		Spec:       b.podSpec(inputs.template),
 	}
-	pod.Spec.Volumes = slices.Concat(b.internalVolumes(inputs.runDirs), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(),
-		inputs.template.Volumes)
+	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	steps := b.stepContainers(inputs)
 	native, regular, err := b.sidecarContainers(inputs)
 	if err != nil {
@@ -194,7 +191,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular, push)
 	if b.needsResultsSidecar() {
-		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs, steps[len(steps)-1]))
+		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs.template, steps[len(steps)-1]))
 	}
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
@@ -279,7 +276,7 @@ func (b podBuilder) stepContainers(inputs resolvedPodInputs) []corev1.Container 
 		c.Command = []string{layout.Entrypoint}
 		c.WorkingDir = absoluteWorkingDir(c.WorkingDir)
 		c.TerminationMessagePath = crds.PathTermination
-		c.VolumeMounts = appendMissingMounts(c.VolumeMounts, append(b.internalMounts(inputs.runDirs, i), b.credentialMounts(i)...))
+		c.VolumeMounts = appendMissingMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)
 	}
 	return containers

@@ -26,8 +26,7 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 	}
 	first, last := transfer.Containers(transfer.Pod{
 		Run: b.Run, Registry: inputs.workspaces.Registry, Access: b.registryAccess(), Base: base, SecurityContext: inputs.template.SecurityContext,
-		StateVolume: transferVolume, WorkspaceVolume: inputs.workspaces.VolumeName,
-		StepDirs: inputs.runDirs.paths(), StepMounts: inputs.runDirs.allMounts(),
+		StateVolume: transferVolume, WorkspaceVolume: inputs.workspaces.VolumeName, StepMounts: b.runVolumeMounts(),
 	})
 	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
 	return []corev1.Container{first}, []corev1.Container{last}

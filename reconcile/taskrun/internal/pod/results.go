@@ -22,7 +22,7 @@ func hasResults(spec *crds.TaskSpec) bool {
 	return len(spec.Results) > 0 || slices.ContainsFunc(spec.Steps, func(step crds.Step) bool { return len(step.Results) > 0 })
 }
 
-func (b podBuilder) resultsSidecar(inputs resolvedPodInputs, lastStep corev1.Container) corev1.Container {
+func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
 	args := []string{"results", "-steps", b.joinedStepContainerNames()}
 	for i, step := range b.Spec.Steps {
@@ -40,9 +40,9 @@ func (b podBuilder) resultsSidecar(inputs resolvedPodInputs, lastStep corev1.Con
 		WorkingDir:      "/",
 		Command:         []string{entrypointPathInImage},
 		Args:            args,
-		SecurityContext: b.securityContext(inputs.template),
+		SecurityContext: b.securityContext(template),
 		Resources:       b.Config.resourcesFor(layout.ResultsSidecarName, corev1.ResourceRequirements{}),
-		VolumeMounts:    append(inputs.runDirs.allMounts(), b.outputMounts(lastStep)...),
+		VolumeMounts:    append(b.runVolumeMounts(), b.outputMounts(lastStep)...),
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/crds"
 	"millrace/test/util/fixture"
 )
 
@@ -15,7 +16,7 @@ func TestResultsSidecarArgsListEachResultOnce(t *testing.T) {
 taskSpec:
   results: [{name: replicas}, {name: replicas}]
   steps: [{name: count, image: x, script: x, results: [{name: shard}, {name: shard}]}]`
-	args := strings.Join(podBuilder{Spec: fixture.TaskRun(t, spec).Spec.TaskSpec}.resultsSidecar(resolvedPodInputs{}, corev1.Container{}).Args, " ")
+	args := strings.Join(podBuilder{Spec: fixture.TaskRun(t, spec).Spec.TaskSpec}.resultsSidecar(crds.PodTemplate{}, corev1.Container{}).Args, " ")
 	if strings.Count(args, "replicas") != 1 || strings.Count(args, "step-count/shard") != 1 {
 		t.Errorf("collector arguments: %s", args)
 	}

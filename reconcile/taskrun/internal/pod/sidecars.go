@@ -29,7 +29,7 @@ func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (native, regular
 			b.wrapSidecarScript(&c, sidecar, i)
 		}
 		if b.canSuperviseSidecar(sidecar) {
-			b.superviseSidecar(&c, inputs.runDirs.mount(len(b.Spec.Steps)-1))
+			b.superviseSidecar(&c)
 		}
 		if b.Config.CannotMarkPodReady {
 			c.StartupProbe = startupProbe(sidecar)
@@ -137,8 +137,8 @@ func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 // superviseSidecar runs the sidecar under the entrypoint, which stops it after the last step and
 // exits with 0. The pod can then succeed and keep the sidecar's log. If the image lookup failed, the
 // command depends on the architecture, or the image runs an init system that must be PID 1, the sidecar
-// is left for StopPod to stop. last is a mount of the last step's directory.
-func (b podBuilder) superviseSidecar(c *corev1.Container, last corev1.VolumeMount) {
+// is left for StopPod to stop.
+func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
 	signal, known := stopSignal(lookup.Image)
@@ -146,6 +146,7 @@ func (b podBuilder) superviseSidecar(c *corev1.Container, last corev1.VolumeMoun
 		slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
 		return
 	}
+	last := b.runVolumeMounts()[len(b.Spec.Steps)-1]
 	flags := []string{"-stop_file", last.MountPath + "/out", "-stop_signal", strconv.Itoa(signal)}
 	if c.TerminationMessagePath != "" {
 		flags = append(flags, "-termination_path", escapeDollars(c.TerminationMessagePath))

@@ -13,8 +13,10 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// Besides its directory in runDirs, each step has up to two volumes that no other container can write. The "steps" volume holds the
-// /tekton/steps symlinks; each step creates its own, so no init container is needed. The "script" volume holds the step's script.
+// Each step has up to three volumes that no other container can write. The "run" volume holds the
+// step's completion file, exit code and results. The "steps" volume holds the /tekton/steps
+// symlinks; each step creates its own, so no init container is needed. The "script" volume holds
+// the step's script.
 
 // stepLinksDir is a second, writable mount of the volume that a step sees at /tekton/steps.
 const stepLinksDir = "/tekton/links"
@@ -23,10 +25,23 @@ const stepLinksDir = "/tekton/links"
 const writableScriptDir = "/tekton/script-source"
 
 func scriptVolumeName(step int) string    { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
+func stepRunVolumeName(step int) string   { return layout.VolumePrefix + "run-" + strconv.Itoa(step) }
 func stepLinksVolumeName(step int) string { return layout.VolumePrefix + "steps-" + strconv.Itoa(step) }
+func stepRunDir(step int) string          { return crds.PathRun + "/" + strconv.Itoa(step) }
+
+// runVolumeMounts returns read-only mounts of the /tekton/run/N volumes of all steps.
+func (b podBuilder) runVolumeMounts() []corev1.VolumeMount {
+	mounts := make([]corev1.VolumeMount, len(b.Spec.Steps))
+	for i := range mounts {
+		mounts[i] = corev1.VolumeMount{Name: stepRunVolumeName(i), MountPath: stepRunDir(i), ReadOnly: true}
+	}
+	return mounts
+}
 
 // internalMounts returns the mounts that the controller adds to step i.
-func (b podBuilder) internalMounts(runDirs runDirs, i int) []corev1.VolumeMount {
+func (b podBuilder) internalMounts(i int) []corev1.VolumeMount {
+	run := b.runVolumeMounts()
+	run[i].ReadOnly = false
 	mounts := append([]corev1.VolumeMount{
 		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
 		{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces},
@@ -35,7 +50,7 @@ func (b podBuilder) internalMounts(runDirs runDirs, i int) []corev1.VolumeMount 
 		{Name: layout.VolumePrefix + "artifacts", MountPath: artifactsDir},
 		{Name: stepLinksVolumeName(i), MountPath: crds.PathSteps, ReadOnly: true},
 		{Name: stepLinksVolumeName(i), MountPath: stepLinksDir},
-	}, runDirs.stepMounts(i)...)
+	}, run...)
 	if b.Spec.Steps[i].Script != "" {
 		mounts = append(mounts,
 			corev1.VolumeMount{Name: scriptVolumeName(i), MountPath: crds.PathScripts, ReadOnly: true},
@@ -50,7 +65,7 @@ func (b podBuilder) internalMounts(runDirs runDirs, i int) []corev1.VolumeMount 
 // sidecarScriptsVolume holds sidecar scripts. Steps do not share it, as their user may differ.
 const sidecarScriptsVolume = layout.VolumePrefix + "sidecar-scripts"
 
-func (b podBuilder) internalVolumes(runDirs runDirs) []corev1.Volume {
+func (b podBuilder) internalVolumes() []corev1.Volume {
 	bin := emptyDir(layout.BinVolume)
 	if b.ImageVolume {
 		bin.VolumeSource = corev1.VolumeSource{Image: &corev1.ImageVolumeSource{
@@ -62,12 +77,8 @@ func (b podBuilder) internalVolumes(runDirs runDirs) []corev1.Volume {
 	for _, name := range []string{"workspace", "home", "results", "artifacts"} {
 		volumes = append(volumes, emptyDir(layout.VolumePrefix+name))
 	}
-	runVolumes := runDirs.volumes()
 	for i := range b.Spec.Steps {
-		if i < len(runVolumes) {
-			volumes = append(volumes, runVolumes[i])
-		}
-		volumes = append(volumes, emptyDir(stepLinksVolumeName(i)))
+		volumes = append(volumes, emptyDir(stepRunVolumeName(i)), emptyDir(stepLinksVolumeName(i)))
 		if b.Spec.Steps[i].Script != "" {
 			volumes = append(volumes, emptyDir(scriptVolumeName(i)))
 		}
