@@ -18,7 +18,8 @@ type Reader[T any] struct {
 	reusable bool
 }
 
-// Read returns a Reader for x.
+// Read returns a Reader for x. If T is the Go type of another kind than the cached objects, as [wire.CheckKind]
+// defines it, reading an object fails with wire.ErrWrongKind. The package informer rules that out at compile time.
 func Read[T any](x *Indexer) Reader[T] { return Reader[T]{x, wire.Reusable[T]()} }
 
 // Get returns one object and whether it exists. The error is a *wire.DecodeError if the object
@@ -49,6 +50,9 @@ func (r Reader[T]) Get(key types.NamespacedName) (t T, found bool, err error) {
 
 // decodeChanges decodes o. The argument other is nil, or another version of o that is already decoded. If possible, its unchanged fields are reused.
 func (r Reader[T]) decodeChanges(other *wire.Decoded[T], o *wire.Object) (*wire.Decoded[T], error) {
+	if err := wire.CheckKind[T](o); err != nil {
+		return nil, err
+	}
 	if other != nil {
 		if updated, ok := other.Update(o); ok {
 			r.indexer.counts.partialDecodes.Add(1)
@@ -61,7 +65,7 @@ func (r Reader[T]) decodeChanges(other *wire.Decoded[T], o *wire.Object) (*wire.
 
 // List returns the objects in a namespace, or in all namespaces if it is empty, in key order. It
 // omits objects that cannot be decoded, and joins a *wire.DecodeError for each into the error.
-// It decodes every object in full.
+// A wrong kind is reported only for the first object. List decodes every object in full.
 func (r Reader[T]) List(namespace string) ([]T, error) {
 	return decodeAll[T](r.indexer, r.indexer.Objects(namespace))
 }
@@ -75,18 +79,24 @@ func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {
 	list := make([]T, 0, len(objects))
 	x.counts.reads.Add(int64(len(objects)))
 	var errs []error
+	wrongKindReported := false
 	for _, o := range objects {
-		t, err := decode[T](x, o)
-		if err != nil {
+		switch t, err := decode[T](x, o); {
+		case err == nil:
+			list = append(list, t)
+		case !errors.Is(err, wire.ErrWrongKind):
 			errs = append(errs, err)
-			continue
+		case !wrongKindReported:
+			errs, wrongKindReported = append(errs, err), true
 		}
-		list = append(list, t)
 	}
 	return list, errors.Join(errs...)
 }
 
-func decode[T any](x *Indexer, o *wire.Object) (T, error) {
+func decode[T any](x *Indexer, o *wire.Object) (t T, err error) {
+	if err := wire.CheckKind[T](o); err != nil {
+		return t, err
+	}
 	x.counts.decodes.Add(1)
 	return wire.Decode[T](o)
 }
