@@ -122,6 +122,11 @@ func hello() *Foo {
 	}
 }
 
+// service returns a Service with the Foo's name and no owner.
+func service() *corev1.Service {
+	return &corev1.Service{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"}, ObjectMeta: hello().ObjectMeta}
+}
+
 func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
@@ -174,7 +179,7 @@ func TestDeletingFooKeepsServiceThatItOwnsButDoesNotControl(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		o, _ := c.server.Object("foos", key)
-		theirs := desiredService(hello())
+		theirs := service()
 		theirs.Name = "theirs"
 		theirs.OwnerReferences = []metav1.OwnerReference{{APIVersion: fooVersion().String(), Kind: "Foo", Name: key.Name, UID: o.GetUID()}}
 		c.create("services", theirs)
@@ -219,7 +224,7 @@ func TestDeletedFooCleansUpChildren(t *testing.T) {
 
 func TestFooReportsAnErrorAndKeepsAnExistingServiceThatItDoesNotOwn(t *testing.T) {
 	inCluster(t, func(c *cluster) {
-		theirs := desiredService(hello())
+		theirs := service()
 		c.create("services", theirs)
 		c.create("foos", hello())
 		is := c.ready()

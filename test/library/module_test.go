@@ -22,36 +22,121 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 )
 
-// The test builds the example controller from docs/learn/library.md. It runs the controller against a simulated API server,
-// once with JSON and once with protobuf.
-func TestDocumentedControllerMirrorsConfigMapsToSecrets(t *testing.T) {
-	binary := buildDocumentedModule(t)
-	for contentType, flag := range map[string]string{"application/json": "-protobuf=false", "application/vnd.kubernetes.protobuf": "-protobuf"} {
-		t.Run(flag, func(t *testing.T) {
+// The test builds the programs in docs/learn/library.md as a module that fetches Millrace from git, and runs each
+// against a simulated API server.
+func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
+	const json, protobuf = "application/json", "application/vnd.kubernetes.protobuf"
+	repository := publishRepository(t)
+	files := repository.filesOf(t, "docs/learn/library.md", ".")
+	files["replicated/main.go"], files["replicated/serve.go"] = applyDiff(t, files["main.go"], files["main.go.diff"]), files["serve.go"]
+	delete(files, "serve.go")
+	binaries := repository.build(t, files)
+
+	for command, contentType := range map[string]string{"controller": protobuf, "explicit": json, "explicit -protobuf": protobuf} {
+		t.Run(command, func(t *testing.T) {
 			t.Parallel()
 			c := newMirrorCluster(t)
-			cmd := exec.CommandContext(t.Context(), binary, flag)
-			cmd.Env, cmd.Stderr = []string{"KUBECONFIG=" + c.kubeconfig}, t.Output()
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(func() { _ = cmd.Wait() }) // reaps the process after a failure
+			controller := c.start(t, binaries, command)
 			c.testLifecycle(t)
-			if err := errors.Join(cmd.Process.Signal(syscall.SIGTERM), cmd.Wait()); err != nil {
-				t.Errorf("after SIGTERM: %v, want exit status 0", err)
-			}
-			if got := c.take(&c.watchTypes); !slices.Equal(slices.Compact(got), []string{contentType}) {
-				t.Errorf("watches used %v, want %s", got, contentType)
-			}
+			controller.stop(t)
+			require.Equal(t, slices.Compact(c.take(&c.watchTypes)), []string{contentType})
 		})
 	}
+	t.Run("replicated", func(t *testing.T) {
+		t.Parallel()
+		newMirrorCluster(t).testReplicas(t, binaries)
+	})
+}
+
+func (c *mirrorCluster) testReplicas(t *testing.T, binaries string) {
+	t.Helper()
+	lease := types.NamespacedName{Namespace: "default", Name: "mirror"}
+	setHolder := func(holder string) {
+		c.server.Put("leases", &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
+			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(3600))},
+		})
+	}
+	setHolder("another replica")
+	standby, replica := c.start(t, binaries, "replicated -address=127.0.0.1:0"), c.start(t, binaries, "replicated -address=127.0.0.1:0")
+	for _, p := range []*process{standby, replica} {
+		p.awaitLog(t, "Attempting to acquire leader lease")
+		require.Equal(t, p.get(t, "/healthz")+p.get(t, "/readyz"), "200 200 ")
+	}
+	standby.stop(t)
+	require.Equal(t, c.take(&c.watchTypes), nil)
+
+	setHolder("")
+	c.testLifecycle(t)
+	require.Equal(t, replica.get(t, "/healthz")+replica.get(t, "/readyz"), "200 200 ")
+	require.Contains(t, replica.get(t, "/metrics"), `mirror_reconcile_seconds_count{outcome="success"}`)
+
+	setHolder("another replica")
+	replica.awaitLog(t, "Lost the Lease")
+	require.Equal(t, fmt.Sprint(replica.cmd.Wait()), "exit status 1")
+}
+
+// A process is one of the guide's programs.
+type process struct {
+	cmd     *exec.Cmd
+	logFile string
+}
+
+func (c *mirrorCluster) start(t *testing.T, binaries, command string) *process {
+	t.Helper()
+	args := strings.Fields(command)
+	p := &process{exec.CommandContext(t.Context(), filepath.Join(binaries, args[0]), args[1:]...), filepath.Join(t.TempDir(), "log")}
+	logFile, err := os.Create(p.logFile)
+	require.NoError(t, err)
+	defer logFile.Close()
+	p.cmd.Env, p.cmd.Stderr = []string{"KUBECONFIG=" + c.kubeconfig}, logFile
+	require.NoError(t, p.cmd.Start())
+	t.Cleanup(func() {
+		_ = p.cmd.Wait() // reaps the process after a failure
+		t.Logf("log of %s:\n%s", command, require.ReadFile(t, p.logFile))
+	})
+	return p
+}
+
+func (p *process) stop(t *testing.T) {
+	t.Helper()
+	if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.cmd.Wait()); err != nil {
+		t.Errorf("after SIGTERM: %v, want exit status 0", err)
+	}
+}
+
+// awaitLog waits until the log matches pattern, and returns the submatches.
+func (p *process) awaitLog(t *testing.T, pattern string) []string {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		if match := regexp.MustCompile(pattern).FindStringSubmatch(require.ReadFile(t, p.logFile)); match != nil {
+			return match
+		}
+	}
+	t.Fatalf("the log does not contain %s", pattern)
+	return nil
+}
+
+// get returns the status code and the body of one of the process's endpoints.
+func (p *process) get(t *testing.T, path string) string {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+p.awaitLog(t, `address="(.*)"`)[1]+path, nil)
+	require.NoError(t, err)
+	response, err := (&http.Client{Timeout: time.Minute}).Do(request)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	require.NoError(t, err)
+	return fmt.Sprint(response.StatusCode, " ", string(body))
 }
 
 func (c *mirrorCluster) testLifecycle(t *testing.T) {
@@ -126,7 +211,7 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 	c.server = apiserver.New(apiserver.Config{Interference: c, OnExchange: func(e apiserver.Exchange) {
 		// Record rejected creates, because they show that the controller acted on a stale cache. Ignore rejected patches: removing the
 		// last finalizer deletes the object, and the controller may patch it again before its cache shows the deletion.
-		if e.Actor == "mirror" && (e.Committed() || e.Verb == "create") {
+		if e.Actor == "mirror" && e.Resource != "leases" && (e.Committed() || e.Verb == "create") {
 			c.record(&c.writes, e.Verb+" "+e.Resource)
 		}
 	}})
@@ -191,39 +276,4 @@ func (c *mirrorCluster) state(key types.NamespacedName) string {
 		return state + "; owned token " + string(secret.Data["token"])
 	}
 	return state + "; foreign token " + string(secret.Data["token"])
-}
-
-// buildDocumentedModule extracts the example's source files from the code blocks in docs/learn/library.md, and compiles them.
-func buildDocumentedModule(t *testing.T) (binary string) {
-	t.Helper()
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	read := func(name string) []byte {
-		text, err := os.ReadFile(filepath.Join(root, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return text
-	}
-	dir := filepath.Join(t.TempDir(), "controller")
-	if err := errors.Join(os.Mkdir(dir, 0o755), os.Symlink(root, filepath.Join(dir, "../millrace"))); err != nil {
-		t.Fatal(err)
-	}
-	files := map[string][]byte{"go.sum": read("go.sum")}
-	for _, block := range regexp.MustCompile("(?s)```\\w*\n// (\\S+)\n(.*?)```").FindAllSubmatch(read("docs/learn/library.md"), -1) {
-		files[string(block[1])] = block[2]
-	}
-	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-mod=mod", "-ldflags=-s", ".")
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
-	return filepath.Join(dir, "controller")
 }

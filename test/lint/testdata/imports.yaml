@@ -4,6 +4,8 @@
 fifo: [wire]
 handler: [indexer, predicate, wire, workqueue]
 indexer: [fifo, wire]
+informer: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require, test/util/testserver,
+  transform, wire, workqueue]
 predicate: [indexer, wire]
 reconcile: [internal/base/hook, internal/base/pure, workqueue]
 reflector: [internal/base/hook, test/simulation/apiserver, test/util/testserver, wire]
@@ -225,8 +227,7 @@ examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver
 examples/learn/lab: [test/simulation/apiserver]
 
 # Examples, tests and tools.
-examples/foo: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
-  workqueue]
+examples/foo: [indexer, informer, predicate, reconcile, reflector, test/simulation/apiserver, test/util/testserver, wire]
 examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, transform, wire, workqueue]
 examples/tour: [internal/controller/inspect, test/stagetest, test/util/require, test/util/transcript]
 examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
@@ -237,8 +238,8 @@ test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust
   test/util/testcluster, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
-test/library: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/testserver, transform, wire,
-  workqueue]
+test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
+  test/util/testserver, transform, wire, workqueue]
 test/lint: [crds, test/util/released]
 test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]

@@ -1,0 +1,120 @@
+package informer
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/handler"
+	"millrace/indexer"
+	"millrace/predicate"
+	"millrace/reconcile"
+	"millrace/workqueue"
+)
+
+// A Controller reconciles the objects of one informer. Create it with NewController.
+type Controller struct {
+	primary *stages
+	queue   *workqueue.Queue[types.NamespacedName]
+	// keyHasNamespace is nil until the first object of primary shows whether its kind is namespaced.
+	keyHasNamespace atomic.Pointer[bool]
+
+	reconcile reconcile.Func
+	config    reconcile.PoolConfig
+	pool      *reconcile.Pool // set by Group.Run, when all informers are known
+}
+
+// NewController adds a controller to the group of primary. It calls fn with a copy of each object that has a change which
+// passes all filters. It does not call fn for an object that no longer exists, so use a finalizer to clean up.
+//
+// Pass fn's context to the informers' write methods: it tells them which key must wait for the write.
+func NewController[T any](
+	primary *Informer[T], fn func(context.Context, *T) (reconcile.Result, error), cfg reconcile.PoolConfig, filters ...predicate.Func,
+) *Controller {
+	primary.group.mustNotHaveStarted("NewController")
+	if cfg.Gate == nil {
+		cfg.Gate = reconcile.NewGate()
+	}
+	name := primary.cache.Name()
+	c := &Controller{primary: primary.stages, config: cfg, queue: workqueue.New(workqueue.Config[types.NamespacedName]{Name: name})}
+	c.reconcile = func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+		object, found, err := primary.Get(key)
+		if !found {
+			cfg.Gate.Drop(key)
+		}
+		if err != nil || !found {
+			return reconcile.Result{}, err
+		}
+		current := &runningReconcile{controller: c, key: key}
+		result, err := fn(context.WithValue(ctx, runningReconcileKey{}, current), &object)
+		if current.objectGone.Load() && apierrors.IsNotFound(err) {
+			return reconcile.Result{Requeue: true}, nil // the deletion has not reached the cache yet
+		}
+		return result, err
+	}
+	primary.Handle(c.learnScope)
+	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue, c.mayCorrectFailure)))
+	primary.group.controllers = append(primary.group.controllers, c)
+	return c
+}
+
+// runningReconcile is the value that a reconcile's context carries to the write methods.
+type runningReconcile struct {
+	controller *Controller
+	key        types.NamespacedName
+	objectGone atomic.Bool // a patch of the reconciled object returned NotFound
+}
+
+type runningReconcileKey struct{}
+
+// reconcileOf returns the reconcile that ctx belongs to, or nil.
+func reconcileOf(ctx context.Context) *runningReconcile {
+	current, _ := ctx.Value(runningReconcileKey{}).(*runningReconcile)
+	return current
+}
+
+// mayCorrectFailure makes every change to a failing object urgent if its kind has no generation. Otherwise a user's
+// correction would wait for the backoff to end. Other changes are not urgent, so that a hot loop stays throttled.
+func (c *Controller) mayCorrectFailure(change indexer.Change) bool {
+	return predicate.NoGeneration(change) && c.queue.NumRequeues(change.Key) > 0
+}
+
+func (c *Controller) learnScope(change indexer.Change) {
+	if c.keyHasNamespace.Load() == nil {
+		c.keyHasNamespace.Store(new(change.Key.Namespace != ""))
+	}
+}
+
+// Any is an *Informer of any type.
+type Any interface {
+	Indexer() *indexer.Indexer
+	Handle(func(indexer.Change))
+}
+
+// Owns enqueues an object when one of children that it owns has a change which passes all filters. It returns c. Call it
+// before [Group.Run].
+func (c *Controller) Owns(children Any, filters ...predicate.Func) *Controller {
+	source, owner := children.Indexer().Name(), c.primary.kind.GroupKind()
+	namespaced, clusterScoped := handler.EnqueueOwner(source, owner, c.queue), handler.EnqueueClusterOwner(source, owner, c.queue)
+	children.Handle(handler.When(predicate.And(filters...), func(change indexer.Change) {
+		switch hasNamespace := c.keyHasNamespace.Load(); {
+		case hasNamespace == nil: // No owner has been seen yet. Its own creation will enqueue it.
+		case *hasNamespace:
+			namespaced(change)
+		default:
+			clusterScoped(change)
+		}
+	}))
+	return c
+}
+
+// Queue returns the work queue, for its statistics or for a handler such as [handler.EnqueueMapped].
+func (c *Controller) Queue() *workqueue.Queue[types.NamespacedName] { return c.queue }
+
+func (c *Controller) createPool(sources []reconcile.Source) {
+	c.config.Sources = slices.Concat(c.config.Sources, sources)
+	c.pool = reconcile.NewPool(c.primary.cache.Name(), c.queue, c.reconcile, c.config)
+}

@@ -1,0 +1,193 @@
+package informer_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/informer"
+	"millrace/predicate"
+	"millrace/reconcile"
+	"millrace/reflector"
+	"millrace/test/util/require"
+	"millrace/workqueue"
+)
+
+// recordKey returns a reconcile function that records each object's key.
+func recordKey[T any, P interface {
+	*T
+	metav1.Object
+}](r *recorder) func(context.Context, *T) (reconcile.Result, error) {
+	return func(_ context.Context, object *T) (reconcile.Result, error) {
+		r.add(informer.Key(P(object)).String())
+		return reconcile.Result{}, nil
+	}
+}
+
+// Guarantee 4: a reconcile waits for its previous create, but only if the cache will show it.
+func TestNextReconcileWaitsOnlyForWritesThatReachTheCache(t *testing.T) {
+	for name, c := range map[string]struct {
+		secrets reflector.Config
+		want    string
+	}{
+		"all objects":     {reflector.Config{}, "0s false; 5s true"},
+		"selected":        {reflector.Config{Namespace: "default", LabelSelector: "app=web"}, "0s false; 5s true"},
+		"other label":     {reflector.Config{LabelSelector: "app=db"}, "0s false; 0s false"},
+		"other namespace": {reflector.Config{Namespace: "other"}, "0s false; 0s false"},
+		"field selector":  {reflector.Config{FieldSelector: "metadata.name=db"}, "0s false; 0s false"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want, config := c.want, c.secrets
+			inCluster(t, func(t *testing.T, c *cluster) {
+				c.secretLag = 5 * time.Second
+				secrets := informer.New[corev1.Secret](c.group, informer.Config{Reflector: config})
+				var seen recorder
+				var start time.Time
+				created := false
+				createOnce := func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
+					_, found, err := secrets.Get(web)
+					seen.add(fmt.Sprint(time.Since(start).Truncate(time.Second), " ", found))
+					if created {
+						return reconcile.Result{}, err
+					}
+					created = true
+					return reconcile.Result{Requeue: true}, secrets.CreateOrPatch(ctx, web, func(secret *corev1.Secret) error {
+						secret.Labels = map[string]string{"app": "web"}
+						return nil
+					})
+				}
+				informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), createOnce, reconcile.PoolConfig{})
+				c.start()
+				pass(time.Minute)
+				start = time.Now()
+				c.Apply("configmaps/default/web", `{}`)
+				pass(time.Minute)
+				require.Equal(t, seen.take(), want)
+			})
+		})
+	}
+}
+
+// Guarantee 6: an owned object enqueues an owner of either scope.
+func TestOwnedObjectEnqueuesItsOwner(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		var reconciled recorder
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		informer.NewController(informer.New[corev1.Node](c.group, informer.Config{}), recordKey[corev1.Node](&reconciled), reconcile.PoolConfig{}).Owns(secrets)
+		widgets := informer.New[Widget](c.group, informer.Config{Resource: widgetResource})
+		informer.NewController(widgets, recordKey[Widget](&reconciled), reconcile.PoolConfig{}, predicate.GenerationChanged).Owns(secrets, predicate.LabelChanged)
+		c.start()
+		for _, step := range []struct{ path, change, want string }{
+			{"secrets/default/a", `metadata: {ownerReferences: [{apiVersion: v1, kind: Node, name: big, uid: u1}]}`, ""},
+			{"nodes/big", `{}`, "/big"},
+			{"secrets/default/a", `stringData: {a: b}`, "/big"},
+			{"widgets/default/web", `{}`, "default/web"},
+			{"widgets/default/web", `status: {phase: filtered}`, ""},
+			{"secrets/default/b", `metadata: {ownerReferences: [{apiVersion: example.com/v1, kind: Widget, name: web, uid: u2}]}`, "default/web"},
+			{"secrets/default/b", `metadata: {annotations: {a: filtered}}`, ""},
+			{"secrets/default/b", `metadata: {labels: {a: b}}`, "default/web"},
+		} {
+			c.Apply(step.path, step.change)
+			pass(time.Second)
+			if got := reconciled.take(); got != step.want {
+				t.Errorf("%s %s reconciled %q, want %q", step.path, step.change, got, step.want)
+			}
+		}
+		c.Delete("widgets/default/web")
+		pass(time.Second)
+		require.Equal(t, reconciled.take(), "")
+	})
+}
+
+func TestCorrectedConfigMapEndsItsBackoff(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		failIfEmpty := func(_ context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
+			if len(o.Data) == 0 {
+				return reconcile.Result{}, errors.New("empty")
+			}
+			return reconcile.Result{}, nil
+		}
+		queue := informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), failIfEmpty, reconcile.PoolConfig{}).Queue()
+		c.start()
+		pass(time.Minute)
+		require.Equal(t, queue.Explain(web).State, workqueue.BackingOff)
+		c.Apply("configmaps/default/web", `data: {a: b}`)
+		pass(time.Millisecond)
+		require.Equal(t, queue.Explain(web).State, workqueue.Idle)
+	})
+}
+
+func TestPatchOfAnObjectThatWasJustDeletedIsNotAFailure(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+		var errs recorder
+		informer.NewController(configMaps, func(ctx context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
+			c.Delete("configmaps/default/web")
+			return reconcile.Result{}, configMaps.Patch(ctx, o, func() { o.Data = map[string]string{"a": "b"} })
+		}, reconcile.PoolConfig{Trace: reconcile.Trace{OnReconcile: func(r reconcile.Reconciled) { errs.add(fmt.Sprint(r.Err)) }}})
+		c.start()
+		require.Contains(t, c.writes.take(), "patch configmaps")
+		require.Equal(t, errs.take(), "<nil>; <nil>")
+	})
+}
+
+// The library guide states these limits.
+func TestReconcileIsCancelledAfterThreeMinutesAndReportedIfItIgnoresThat(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		var cancelled recorder
+		start, release := time.Now(), make(chan struct{})
+		defer close(release)
+		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
+			<-ctx.Done()
+			cancelled.add(fmt.Sprint(time.Since(start), " ", context.Cause(ctx)))
+			<-release
+			return reconcile.Result{}, nil
+		}, reconcile.PoolConfig{})
+		c.start()
+		pass(5 * time.Minute)
+		require.Equal(t, cancelled.take(), "3m0s reconcile timed out")
+		require.Contains(t, fmt.Sprint(c.group.Stuck()), "a worker of configmaps has been stuck")
+	})
+}
+
+func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+		informer.NewController(configMaps, func(ctx context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
+			if len(o.Data["count"]) == 100 { // ends a loop that is not throttled
+				return reconcile.Result{}, nil
+			}
+			return reconcile.Result{}, configMaps.Patch(ctx, o, func() { o.Data = map[string]string{"count": o.Data["count"] + "x"} })
+		}, reconcile.PoolConfig{})
+		c.start()
+		// The initial reconcile, ten that are self-triggered, and one after each of the delays 100, 200 and 400 ms.
+		require.Equal(t, len(cached(t, configMaps).Data["count"]), 14)
+	})
+}
+
+// Guarantee 7: a reconcile that is finishing still sees changes.
+func TestCachesOutliveRunningReconciles(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		found := false
+		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(context.Context, *corev1.ConfigMap) (r reconcile.Result, err error) {
+			time.Sleep(70 * time.Second) // until after runBriefly has started the shutdown
+			c.Apply("secrets/default/web", `{}`)
+			time.Sleep(time.Second)
+			_, found, err = secrets.Get(web)
+			return r, err
+		}, reconcile.PoolConfig{})
+		require.NoError(t, c.runBriefly(t))
+		require.Equal(t, found, true)
+	})
+}

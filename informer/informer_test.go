@@ -1,0 +1,163 @@
+package informer_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/flowcontrol"
+
+	"millrace/indexer"
+	"millrace/informer"
+	"millrace/reconcile"
+	"millrace/reflector"
+	"millrace/test/util/require"
+	"millrace/wire"
+)
+
+// Guarantee 1: the Go type selects the resource, the kind and the format.
+func TestInformerReadsItsOwnType(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{metadata: {labels: {app: shop}}, data: {a: b}}`)
+		c.Apply("configmaps/other/db", `{}`)
+		c.Apply("widgets/default/web", `spec: {size: 3}`)
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+		byApp := informer.AddIndex(configMaps, "app", indexer.Label("app"))
+		widgets := informer.New[Widget](c.group, informer.Config{Resource: widgetResource})
+		names := informer.New[metav1.PartialObjectMetadata](c.group, informer.Config{Resource: widgetResource, Reflector: reflector.Config{Kind: "Widget"}})
+		c.start()
+
+		require.Equal(t, cached(t, configMaps).Data, map[string]string{"a": "b"})
+		require.Equal(t, cached(t, widgets).Spec.Size, 3)
+		require.Equal(t, cached(t, names).Name, "web")
+		require.Equal(t, fmt.Sprint(configMaps.Kind(), "; ", widgets.Kind()), "/v1, Kind=ConfigMap; example.com/v1, Kind=Widget")
+		raw, _ := configMaps.Indexer().Object(web)
+		require.Equal(t, raw.Format(), wire.Protobuf)
+		other, listErr := configMaps.List("other")
+		shop, indexErr := byApp("shop")
+		if err := errors.Join(listErr, indexErr); err != nil || len(other) != 1 || other[0].Name != "db" || len(shop) != 1 || shop[0].Name != "web" {
+			t.Errorf("got the lists %v and %v and the error %v, want db and web", other, shop, err)
+		}
+	})
+}
+
+// Guarantee 1: a type that does not fit the resource stops Run.
+func TestRunRejectsAnInvalidInformer(t *testing.T) {
+	type Gadget Widget
+	configMaps := corev1.SchemeGroupVersion.WithResource("configmaps")
+	for want, add := range map[string]func(*informer.Group){
+		"informer for v1.Secret: wrong kind: the type belongs to secrets in v1; remove Config.Resource": func(g *informer.Group) {
+			informer.New[corev1.Secret](g, informer.Config{Resource: configMaps})
+		},
+		"informer for v1.Pod: wrong kind: the type belongs to pods in v1": func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{Kind: "Secret"}})
+		},
+		"informer for informer_test.Widget: the type is not a built-in kind; set the group, version and plural name in Config.Resource": func(g *informer.Group) {
+			informer.New[Widget](g, informer.Config{})
+		},
+		`wrong kind: Config.Kind is "Gadget", but the resource has kind "Widget"`: func(g *informer.Group) {
+			informer.New[Gadget](g, informer.Config{Resource: widgetResource})
+		},
+		"informer for v1.Pod: correct Config.Reflector.LabelSelector: ": func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{LabelSelector: "a in"}})
+		},
+	} {
+		inCluster(t, func(t *testing.T, c *cluster) {
+			c.Apply("configmaps/default/web", `{}`)
+			informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(context.Context, *corev1.ConfigMap) (reconcile.Result, error) {
+				t.Error("a reconcile started")
+				return reconcile.Result{}, nil
+			}, reconcile.PoolConfig{})
+			add(c.group)
+			require.Contains(t, fmt.Sprint(c.runBriefly(t)), want)
+		})
+	}
+}
+
+func TestGroupWithoutAClusterReportsTheFix(t *testing.T) {
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "missing"))
+	t.Setenv("KUBERNETES_SERVICE_HOST", "")
+	group := informer.NewGroup(nil)
+	pods := informer.New[corev1.Pod](group, informer.Config{})
+	_, _, getErr := pods.Get(web)
+	_, _, fetchErr := pods.Fetch(t.Context(), web)
+	for _, err := range []error{group.Run(t.Context()), getErr, fetchErr, pods.Patch(t.Context(), &corev1.Pod{}, nil), pods.Delete(t.Context(), &corev1.Pod{})} {
+		require.Contains(t, fmt.Sprint(err), "no cluster is configured; set KUBECONFIG")
+	}
+}
+
+// Guarantee 2: the client's rate limit and timeout do not apply.
+func TestClientLimitsAreIgnored(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		config := c.Config()
+		config.QPS, config.RateLimiter, config.Timeout = 0.001, flowcontrol.NewFakeNeverRateLimiter(), 2*time.Second
+		c.group = informer.NewGroup(config)
+		pods := informer.New[corev1.Pod](c.group, informer.Config{})
+		c.start()
+		c.TakeRequests()
+		start := time.Now()
+		for range 20 {
+			_, found, err := pods.Fetch(t.Context(), web)
+			require.NoError(t, err)
+			require.Equal(t, found, false)
+		}
+		require.Equal(t, time.Since(start), 0)
+		pass(time.Minute)
+		require.Equal(t, strings.Count(strings.Join(c.TakeRequests(), " "), "watch"), 0)
+		require.Equal(t, config.Timeout, 2*time.Second)
+	})
+}
+
+// Guarantee 3: workers, reads and the readiness check wait for every cache.
+func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		c.Apply("configmaps/default/web", `{}`)
+		allow := c.Forbid("/secrets$")
+		var reconciled recorder
+		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), recordKey[corev1.ConfigMap](&reconciled), reconcile.PoolConfig{})
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		byOwner := informer.AddIndex(secrets, "owner", indexer.OwnerUID)
+		_, _, err := secrets.Get(web)
+		require.Equal(t, fmt.Sprint(err), "the cache of Secret has not synced: call Group.Run, and wait until Group.Ready returns nil")
+		require.Equal(t, fmt.Sprint(c.group.Ready(), ", ", c.group.Stuck()), "the informers have not started, <nil>")
+
+		c.start()
+		pass(time.Hour)
+		_, listErr := secrets.List("")
+		_, indexErr := byOwner("uid")
+		for _, err := range []error{listErr, indexErr, c.group.Ready()} {
+			require.Contains(t, fmt.Sprint(err), "the cache of Secret has not synced", "no RBAC rule")
+		}
+		require.NoError(t, c.group.Stuck())
+		require.Equal(t, reconciled.take(), "")
+
+		allow()
+		pass(2 * time.Minute)
+		require.NoError(t, c.group.Ready())
+		require.Equal(t, reconciled.take(), "default/web")
+	})
+}
+
+func TestSetupAfterRunPanics(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		pods := informer.New[corev1.Pod](c.group, informer.Config{})
+		c.start()
+		for name, setUp := range map[string]func(){
+			"New":            func() { informer.New[corev1.Secret](c.group, informer.Config{}) },
+			"NewController":  func() { informer.NewController(pods, nil, reconcile.PoolConfig{}) },
+			"Handle or Owns": func() { pods.Handle(nil) },
+			"Group.Run":      func() { _ = c.group.Run(t.Context()) },
+		} {
+			func() {
+				defer func() { require.Equal(t, fmt.Sprint(recover()), "informer: "+name+" was called after Group.Run") }()
+				setUp()
+			}()
+		}
+	})
+}

@@ -1,0 +1,135 @@
+package informer_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/informer"
+	"millrace/test/util/require"
+)
+
+// startWidgets creates the Widget default/web and starts an informer.
+func (c *cluster) startWidgets() *informer.Informer[Widget] {
+	c.Apply("widgets/default/web", `
+metadata: {annotations: {a: b, kubectl.kubernetes.io/last-applied-configuration: "{}"}}
+spec: {size: 1, parts: [a, b], colors: {top: red, side: blue}}`)
+	widgets := informer.New[Widget](c.group, informer.Config{Resource: widgetResource})
+	c.start()
+	return widgets
+}
+
+// Guarantee 5: a patch has the changed fields and a precondition.
+func TestPatchSendsOnlyTheChange(t *testing.T) {
+	const prefix = `patch widgets {"metadata":{"resourceVersion":"RV"},"spec":`
+	for want, change := range map[string]func(*Widget){
+		``:                                    func(w *Widget) { w.Spec.Size = 1 },
+		prefix + `{"size":9007199254740993}}`: func(w *Widget) { w.Spec.Size = 1<<53 + 1 },
+		prefix + `{"size":null}}`:             func(w *Widget) { w.Spec.Size = 0 },
+		prefix + `{"parts":["a","c"]}}`:       func(w *Widget) { w.Spec.Parts[1] = "c" },
+		prefix + `{"colors":{"top":null}}}`:   func(w *Widget) { delete(w.Spec.Colors, "top") },
+		// The stripped last-applied annotation must survive.
+		`patch widgets {"metadata":{"annotations":{"a":null},"resourceVersion":"RV"}}`: func(w *Widget) { w.Annotations = nil },
+	} {
+		inCluster(t, func(t *testing.T, c *cluster) {
+			widgets := c.startWidgets()
+			w := cached(t, widgets)
+			want = strings.Replace(want, "RV", w.ResourceVersion, 1)
+			require.NoError(t, widgets.Patch(t.Context(), w, func() { change(w) }))
+			require.Equal(t, c.writes.take(), want)
+		})
+	}
+}
+
+// Guarantee 5: a patched object stays current, and a stale one conflicts.
+func TestPatchConflictsOnlyForAStaleObject(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		widgets := c.startWidgets()
+		w, stale := cached(t, widgets), cached(t, widgets)
+		require.NoError(t, widgets.Patch(t.Context(), w, func() { w.Spec.Size = 2 }))
+		require.NoError(t, widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }))
+		if err := widgets.Patch(t.Context(), stale, func() { stale.Spec.Size = 3 }); !apierrors.IsConflict(err) {
+			t.Errorf("patching a stale object returned %v, want a conflict", err)
+		}
+		stored, found, err := widgets.Fetch(t.Context(), web)
+		require.Equal(t, fmt.Sprintln(stored.Spec.Size, stored.Status.Phase, found, err), "2 Done true <nil>\n")
+	})
+}
+
+func TestCreateOrPatchCreatesAnObjectOnceAndThenPatchesIt(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		widgets, key := c.startWidgets(), types.NamespacedName{Namespace: "default", Name: "new"}
+		for _, step := range []struct {
+			size int64
+			err  error
+			want string
+		}{{1, errors.New("invalid"), ""}, {1, nil, "create"}, {1, nil, ""}, {2, errors.New("invalid"), ""}, {2, nil, "patch"}} {
+			err := widgets.CreateOrPatch(t.Context(), key, func(w *Widget) error {
+				w.Spec.Size = step.size
+				return step.err
+			})
+			if verb, _, _ := strings.Cut(c.writes.take(), " "); verb != step.want || !errors.Is(err, step.err) {
+				t.Errorf("%+v: sent %q and returned %v", step, verb, err)
+			}
+			pass(time.Second)
+		}
+		w, _, err := widgets.Get(key)
+		require.Equal(t, fmt.Sprintln(w.APIVersion, w.Kind, w.Spec.Size, err), "example.com/v1 Widget 2 <nil>\n")
+	})
+}
+
+func TestClusterScopedObjectIsCreatedPatchedAndDeleted(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		nodes, key := informer.New[corev1.Node](c.group, informer.Config{}), types.NamespacedName{Name: "big"}
+		c.start()
+		for _, zone := range []string{"a", "b"} {
+			require.NoError(t, nodes.CreateOrPatch(t.Context(), key, func(n *corev1.Node) error {
+				n.Labels = map[string]string{"zone": zone}
+				return nil
+			}))
+			pass(time.Second)
+		}
+		node, _, err := nodes.Fetch(t.Context(), key)
+		require.NoError(t, errors.Join(err, nodes.Delete(t.Context(), &node)))
+		require.Equal(t, node.Labels["zone"], "b")
+		require.Equal(t, len(c.Objects("nodes")), 0)
+	})
+}
+
+func TestDeleteLeavesARecreatedObjectAlone(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		widgets := c.startWidgets()
+		old := cached(t, widgets)
+		for range 2 {
+			require.NoError(t, widgets.Delete(t.Context(), old))
+			require.Equal(t, len(c.Objects("widgets")), 0)
+		}
+		c.Apply("widgets/default/web", `metadata: {uid: recreated}`)
+		require.NoError(t, widgets.Delete(t.Context(), old))
+		require.Equal(t, len(c.Objects("widgets")), 1)
+	})
+}
+
+func TestInvalidWriteReportsTheFix(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		widgets := c.startWidgets()
+		renamed, w, unread := cached(t, widgets), cached(t, widgets), &Widget{}
+		unread.Namespace, unread.Name = "default", "web"
+		c.Fail("/status$", apierrors.NewNotFound(widgetResource.GroupResource(), "web"))
+		for want, err := range map[string]error{
+			"patch Widget default/web: the object has no resourceVersion; pass": widgets.Patch(t.Context(), unread, func() { unread.Spec.Size = 2 }),
+			"delete Widget default/web: the object has no UID; pass":            widgets.Delete(t.Context(), unread),
+			"the change renamed Widget default/web to default/db; leave":        widgets.Patch(t.Context(), renamed, func() { renamed.Name = "db" }),
+			"if the object exists, enable subresources.status in its CRD":       widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }),
+		} {
+			require.Contains(t, fmt.Sprint(err), want)
+		}
+		require.Equal(t, c.writes.take(), "")
+	})
+}
