@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/handler"
@@ -21,6 +22,7 @@ type Controller struct {
 	queue   *workqueue.Queue[types.NamespacedName]
 	// keyHasNamespace is nil until the first object of primary shows whether its kind is namespaced.
 	keyHasNamespace atomic.Pointer[bool]
+	failures        failures
 
 	reconcile reconcile.Func
 	config    reconcile.PoolConfig
@@ -41,6 +43,7 @@ func NewController[T any](
 	name := primary.cache.Name()
 	c := &Controller{primary: primary.stages, config: cfg, queue: workqueue.New(workqueue.Config[types.NamespacedName]{Name: name})}
 	c.reconcile = func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+		c.failures.forget(key)
 		object, found, err := primary.Get(key)
 		if !found {
 			cfg.Gate.Drop(key)
@@ -48,24 +51,46 @@ func NewController[T any](
 		if err != nil || !found {
 			return reconcile.Result{}, err
 		}
-		current := &runningReconcile{controller: c, key: key}
-		result, err := fn(context.WithValue(ctx, runningReconcileKey{}, current), &object)
-		if current.objectGone.Load() && apierrors.IsNotFound(err) {
-			return reconcile.Result{Requeue: true}, nil // the deletion has not reached the cache yet
-		}
-		return result, err
+		return c.invoke(ctx, primary.metadata(&object), func(ctx context.Context) (reconcile.Result, error) { return fn(ctx, &object) })
 	}
 	primary.Handle(c.learnScope)
-	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue, c.mayCorrectFailure)))
+	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue, c.failures.isCorrection)))
 	primary.group.controllers = append(primary.group.controllers, c)
 	return c
+}
+
+// invoke calls fn, which reconciles object.
+func (c *Controller) invoke(ctx context.Context, object metav1.Object, fn func(context.Context) (reconcile.Result, error)) (reconcile.Result, error) {
+	current := &runningReconcile{controller: c, key: Key(object)}
+	current.version.Store(new(object.GetResourceVersion()))
+	failed := true // stays true if fn panics
+	defer func() {
+		if failed && object.GetGeneration() == 0 {
+			c.awaitCorrection(current.key, *current.version.Load())
+		}
+	}()
+	result, err := fn(context.WithValue(ctx, runningReconcileKey{}, current))
+	if current.objectGone.Load() && apierrors.IsNotFound(err) {
+		result, err = reconcile.Result{Requeue: true}, nil // the deletion has not reached the cache yet
+	}
+	failed = err != nil
+	return result, err
+}
+
+// awaitCorrection lets a change after version end the key's backoff, even one that arrived during the failed reconcile.
+func (c *Controller) awaitCorrection(key types.NamespacedName, version string) {
+	c.failures.record(key, version)
+	if _, cached, _ := c.primary.cache.Known(key); c.failures.isNewer(key, cached) {
+		c.queue.AddUrgent(key, workqueue.Cause{Source: c.primary.cache.Name(), Event: "retry"})
+	}
 }
 
 // runningReconcile is the value that a reconcile's context carries to the write methods.
 type runningReconcile struct {
 	controller *Controller
 	key        types.NamespacedName
-	objectGone atomic.Bool // a patch of the reconciled object returned NotFound
+	version    atomic.Pointer[string] // the reconciled object's resourceVersion, as read or last patched
+	objectGone atomic.Bool            // a patch of the reconciled object returned NotFound
 }
 
 type runningReconcileKey struct{}
@@ -74,12 +99,6 @@ type runningReconcileKey struct{}
 func reconcileOf(ctx context.Context) *runningReconcile {
 	current, _ := ctx.Value(runningReconcileKey{}).(*runningReconcile)
 	return current
-}
-
-// mayCorrectFailure makes every change to a failing object urgent if its kind has no generation. Otherwise a user's
-// correction would wait for the backoff to end. Other changes are not urgent, so that a hot loop stays throttled.
-func (c *Controller) mayCorrectFailure(change indexer.Change) bool {
-	return predicate.NoGeneration(change) && c.queue.NumRequeues(change.Key) > 0
 }
 
 func (c *Controller) learnScope(change indexer.Change) {

@@ -104,6 +104,7 @@ func TestOwnedObjectEnqueuesItsOwner(t *testing.T) {
 	})
 }
 
+// Guarantee 8: a correction ends the backoff.
 func TestCorrectedConfigMapEndsItsBackoff(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *cluster) {
 		c.Apply("configmaps/default/web", `{}`)
@@ -121,6 +122,34 @@ func TestCorrectedConfigMapEndsItsBackoff(t *testing.T) {
 		pass(time.Millisecond)
 		require.Equal(t, queue.Explain(web).State, workqueue.Idle)
 	})
+}
+
+// Guarantee 8: a change during a failing reconcile ends the backoff only if another writer made it.
+func TestOwnPatchDoesNotEndTheBackoff(t *testing.T) {
+	for writer, want := range map[string]string{"reconcile": "0s; 5ms; 15ms; 35ms", "user": "0s; 0s; 0s; 0s"} {
+		inCluster(t, func(t *testing.T, c *cluster) {
+			c.Apply("configmaps/default/web", `{}`)
+			configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+			var times recorder
+			start := time.Now()
+			informer.NewController(configMaps, func(ctx context.Context, o *corev1.ConfigMap) (_ reconcile.Result, err error) {
+				times.add(time.Since(start).String())
+				switch count := o.Data["count"] + "x"; {
+				case len(count) == 4:
+					return reconcile.Result{}, nil
+				case writer == "user":
+					c.Apply("configmaps/default/web", "data: {count: "+count+"}")
+				default:
+					err = configMaps.Patch(ctx, o, func() { o.Data = map[string]string{"count": count} })
+				}
+				time.Sleep(time.Nanosecond) // lets the event arrive
+				start = start.Add(time.Nanosecond)
+				return reconcile.Result{}, errors.Join(err, errors.New("failed"))
+			}, reconcile.PoolConfig{})
+			c.start()
+			require.Equal(t, times.take(), want)
+		})
+	}
 }
 
 func TestPatchOfAnObjectThatWasJustDeletedIsNotAFailure(t *testing.T) {

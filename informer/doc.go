@@ -14,12 +14,13 @@
 //  1. An Informer[T] reads and writes only T. If T is not the resource's kind, Run fails before any reconcile.
 //  2. The QPS, rate limiter and Timeout of a rest.Config do not apply.
 //  3. No reconcile starts before every cache in the group has synced. An earlier read returns an error.
-//  4. A key is not reconciled again until the caches contain its previous reconcile's creates and patches. A write
-//     that a cache's selectors exclude delays nothing.
+//  4. A key is not reconciled again until the caches contain its previous reconcile's creates and patches, or the
+//     [reconcile.Gate] has timed out three times. A write that a cache's selectors exclude delays nothing.
 //  5. A patch contains only the changed fields, and fails if the object has changed since it was read. If nothing
 //     changed, no request is sent.
 //  6. A change to an owned object enqueues its owner, whether the owner is namespaced or cluster-scoped.
 //  7. On shutdown, running reconciles finish before the caches stop.
+//  8. If a kind has no generation, any change to a failing object ends its backoff, except the reconcile's own patches.
 //
 // # Concurrency
 //

@@ -98,11 +98,14 @@ func (i *Informer[T]) patch(ctx context.Context, object *T, subresource []string
 	child(patch, "metadata")["resourceVersion"] = version
 	request := i.request(http.MethodPatch, key.Namespace).SetHeader("Content-Type", string(types.MergePatchType))
 	err = i.send(ctx, request.Name(key.Name).SubResource(subresource...), metadata, patch)
-	switch current := reconcileOf(ctx); {
+	current := reconcileOf(ctx)
+	switch isReconciled := current != nil && current.controller.primary == i.stages && current.key == key; {
+	case err == nil && isReconciled:
+		current.version.Store(new(metadata.GetResourceVersion()))
 	case !apierrors.IsNotFound(err):
 	case subresource != nil:
 		err = fmt.Errorf("%w; if the object exists, enable subresources.status in its CRD", err)
-	case current != nil && current.controller.primary == i.stages && current.key == key:
+	case isReconciled:
 		current.objectGone.Store(true)
 	}
 	return i.wrap("patch", key, err)
