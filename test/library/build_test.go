@@ -1,6 +1,8 @@
 package library_test
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,15 +29,17 @@ func publishRepository(t *testing.T) *publishedRepository {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	r, dir := &publishedRepository{root: root, env: os.Environ()}, t.TempDir()
-	// The commit's module goes into a temporary module cache. Dependencies come from the downloads in the usual one.
-	downloads := filepath.Join(r.run(t, root, "go", "env", "GOMODCACHE"), "cache", "download")
+	// The commit's module goes into a temporary module cache. Dependencies come from the usual cache, or else the usual proxy.
+	proxies := "file://" + filepath.Join(r.run(t, root, "go", "env", "GOMODCACHE"), "cache", "download") + "," + r.run(t, root, "go", "env", "GOPROXY")
 	r.env = append(r.env,
-		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOPROXY=file://"+downloads, "GOPRIVATE=example.com", "GONOPROXY=example.com", "GOSUMDB=off",
+		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOPROXY="+proxies, "GOPRIVATE=example.com", "GONOPROXY=example.com", "GOSUMDB=off",
 		"GOFLAGS=-mod=mod -modcacherw -trimpath -buildvcs=false", "GOWORK=off", "GOTOOLCHAIN=local", "CGO_ENABLED=0",
 		"PATH="+filepath.Join(r.run(t, root, "go", "env", "GOROOT"), "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
 		"GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_ALLOW_PROTOCOL=file:https", "GIT_CONFIG_COUNT=2",
 		"GIT_CONFIG_KEY_0=url.file://"+dir+"/.insteadOf", "GIT_CONFIG_VALUE_0=https://example.com/",
 		"GIT_CONFIG_KEY_1=core.compression", "GIT_CONFIG_VALUE_1=0",
+		// With fixed dates, the same files have the same version, so the build cache applies.
+		"GIT_AUTHOR_DATE=2020-01-01T00:00:00Z", "GIT_COMMITTER_DATE=2020-01-01T00:00:00Z",
 	)
 	gitDir := filepath.Join(dir, "millrace.git")
 	git := func(args ...string) string {
@@ -51,14 +55,20 @@ func publishRepository(t *testing.T) *publishedRepository {
 
 func (r *publishedRepository) run(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
+	out, err := r.try(t.Context(), dir, program, args...)
+	require.NoError(t, err)
+	return out
+}
+
+func (r *publishedRepository) try(ctx context.Context, dir, program string, args ...string) (string, error) {
 	var stderr strings.Builder
-	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, r.env, &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s %q: %v\n%s", program, args, err, &stderr)
+		return "", fmt.Errorf("%s %q: %w\n%s", program, args, err, &stderr)
 	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(string(out)), nil
 }
 
 var namedCodeBlock = regexp.MustCompile("(?s)```\\w*\n// (\\S+)\n(.*?)```")
@@ -82,13 +92,19 @@ func (r *publishedRepository) filesOf(t *testing.T, page string, modules ...stri
 // the one at the top after the module.
 func (r *publishedRepository) build(t *testing.T, files map[string]string) (binaries string) {
 	t.Helper()
-	dir, binaries := t.TempDir(), t.TempDir()
+	binaries = t.TempDir()
+	r.run(t, writeModule(t, files), "go", "build", "-ldflags=-s", "-o", binaries, "./...")
+	return binaries
+}
+
+func writeModule(t *testing.T, files map[string]string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
 	for name, text := range files {
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
 		require.WriteFile(t, filepath.Join(dir, name), text)
 	}
-	r.run(t, dir, "go", "build", "-ldflags=-s", "-o", binaries, "./...")
-	return binaries
+	return dir
 }
 
 // applyDiff applies a diff in which each removed line is followed by its replacement.

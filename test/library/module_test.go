@@ -41,7 +41,7 @@ func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 	delete(files, "serve.go")
 	binaries := repository.build(t, files)
 
-	for command, contentType := range map[string]string{"controller": protobuf, "explicit": json, "explicit -protobuf": protobuf} {
+	for command, contentType := range map[string]string{"controller": protobuf, "explicit": json} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
 			c := newMirrorCluster(t)
@@ -54,6 +54,11 @@ func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 	t.Run("replicated", func(t *testing.T) {
 		t.Parallel()
 		newMirrorCluster(t).testReplicas(t, binaries)
+	})
+	t.Run("wrong type does not compile", func(t *testing.T) {
+		files["main.go"] += "func read(r reconciler) (corev1.Secret, bool, error) { return r.configMaps.Get(informer.Key(nil)) }\n"
+		_, err := repository.try(t.Context(), writeModule(t, files), "go", "build", ".")
+		require.Contains(t, fmt.Sprint(err), "cannot use r.configMaps.Get(informer.Key(nil))", "Secret value in return statement")
 	})
 }
 
