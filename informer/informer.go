@@ -2,6 +2,7 @@ package informer
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -64,7 +65,7 @@ func New[T any, P interface {
 }](g *Group, cfg Config) *Informer[T] {
 	g.mustNotHaveStarted("New")
 	s := &stages{group: g}
-	cfg, err := cfg.withDefaults(new(T))
+	cfg, err := cfg.withDefaults(P(new(T)))
 	if err == nil {
 		s.client, err = g.clientFor(cfg.Resource.GroupVersion())
 	}
@@ -85,8 +86,8 @@ func New[T any, P interface {
 	return &Informer[T]{s, func(o *T) metav1.Object { return P(o) }}
 }
 
-// withDefaults completes c for the Go type that object points to.
-func (c Config) withDefaults(object any) (Config, error) {
+// withDefaults completes c for the Go type that object points to, and may modify object.
+func (c Config) withDefaults(object metav1.Object) (Config, error) {
 	if c.Transform == nil {
 		c.Transform = transform.Default()
 	}
@@ -95,6 +96,10 @@ func (c Config) withDefaults(object any) (Config, error) {
 		c.Reflector.Kind = cmp.Or(c.Reflector.Kind, reflect.TypeOf(object).Elem().Name())
 		if c.Resource.Version == "" || c.Resource.Resource == "" {
 			return c, errors.New("the type is not a built-in kind; set the group, version and plural name in Config.Resource")
+		}
+		// Without the tag, every object would decode with empty metadata and no error.
+		if err := json.Unmarshal([]byte(`{"kind":"Any","metadata":{"name":"a"}}`), object); err != nil || object.GetName() == "" {
+			return c, errors.New("the type does not decode metadata; embed metav1.ObjectMeta with the tag `json:\"metadata\"`")
 		}
 		return c, nil
 	}

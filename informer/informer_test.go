@@ -50,6 +50,7 @@ func TestInformerReadsItsOwnType(t *testing.T) {
 // Guarantee 1: a type that does not fit the resource stops Run.
 func TestRunRejectsAnInvalidInformer(t *testing.T) {
 	type Gadget Widget
+	type Untagged struct{ metav1.ObjectMeta }
 	configMaps := corev1.SchemeGroupVersion.WithResource("configmaps")
 	for want, add := range map[string]func(*informer.Group){
 		"informer for v1.Secret: wrong kind: the type belongs to secrets in v1; remove Config.Resource": func(g *informer.Group) {
@@ -63,6 +64,9 @@ func TestRunRejectsAnInvalidInformer(t *testing.T) {
 		},
 		`wrong kind: Config.Kind is "Gadget", but the resource has kind "Widget"`: func(g *informer.Group) {
 			informer.New[Gadget](g, informer.Config{Resource: widgetResource})
+		},
+		"informer for informer_test.Untagged: the type does not decode metadata; embed": func(g *informer.Group) {
+			informer.New[Untagged](g, informer.Config{Resource: widgetResource, Reflector: reflector.Config{Kind: "Widget"}})
 		},
 		"informer for v1.Pod: correct Config.Reflector.LabelSelector: ": func(g *informer.Group) {
 			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{LabelSelector: "a in"}})

@@ -26,11 +26,22 @@ func (i *Informer[T]) Fetch(ctx context.Context, key types.NamespacedName) (obje
 	switch {
 	case err == nil:
 		return *fetched, true, nil
-	case apierrors.IsNotFound(err):
+	case isMissing(err, key.Name):
 		return object, false, nil
+	case apierrors.IsNotFound(err):
+		return object, false, i.wrap("get", key, fmt.Errorf("%w; %s", err, checkPath))
 	default:
 		return object, false, i.wrap("get", key, err)
 	}
+}
+
+const checkPath = "check that the resource exists, and that the key has a namespace only if the kind is namespaced"
+
+// isMissing reports whether err says that the named object does not exist. The server also returns 404 for an invalid path.
+func isMissing(err error, name string) bool {
+	var status *apierrors.StatusError
+	return errors.As(err, &status) && apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err) &&
+		status.ErrStatus.Details != nil && status.ErrStatus.Details.Name == name
 }
 
 // CreateOrPatch calls change with the cached object, and saves the result as Patch does. If the cache has no such object,
@@ -54,6 +65,9 @@ func (i *Informer[T]) CreateOrPatch(ctx context.Context, key types.NamespacedNam
 		fields["apiVersion"], fields["kind"] = i.kind.ToAPIVersionAndKind()
 		err = i.send(ctx, i.request(http.MethodPost, key.Namespace).SetHeader("Content-Type", runtime.ContentTypeJSON), metadata, fields)
 	}
+	if apierrors.IsMethodNotSupported(err) {
+		err = fmt.Errorf("%w; %s", err, checkPath)
+	}
 	return i.wrap("create", key, err)
 }
 
@@ -66,7 +80,7 @@ func (i *Informer[T]) Patch(ctx context.Context, object *T, change func()) error
 	return i.patch(ctx, object, nil, func() error { change(); return nil })
 }
 
-// PatchStatus is like Patch, for the status subresource.
+// PatchStatus is like Patch, for the status subresource. If a kind has one, the server ignores the status in a Patch.
 func (i *Informer[T]) PatchStatus(ctx context.Context, object *T, change func()) error {
 	return i.patch(ctx, object, []string{"status"}, func() error { change(); return nil })
 }

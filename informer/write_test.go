@@ -3,12 +3,14 @@ package informer_test
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/informer"
@@ -122,6 +124,14 @@ func TestInvalidWriteReportsTheFix(t *testing.T) {
 		renamed, w, unread := cached(t, widgets), cached(t, widgets), &Widget{}
 		unread.Namespace, unread.Name = "default", "web"
 		c.Fail("/status$", apierrors.NewNotFound(widgetResource.GroupResource(), "web"))
+		// A real API server responds like this to a request that lacks the namespace.
+		c.Fail("/v1/widgets/web$", &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: http.StatusNotFound}})
+		c.Fail("/v1/widgets$", apierrors.NewMethodNotSupported(widgetResource.GroupResource(), "create"))
+		noNamespace := types.NamespacedName{Name: "web"}
+		_, _, fetchErr := widgets.Fetch(t.Context(), noNamespace)
+		for _, err := range []error{fetchErr, widgets.CreateOrPatch(t.Context(), noNamespace, func(*Widget) error { return nil })} {
+			require.Contains(t, fmt.Sprint(err), "the key has a namespace only if the kind is namespaced")
+		}
 		for want, err := range map[string]error{
 			"patch Widget default/web: the object has no resourceVersion; pass": widgets.Patch(t.Context(), unread, func() { unread.Spec.Size = 2 }),
 			"delete Widget default/web: the object has no UID; pass":            widgets.Delete(t.Context(), unread),
