@@ -88,7 +88,7 @@ func TestReadFailsOnlyForTheTypeOfAnotherKind(t *testing.T) {
 		"other kind":             {readEveryWay[corev1.Secret], "v1", "ConfigMap", rejected, false},
 		"other kind, pointer":    {readEveryWay[*corev1.Secret], "v1", "ConfigMap", rejected, false},
 		"other group":            {readEveryWay[eventsv1.Event], "v1", "Event", rejected, false},
-		"other version":          {readEveryWay[appsv1.Deployment], "apps/v1beta2", "Deployment", rejected, false},
+		"other version":          {readEveryWay[appsv1.Deployment], "apps/v1beta2", "Deployment", accepted, false},
 		"custom group":           {readEveryWay[corev1.Service], "serving.knative.dev/v1", "Service", rejected, true},
 		"similar custom group":   {readEveryWay[appsv1.StatefulSet], "apps.kruise.io/v1", "StatefulSet", rejected, true},
 		"generated, same kind":   {readEveryWay[carpv1.Carp], "example.com/v2", "Carp", accepted, false},

@@ -3,6 +3,7 @@ package wire
 import (
 	"fmt"
 	"go/token"
+	"path"
 	"reflect"
 	"regexp"
 	"strings"
@@ -18,13 +19,13 @@ import (
 // another kind than o's. [Decode] does not check that, and can return an object whose fields are empty or mixed up.
 //
 //	T                                                  must match
-//	a kind in k8s.io/api                               the group, version and kind
-//	a kind in millrace/crds                            the group and kind
+//	a kind in k8s.io/api or millrace/crds              the group and kind
 //	a runtime.Object in a package such as api/v1       the kind
 //
 // Any other type may be a partial view of several kinds, so it matches every object. That includes handwritten
 // structs, structs that embed an API type, metav1.PartialObjectMetadata and the duck types of Knative. An object that
-// has no kind, or has only metadata, matches every type.
+// has no kind, or has only metadata, matches every type. The version need not match, because the versions of a kind
+// often have the same fields.
 func CheckKind[T any](o *Object) error {
 	t := reflect.TypeFor[T]()
 	want := apiTypeOf(t)
@@ -69,7 +70,8 @@ func (t *apiType) matches(apiVersion, kind string) bool {
 	case strings.HasPrefix(t.pkgPath, "k8s.io/api/"):
 		// packageMatches compares only a group's first label, which apps.kruise.io shares with apps.
 		isCustom := hasGroup && strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
-		return !isCustom && packageMatches(t.pkgPath, apiVersion)
+		inVersionOfType := apiVersion[:strings.IndexByte(apiVersion, '/')+1] + path.Base(t.pkgPath)
+		return !isCustom && packageMatches(t.pkgPath, inVersionOfType)
 	default:
 		return true
 	}
