@@ -23,7 +23,7 @@ func (p *Packer) ensureDictionary(idle []objectRef, s *Sweep) error {
 	if err != nil {
 		return fmt.Errorf("build compression dictionary: %w", err)
 	}
-	if p.trainedCompressionRatio, err = measureCompressionRatio(d, test); err != nil {
+	if p.trainedCompressionRatio, err = p.measureCompressionRatio(d, test); err != nil {
 		return err
 	}
 	p.dictionary, p.excessCompressedBytes, s.Dictionary = d, 0, true
@@ -47,11 +47,12 @@ func splitSamples(idle []objectRef) (training, test []*wire.Object) {
 }
 
 // measureCompressionRatio returns the compressed size of objects divided by their original size.
-func measureCompressionRatio(d *wire.Dictionary, objects []*wire.Object) (float64, error) {
+func (p *Packer) measureCompressionRatio(d *wire.Dictionary, objects []*wire.Object) (float64, error) {
 	packer, err := d.Packer()
 	if err != nil {
 		return 0, err
 	}
+	packer.KeepLabels = p.cfg.KeepLabels
 	var totals sizeTotals
 	for _, o := range objects {
 		if packed := packer.Pack(o); packed != nil {

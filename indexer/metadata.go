@@ -1,6 +1,8 @@
 package indexer
 
 import (
+	"iter"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/wire"
@@ -25,6 +27,16 @@ func (g Glance) UID() types.UID {
 func (g Glance) ResourceVersion() string {
 	_, version := g.stored.uidAndVersion()
 	return version
+}
+
+// Label returns the value of a label and whether it is set. Without PackConfig.KeepLabels, it has to decompress the object.
+func (g Glance) Label(key string) (string, bool) {
+	if g.stored.compressed != nil {
+		if value, set, known := g.stored.compressed.Label(key); known {
+			return value, set
+		}
+	}
+	return g.Peek().Label(key)
 }
 
 // Size returns the bytes that the object uses in the cache, and whether it is compressed.
@@ -71,6 +83,19 @@ func (g Glance) FacetValues(f wire.Facet) (values []string, known bool) {
 func (x *Indexer) Glance(key types.NamespacedName) (Glance, bool) {
 	ref, ok := x.lookup(key)
 	return Glance{ref.stored}, ok
+}
+
+// Glances iterates over a snapshot of the metadata of the objects in a namespace, in key order. An empty namespace
+// selects all objects. The snapshot is taken at once, and does not copy the objects.
+func (x *Indexer) Glances(namespace string) iter.Seq[Glance] {
+	snap := x.snapshotNamespace(namespace)
+	return func(yield func(Glance) bool) {
+		for ref := range snap.iterate {
+			if !yield(Glance{ref.stored}) {
+				return
+			}
+		}
+	}
 }
 
 // Glances returns a snapshot of the metadata of the objects indexed under v, in key order.

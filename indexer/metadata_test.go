@@ -78,3 +78,31 @@ func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 		t.Errorf("glances unpacked %d objects", s.Unpacks)
 	}
 }
+
+func TestLabelsInASnapshotDoNotDependOnCompression(t *testing.T) {
+	for _, keep := range []bool{false, true} {
+		x := indexerWith(t, makePods(t, 100)...)
+		packer := indexer.NewPacker(x, indexer.PackConfig{After: time.Minute, KeepLabels: keep})
+		for range 3 {
+			must(t, packer.Sweep(t.Context()))
+		}
+		if s := x.Stats(); s.Packed.Objects != 100 {
+			t.Fatalf("got %+v, want 100 compressed objects", s)
+		}
+		put(x, pod(t, "p001", "200", "Running", "tier=front"))
+		snapshot := x.Glances(key("").Namespace)
+		put(x, pod(t, "later", "201", "Running"))
+		var got []string
+		for g := range snapshot {
+			app, _ := g.Label("app")
+			tier, set := g.Label("tier")
+			got = append(got, fmt.Sprint(g.Key().Name, " ", app, " ", tier, " ", set))
+		}
+		if len(got) != 100 || got[0] != "p000 web  false" || got[1] != "p001 web front true" {
+			t.Errorf("KeepLabels %v: got %q", keep, got)
+		}
+		for g := range x.Glances("other") {
+			t.Errorf("the namespace other has %s", g.Key())
+		}
+	}
+}

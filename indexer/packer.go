@@ -31,6 +31,9 @@ type PackConfig struct {
 	// higher value gives the first dictionary more samples.
 	Crowd int
 
+	// KeepLabels also stores the labels of a compressed object uncompressed, so that Glance.Label is fast.
+	KeepLabels bool
+
 	Trace PackTrace
 }
 
@@ -211,6 +214,7 @@ func moveMatchesToFront(refs []objectRef, matches func(objectRef) bool) (n int) 
 
 // compressAndStore compresses objects outside the cache's lock, and returns how many it stored.
 func (p *Packer) compressAndStore(ctx context.Context, codec *wire.Packer, idle []objectRef, totals *sizeTotals) (n int) {
+	codec.KeepLabels = p.cfg.KeepLabels
 	batch := make([]compressedReplacement, 0, storeBatchSize)
 	for i := 0; i < len(idle) && ctx.Err() == nil; i++ {
 		ref := idle[i]

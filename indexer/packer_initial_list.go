@@ -84,11 +84,11 @@ func (p *Packer) initialListCompressor() (*wire.Packer, error) {
 }
 
 // takeInitialListStats returns and resets the compression statistics of the initial list. Once the
-// cache has synced, it also frees the initial list's compressor.
+// cache has synced, or if Handle has been idle since the previous call, it also frees the initial list's compressor.
 func (p *Packer) takeInitialListStats() (Sweep, sizeTotals, error) {
 	state := p.initialList
 	p.initialList = initialListCompression{pendingKeys: state.pendingKeys, compressor: state.compressor, dictionary: state.dictionary}
-	if p.indexer.isSynced() {
+	if p.indexer.isSynced() || state.stats.Idle == 0 && state.compressor != nil {
 		p.initialList = initialListCompression{}
 	}
 	return state.stats, state.totals, state.err

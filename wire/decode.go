@@ -33,6 +33,31 @@ func decodeInto[T any](o *Object, into *T) (ordinary bool, err error) {
 	return ordinary, nil
 }
 
+// DecodeInto is like [Decode], for a type that is known only at run time. into must point to a zero value.
+// A DecodeJSON method is not used.
+func (o *Object) DecodeInto(into any) (err error) {
+	if o.format == Protobuf {
+		err = o.unmarshalProtobuf(into, reflect.ValueOf(into).Elem())
+	} else {
+		err = fastjson.Unmarshal(o.Bytes(), into)
+	}
+	if err != nil {
+		return &DecodeError{Key: o.key, Type: reflect.TypeOf(into).Elem().String(), Err: err}
+	}
+	return nil
+}
+
+// DecodeChangesInto is like DecodeInto, but decodes only the fields in which o differs from before, if it can.
+// into must point to a shallow copy of the struct that before was decoded into. The two structs then share the unchanged fields.
+func (o *Object) DecodeChangesInto(into any, before *Object) error {
+	v := reflect.ValueOf(into).Elem()
+	if o.format == before.format && updateValue(v, before.Own(), o.Own(), false) {
+		return nil
+	}
+	v.SetZero()
+	return o.DecodeInto(into)
+}
+
 // unmarshalProtobuf decodes o into *into, whose reflect.Value is value. If *into is itself a
 // pointer, a new object is allocated for it.
 func (o *Object) unmarshalProtobuf(into any, value reflect.Value) error {

@@ -2,13 +2,16 @@ package wire_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"millrace/test/util/require"
 	"millrace/wire"
 )
 
@@ -77,5 +80,34 @@ func TestDecodedListItemGetsKindAndAPIVersionFromItsList(t *testing.T) {
 	u, err := wire.Decode[unstructured.Unstructured](items[0])
 	if err != nil || u.GetKind() != "Pod" || u.GetAPIVersion() != "v1" {
 		t.Errorf("decoded the kind %s %s with the error %v, want v1 Pod", u.GetAPIVersion(), u.GetKind(), err)
+	}
+}
+
+func TestDecodingOnlyTheChangesGivesTheWholeObjectAndKeepsTheOldOne(t *testing.T) {
+	for format, encode := range map[string]func(*corev1.Pod) *wire.Object{
+		"JSON": func(p *corev1.Pod) *wire.Object {
+			raw, err := json.Marshal(p)
+			require.NoError(t, err)
+			return scan(t, string(raw))
+		},
+		"protobuf": func(p *corev1.Pod) *wire.Object { return scanProtobuf(t, p) },
+	} {
+		decode := func(o *wire.Object) (p corev1.Pod) {
+			require.NoError(t, o.DecodeInto(&p))
+			return p
+		}
+		samples := newSamples(1)
+		first := samples.pod()
+		newStatus, noLabels := first.DeepCopy(), first.DeepCopy()
+		newStatus.Status.Message, noLabels.Labels = "changed", nil
+		for n, next := range []*corev1.Pod{first, newStatus, noLabels, samples.pod()} {
+			before, o := encode(first), encode(next)
+			old := decode(before)
+			got := old
+			require.NoError(t, o.DecodeChangesInto(&got, before))
+			if !reflect.DeepEqual(got, decode(o)) || got.Name != next.Name || !reflect.DeepEqual(old, decode(before)) {
+				t.Errorf("%s, change %d: got %v from %v", format, n, &got, &old)
+			}
+		}
 	}
 }

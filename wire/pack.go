@@ -13,6 +13,9 @@ import (
 // Packer compresses objects with one Dictionary. It holds several megabytes of tables,
 // so create it for a batch and then drop it. It is not safe for concurrent use.
 type Packer struct {
+	// KeepLabels stores an uncompressed copy of each object's labels, for Packed.Label.
+	KeepLabels bool
+
 	dictionary   *Dictionary
 	encoder      compress.Encoder
 	verifyBuffer objectBuffer // scratch space for verifying each compressed object
@@ -71,12 +74,17 @@ func keyUIDAndVersionFitPacked(o *Object) bool {
 }
 
 func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
+	var labels []byte
+	if p.KeepLabels {
+		labels = encodeLabels(o.labels)
+	}
 	var b strings.Builder
-	b.Grow(len(o.key.Namespace) + len(o.key.Name) + len(o.uid) + len(o.resourceVersion) + len(blob))
+	b.Grow(len(o.key.Namespace) + len(o.key.Name) + len(o.uid) + len(o.resourceVersion) + len(labels) + len(blob))
 	b.WriteString(o.key.Namespace)
 	b.WriteString(o.key.Name)
 	b.WriteString(string(o.uid))
 	b.WriteString(o.resourceVersion)
+	b.Write(labels)
 	b.Write(blob)
 	return &Packed{
 		data:             b.String(),
@@ -87,6 +95,7 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 		format:           o.format,
 		namespaceLen:     uint8(len(o.key.Namespace)),
 		nameLen:          uint16(len(o.key.Name)),
+		labelsLen:        uint16(len(labels)),
 		uidLen:           uint8(len(o.uid)),
 		versionLen:       uint8(len(o.resourceVersion)),
 	}

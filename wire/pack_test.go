@@ -346,3 +346,29 @@ func TestFastCompressionRoundTrips(t *testing.T) {
 		}
 	}
 }
+
+func TestKeptLabelsAreReadableWithoutDecompressing(t *testing.T) {
+	for labels, wantKnown := range map[string]bool{
+		``:                                      true,
+		`"app":"web","empty":"","z":"last"`:     true,
+		`"app":"web","":"invalid"`:              false,
+		`"` + strings.Repeat("k", 317) + `":""`: false, // the longest valid key
+	} {
+		o := scan(t, `{"metadata":{"name":"a","labels":{`+labels+`}},"spec":"`+strings.Repeat("compressible ", 200)+`"}`)
+		p := packer(t, packables[0].some(t, 1, 12)...)
+		if _, _, known := p.Pack(o).Label("app"); known {
+			t.Errorf("%s: the labels were kept without KeepLabels", labels)
+		}
+		p.KeepLabels = true
+		packed := p.Pack(o)
+		for _, key := range []string{"app", "empty", "z", "ap", "web"} {
+			want, wantSet := o.Label(key)
+			if got, set, known := packed.Label(key); known != wantKnown || known && (got != want || set != wantSet) {
+				t.Errorf("%s: Label(%q) = %q, %v, %v; want %q, %v, %v", labels, key, got, set, known, want, wantSet, wantKnown)
+			}
+		}
+		if err := objectsIdentical(o, unpacked(t, packed)); err != nil {
+			t.Error(err)
+		}
+	}
+}

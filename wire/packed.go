@@ -2,6 +2,7 @@ package wire
 
 import (
 	"errors"
+	"math"
 	"unsafe"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -13,14 +14,14 @@ import (
 // extracted fields are readable without decompressing. It is immutable and safe for concurrent use.
 // The strings it returns keep the whole Packed in memory, so clone any that must outlive it.
 type Packed struct {
-	// data concatenates the namespace, name, UID, resourceVersion and compressed bytes.
+	// data concatenates the namespace, name, UID, resourceVersion, labels and compressed bytes.
 	data             string
 	dictionary       *Dictionary
 	facetValues      *facetValues
 	strippedBytes    uint32
 	uncompressedSize uint32
 
-	nameLen                          uint16
+	nameLen, labelsLen               uint16 // labelsLen is 0 if the labels were not kept
 	namespaceLen, uidLen, versionLen uint8
 	format                           Format
 }
@@ -41,6 +42,38 @@ func (p *Packed) UID() types.UID { return types.UID(p.data[p.nameEnd():p.uidEnd(
 
 // ResourceVersion returns the object's resourceVersion.
 func (p *Packed) ResourceVersion() string { return p.data[p.uidEnd():p.versionEnd()] }
+
+// Label returns the value of a label and whether it is set. If known is false, the labels were not kept
+// (see Packer.KeepLabels), and the caller must decompress the object instead.
+func (p *Packed) Label(key string) (value string, set, known bool) {
+	if p.labelsLen == 0 {
+		return "", false, false
+	}
+	for rest := p.data[p.versionEnd():]; rest[0] != 0; {
+		keyEnd := 2 + int(rest[0])
+		valueEnd := keyEnd + int(rest[1])
+		if rest[2:keyEnd] == key {
+			return rest[keyEnd:valueEnd], true, true
+		}
+		rest = rest[valueEnd:]
+	}
+	return "", false, true
+}
+
+// encodeLabels writes each label as the lengths of its key and value, a byte each, followed by both strings.
+// A zero ends the list. It returns nil if the labels do not fit that format.
+func encodeLabels(labels []label) (encoded []byte) {
+	for _, l := range labels {
+		if l.key == "" || len(l.key) > math.MaxUint8 || len(l.value) > math.MaxUint8 {
+			return nil
+		}
+		encoded = append(append(append(encoded, byte(len(l.key)), byte(len(l.value))), l.key...), l.value...)
+	}
+	if len(encoded) >= math.MaxUint16 {
+		return nil
+	}
+	return append(encoded, 0)
+}
 
 // Facet returns an extracted field without decompressing. See Object.Facet.
 func (p *Packed) Facet(f Facet) (value string, known bool) {
@@ -85,7 +118,7 @@ func (p *Packed) Object() (*Object, error) {
 	return o, nil
 }
 
-func (p *Packed) compressedBytes() string { return p.data[p.versionEnd():] }
+func (p *Packed) compressedBytes() string { return p.data[p.versionEnd()+int(p.labelsLen):] }
 
 func (p *Packed) restoreFacetsAndStrippedCount(o *Object) {
 	o.strippedBytes, o.facetValues = p.strippedBytes, p.facetValues
