@@ -75,7 +75,7 @@ linters:
       rules:
         forbidden-imports:
           list-mode: lax
-          files: ["$all", "!**/test/oracle/**"]
+          files: ["$all", "!**/test/oracle/**", "!**/crcache/**", "!**/bench/manager/**"]
           deny:
             - {pkg: k8s.io/client-go/tools/cache, desc: "use Millrace's reflector, fifo and indexer"}
             - {pkg: k8s.io/client-go/util/workqueue, desc: "use Millrace's workqueue"}
@@ -103,7 +103,7 @@ linters:
       # Diagrams and lists need no full stop.
       exclude: ['[|─▶┘└│]$', '^\s*[-*]', ':$']
     gomoddirectives:
-      # The bench module imports the main module from this checkout.
+      # The bench and crcache modules import the main module from this checkout.
       replace-local: true
     gosec:
       excludes:

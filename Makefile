@@ -126,6 +126,7 @@ lint-modules: $(BUILD)/bin/golangci-lint
 	cd hack/tools/manifests && $(LINT)
 	cd internal/image && $(LINT)
 	cd bench && $(LINT)
+	cd crcache && $(LINT)
 	cd devcluster && $(LINT)
 
 lint-go: $(BUILD)/bin/golangci-lint ### lint go: run golangci-lint on the main module
@@ -179,6 +180,7 @@ unit-modules:
 	$(GO) -C hack/tools/manifests test ./...
 	$(GO) -C internal/image test ./...
 	$(GO) -C bench test ./...
+	cd crcache && CGO_ENABLED=1 $(GO) test -race -timeout 1h ./...
 	$(MAKE) -C devcluster test
 
 unit-quick: ### unit quick: test the main module, without the race detector and the slow tests

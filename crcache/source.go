@@ -1,0 +1,260 @@
+package crcache
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+
+	"millrace/indexer"
+	"millrace/reflector"
+	"millrace/wire"
+)
+
+// A source is the watch of one namespace, or of all the others. As a reflector.Sink, it stores what the reflector receives.
+type source struct {
+	informer  *informer
+	namespace string
+	config    cache.Config
+	run       func(context.Context) error
+	scanner   wire.Scanner // parses transformed objects
+	synced    chan struct{}
+
+	minResyncPeriod time.Duration // fixed when the informer starts
+	// sawUnnamed is true if the latest list had an object whose name was unreadable. The reflector then lists again.
+	sawUnnamed atomic.Bool
+
+	// Only the reflector uses the fields below.
+	unlisted map[types.NamespacedName]bool         // the stored keys that the current list has not returned; nil between lists
+	changed  map[types.NamespacedName]*wire.Object // what the current relist will store when it is complete
+	rejected map[types.NamespacedName]bool         // the keys that keep the source from syncing
+}
+
+func (b *byteCache) newSource(i *informer, mapping *meta.RESTMapping, namespace string, config cache.Config) (*source, error) {
+	s := &source{informer: i, namespace: namespace, config: config, synced: make(chan struct{}), minResyncPeriod: *config.SyncPeriod}
+	watch := reflector.Config{
+		Namespace: namespace, LabelSelector: config.LabelSelector.String(), FieldSelector: config.FieldSelector.String(),
+		Format: i.format(b.rest.ContentType), Kind: mapping.GroupVersionKind.Kind,
+	}
+	if only, ok := config.FieldSelector.RequiresExactMatch("metadata.namespace"); ok && i.namespaced {
+		watch.Namespace = cmp.Or(namespace, only) // so that a Role in that namespace is enough
+	}
+	httpClient := *b.opts.HTTPClient
+	if i.form == metadataForm {
+		watch.Kind, httpClient.Transport = "", metadataOnly{cmp.Or(httpClient.Transport, http.DefaultTransport)}
+	}
+	watch.Trace.Refused = func(r reflector.Refusal) {
+		if r.Key.Name == "" {
+			s.sawUnnamed.Store(true)
+		}
+	}
+	unlimited := rest.CopyConfig(b.rest)
+	unlimited.QPS, unlimited.RateLimiter = -1, nil
+	client, err := apiutil.RESTClientForGVK(i.gvk, true, false, unlimited, serializer.NewCodecFactory(b.opts.Scheme), &httpClient)
+	if err != nil {
+		return nil, err
+	}
+	s.run = func(ctx context.Context) error {
+		if handle := b.opts.DefaultWatchErrorHandler; handle != nil {
+			// The handler expects client-go's reflector, for its name and type. This one never runs.
+			r := toolscache.NewNamedReflector(i.store.Name(), &toolscache.ListWatch{}, i.newObject(), nil, 0)
+			watch.Trace.Failed = func(f reflector.Failure) { handle(ctx, r, f.Err) }
+		}
+		return reflector.New(client, mapping.Resource.Resource, s, watch).Run(ctx)
+	}
+	return s, nil
+}
+
+// allowResyncPeriod lowers minResyncPeriod for a handler. As in client-go, that is possible only before the informer starts.
+func (s *source) allowResyncPeriod(requested *time.Duration) {
+	if requested != nil && *requested > 0 {
+		s.minResyncPeriod = min(s.minResyncPeriod, *requested)
+	}
+}
+
+// resyncPeriodFor returns the period for a handler that has requested one, or passes nil. Zero means no resyncs.
+func (s *source) resyncPeriodFor(requested *time.Duration) time.Duration {
+	period := *cmp.Or(requested, s.config.SyncPeriod)
+	if period <= 0 || s.minResyncPeriod <= 0 {
+		return 0
+	}
+	return max(period, s.minResyncPeriod, time.Second)
+}
+
+// replay takes a snapshot of the source's objects, and returns the events that describe makes of them.
+func (s *source) replay(describe func(object) (event, bool)) iter.Seq[event] {
+	snapshot := s.snapshot()
+	return func(yield func(event) bool) {
+		for g := range snapshot {
+			if e, ok := describe(object{stored: g}); ok && !yield(e) {
+				return
+			}
+		}
+	}
+}
+
+func (s *source) snapshot() iter.Seq[indexer.Glance] {
+	all := s.informer.store.Glances(s.namespace)
+	return func(yield func(indexer.Glance) bool) {
+		for g := range all {
+			if s.informer.sourceOf(g.Key().Namespace) == s && !yield(g) {
+				return
+			}
+		}
+	}
+}
+
+// Begin implements reflector.Sink.
+func (s *source) Begin() {
+	s.unlisted, s.changed, s.rejected = map[types.NamespacedName]bool{}, map[types.NamespacedName]*wire.Object{}, map[types.NamespacedName]bool{}
+	s.sawUnnamed.Store(false)
+	for g := range s.snapshot() {
+		s.unlisted[g.Key()] = true
+	}
+}
+
+// Item implements reflector.Sink. Until the source has synced, nobody reads the objects, so they are stored and compressed at once.
+func (s *source) Item(o *wire.Object) error {
+	i, key := s.informer, o.Key()
+	delete(s.unlisted, key)
+	if uid, resourceVersion, ok := i.store.Known(key); ok && uid == o.UID() && resourceVersion == o.ResourceVersion() {
+		return nil
+	}
+	o, err := s.transform(o)
+	switch {
+	case err != nil:
+		return err
+	case isClosed(s.synced):
+		s.changed[key] = o
+	default:
+		i.mu.Lock()
+		i.applyLocked(key, version{}, version{bytes: o}, true)
+		i.mu.Unlock()
+		i.compressor.packer.Handle(indexer.Change{Key: key, New: o, Initial: true})
+	}
+	return nil
+}
+
+// Keep implements reflector.Sink.
+func (s *source) Keep(key types.NamespacedName) {
+	delete(s.unlisted, key)
+	s.rejected[key] = true
+}
+
+// Commit implements reflector.Sink. As client-go does, it reports each listed object that was already cached as an update,
+// even if the object is unchanged or has a new UID.
+func (s *source) Commit(string) {
+	i, changed := s.informer, s.changed
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	var events []event
+	for key := range s.unlisted {
+		if old, ok := i.store.Glance(key); ok && !s.sawUnnamed.Load() {
+			events = append(events, event{old: object{stored: old}, tombstone: true})
+			i.applyLocked(key, version{}, version{}, false)
+		}
+	}
+	for key, o := range changed {
+		old, _ := i.store.Glance(key)
+		events = append(events, event{old: object{stored: old}, new: object{version: version{bytes: o}}})
+		i.applyLocked(key, version{}, version{bytes: o}, false)
+	}
+	s.Abort()
+	s.publishLocked(slices.Values(events), s.replay(func(o object) (event, bool) { return event{old: o, new: o}, changed[o.key()] == nil }))
+}
+
+// Abort implements reflector.Sink.
+func (s *source) Abort() { s.unlisted, s.changed = nil, nil }
+
+// Add implements reflector.Sink.
+func (s *source) Add(o *wire.Object) error { return s.Update(o) }
+
+// Found implements reflector.Sink.
+func (s *source) Found(o *wire.Object) error { return s.Update(o) }
+
+// Update implements reflector.Sink. It decodes the change once, for all handlers and indexes, and for the reads that follow.
+func (s *source) Update(o *wire.Object) error {
+	o, err := s.transform(o)
+	if err != nil {
+		return err
+	}
+	i := s.informer
+	e := i.describeChange(o)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.applyLocked(o.Key(), e.old.version, e.new.version, false)
+	s.publishLocked(slices.Values([]event{e}))
+	return nil
+}
+
+// Delete implements reflector.Sink.
+func (s *source) Delete(o *wire.Object) error {
+	if s.unlisted != nil { // a streaming list includes concurrent changes
+		s.unlisted[o.Key()] = true
+		delete(s.changed, o.Key())
+		delete(s.rejected, o.Key())
+	} else if last, err := s.transform(o); err == nil {
+		change := s.informer.describeChange(last)
+		s.remove(o.Key(), change.old.version, event{old: change.new})
+	} else {
+		s.Gone(o.Key())
+	}
+	return nil
+}
+
+// Gone implements reflector.Sink.
+func (s *source) Gone(key types.NamespacedName) {
+	old, _ := s.informer.store.Glance(key)
+	s.remove(key, version{}, event{old: object{stored: old}, tombstone: true})
+}
+
+func (s *source) remove(key types.NamespacedName, old version, e event) {
+	delete(s.rejected, key)
+	s.informer.mu.Lock()
+	defer s.informer.mu.Unlock()
+	s.informer.applyLocked(key, old, version{}, false)
+	s.publishLocked(func(yield func(event) bool) { _ = e.old.exists() && yield(e) })
+}
+
+// Bookmark implements reflector.Sink.
+func (*source) Bookmark(string) {}
+
+// Resync implements reflector.Sink. The listeners schedule their own resyncs.
+func (*source) Resync() {}
+
+// transform returns the bytes to store for a borrowed object, and records whether that failed.
+func (s *source) transform(o *wire.Object) (*wire.Object, error) {
+	result, err := s.informer.transform(o, s.config.Transform, &s.scanner)
+	if err == nil {
+		delete(s.rejected, o.Key())
+	} else if !isClosed(s.synced) {
+		s.rejected[o.Key()] = true
+	}
+	return result, err
+}
+
+// publishLocked queues events for the handlers. Before the source has synced, it drops them, because the handlers will get a snapshot.
+func (s *source) publishLocked(events ...iter.Seq[event]) {
+	if !isClosed(s.synced) {
+		if len(s.rejected) == 0 && !s.sawUnnamed.Load() {
+			s.informer.markSyncedLocked(s)
+		}
+		return
+	}
+	for l := range s.informer.listeners {
+		for _, each := range events {
+			l.push(each)
+		}
+	}
+}
