@@ -12,6 +12,7 @@ require (
 	k8s.io/client-go v0.37.2
 	k8s.io/klog/v2 v2.140.0
 	millrace v0.0.0
+	millrace/crcache v0.0.0
 	sigs.k8s.io/controller-runtime v0.25.2
 )
 
@@ -70,3 +71,5 @@ require (
 )
 
 replace millrace => ../
+
+replace millrace/crcache => ../crcache

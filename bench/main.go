@@ -85,6 +85,8 @@ func experiments() []experiment {
 		queueing(),
 		backingOff(),
 		stopping(),
+		managerCacheReads(),
+		managerCacheUnderChurn(),
 	)
 }
 

@@ -84,6 +84,9 @@ const active = 250
 // turn returns the index of the object that event i updates, and how many updates that object has had.
 // Consecutive events are scattered across the store.
 func (s Spec) turn(i int) (which, round int) {
+	if s.Scattered {
+		return i * 7919 % s.Objects, i
+	}
 	const rounds = 8 // a typical number of updates for a pod
 	few := min(active, s.Objects)
 	group := i / (few * rounds)

@@ -26,6 +26,8 @@ type Spec struct {
 	Objects int `json:"objects"`
 	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
+	// Scattered makes each event update another object. By default, a few objects at a time get several updates each.
+	Scattered bool `json:"scattered"`
 	// Replay is an alternative to Events. It makes Server.Begin send the watch events of new runs, from creation to completion.
 	Replay Replay `json:"replay"`
 	// Least and Most, if set, limit the server to runs whose JSON has between Least and Most bytes once they complete. Watch events also
