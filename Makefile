@@ -35,7 +35,7 @@ FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
 
 # make unit runs these packages under the race detector.
-CONCURRENT := reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|test/stagetest
+CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|test/stagetest
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \

@@ -88,6 +88,7 @@ func TestChangingAResultDoesNotChangeTheCache(t *testing.T) {
 	})
 }
 
+// Guarantee 1: events are not merged, even for a handler that has fallen behind.
 func TestSlowHandlerDelaysOnlyItselfAndMissesNothing(t *testing.T) {
 	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
 		c := startCache(t, s, create, cache.Options{})
@@ -182,6 +183,7 @@ func TestRemovedInformerStopsAndIsRecreatedOnRequest(t *testing.T) {
 	})
 }
 
+// Guarantee 5: a reconciler would take the missing object for a deleted one.
 func TestCacheDoesNotSyncWhileATransformFails(t *testing.T) {
 	for name, broken := range map[string]toolscache.TransformFunc{
 		"error":        func(any) (any, error) { return nil, errors.New("broken") },
@@ -238,6 +240,7 @@ func TestUnreadableListItemIsNotReportedAsMissing(t *testing.T) {
 	}
 }
 
+// Guarantee 4: a list that decoded the other objects would fail.
 func TestUndecodableObjectFailsOnlyTheReadsThatReturnIt(t *testing.T) {
 	withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
 		put := func(name string, spec any) {
@@ -272,7 +275,7 @@ func (slowLists) Event(e apiserver.Event) (v apiserver.EventVerdict) {
 	return v
 }
 
-// Read-your-writes depends on this: once a handler has seen a resourceVersion, the cache must have every older change.
+// Guarantees 2 and 3: once a handler has seen a resourceVersion, the cache must have every older change.
 func TestRelistBecomesVisibleAtOnce(t *testing.T) {
 	server := slowLists{&faults{random: rand.New(rand.NewPCG(1, 1))}}
 	withPods(t, apiserver.Config{Interference: server}, func(t *testing.T, s *testserver.Server) {

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"millrace/test/util/require"
 	"millrace/wire"
 )
 
@@ -87,13 +86,17 @@ func TestDecodingOnlyTheChangesGivesTheWholeObjectAndKeepsTheOldOne(t *testing.T
 	for format, encode := range map[string]func(*corev1.Pod) *wire.Object{
 		"JSON": func(p *corev1.Pod) *wire.Object {
 			raw, err := json.Marshal(p)
-			require.NoError(t, err)
+			if err != nil {
+				t.Fatal(err)
+			}
 			return scan(t, string(raw))
 		},
 		"protobuf": func(p *corev1.Pod) *wire.Object { return scanProtobuf(t, p) },
 	} {
 		decode := func(o *wire.Object) (p corev1.Pod) {
-			require.NoError(t, o.DecodeInto(&p))
+			if err := o.DecodeInto(&p); err != nil {
+				t.Fatal(err)
+			}
 			return p
 		}
 		samples := newSamples(1)
@@ -104,9 +107,9 @@ func TestDecodingOnlyTheChangesGivesTheWholeObjectAndKeepsTheOldOne(t *testing.T
 			before, o := encode(first), encode(next)
 			old := decode(before)
 			got := old
-			require.NoError(t, o.DecodeChangesInto(&got, before))
-			if !reflect.DeepEqual(got, decode(o)) || got.Name != next.Name || !reflect.DeepEqual(old, decode(before)) {
-				t.Errorf("%s, change %d: got %v from %v", format, n, &got, &old)
+			err := o.DecodeChangesInto(&got, before)
+			if err != nil || !reflect.DeepEqual(got, decode(o)) || got.Name != next.Name || !reflect.DeepEqual(old, decode(before)) {
+				t.Errorf("%s, change %d: got %v, %v from %v", format, n, &got, err, &old)
 			}
 		}
 	}

@@ -233,6 +233,11 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 		return nil
 	}
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if document := discovery[r.URL.Path]; document != "" {
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = io.WriteString(w, document)
+			return
+		}
 		// Buffer the body, which the server closes as soon as the proxy starts to respond.
 		body, _ := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(bytes.NewReader(body))
