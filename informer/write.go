@@ -116,6 +116,8 @@ func (i *Informer[T]) patch(ctx context.Context, object *T, subresource []string
 	switch isReconciled := current != nil && current.controller.primary == i.stages && current.key == key; {
 	case err == nil && isReconciled:
 		current.version.Store(new(metadata.GetResourceVersion()))
+	case apierrors.HasStatusCause(err, metav1.CauseTypeFieldValueRequired):
+		err = fmt.Errorf("%w; a patch omits a field that keeps its zero value, so make such a field a pointer", err)
 	case !apierrors.IsNotFound(err):
 	case subresource != nil:
 		err = fmt.Errorf("%w; if the object exists, enable subresources.status in its CRD", err)

@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/informer"
 	"millrace/test/util/require"
@@ -141,5 +142,15 @@ func TestInvalidWriteReportsTheFix(t *testing.T) {
 			require.Contains(t, fmt.Sprint(err), want)
 		}
 		require.Equal(t, c.writes.take(), "")
+	})
+}
+
+func TestMissingRequiredFieldReportsTheFix(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *cluster) {
+		widgets := c.startWidgets()
+		c.Fail("/status$", apierrors.NewInvalid(widgets.Kind().GroupKind(), "web", field.ErrorList{field.Required(field.NewPath("status", "ready"), "")}))
+		w := cached(t, widgets)
+		err := widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" })
+		require.Contains(t, fmt.Sprint(err), "status.ready: Required value", "make such a field a pointer")
 	})
 }
