@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -84,9 +85,17 @@ type byteCache struct {
 
 // choose adds the kind of object to b.kinds. An unknown kind is only logged, because its CRD may be installed later.
 func (b *byteCache) choose(object client.Object) error {
+	if v := reflect.ValueOf(object); !v.IsValid() || v.Kind() == reflect.Pointer && v.IsNil() {
+		return errors.New("crcache: a kind is nil; pass an empty object, as in crcache.For(&corev1.Pod{})")
+	}
 	gvk, err := apiutil.GVKForObject(object, b.opts.Scheme)
 	if err != nil {
 		return fmt.Errorf("crcache: find the kind of %T: %w; add the type to the manager's Scheme, or call SetGroupVersionKind on an untyped object", object, err)
+	}
+	if item, isList := strings.CutSuffix(gvk.Kind, "List"); isList {
+		if _, err := b.opts.Mapper.RESTMapping(schema.GroupKind{Group: gvk.Group, Kind: item}, gvk.Version); err == nil {
+			return fmt.Errorf("crcache: %s is a list; choose the kind %s", gvk.Kind, item)
+		}
 	}
 	b.kinds[gvk.GroupKind()] = true
 	mapping, err := b.opts.Mapper.RESTMapping(gvk.GroupKind(), gvk.Version)

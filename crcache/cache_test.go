@@ -54,6 +54,8 @@ func TestBadArgumentsAreRejected(t *testing.T) {
 	for want, create := range map[string]cache.NewCacheFunc{
 		"pass at least one":                    crcache.For(),
 		"add the type to the manager's Scheme": crcache.For(&struct{ corev1.Pod }{}),
+		"a kind is nil":                        crcache.For((*unstructured.Unstructured)(nil)),
+		"choose the kind Pod":                  crcache.For(&unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "PodList"}}),
 		"call SetGroupVersionKind":             crcache.For(&unstructured.Unstructured{}),
 		"Config.CompressAfter is 5ns":          crcache.Config{CompressAfter: 5}.For(&corev1.Pod{}),
 		"Config.DecodedBytes is -1":            crcache.Config{DecodedBytes: -1}.For(&corev1.Pod{}),
@@ -241,28 +243,45 @@ func TestUnreadableListItemIsNotReportedAsMissing(t *testing.T) {
 }
 
 // Guarantee 4: a list that decoded the other objects would fail.
-func TestUndecodableObjectFailsOnlyTheReadsThatReturnIt(t *testing.T) {
-	withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
-		put := func(name string, spec any) {
-			s.Put("widgets", map[string]any{"metadata": map[string]any{"namespace": "ns", "name": name, "labels": map[string]any{"app": name}}, "spec": spec})
-		}
-		put("a", "not an object")
-		put("b", map[string]any{})
-		put("c", "not an object")
-		c := startCache(t, s, bytesCache, cache.Options{})
-		require.NoError(t, c.IndexField(t.Context(), &Widget{}, "name", func(o client.Object) []string { return []string{o.GetName()} }))
-		r := record(t, c, &Widget{})
-		require.Contains(t, fmt.Sprint(c.Get(t.Context(), podA, &Widget{})), "ns/a", "Widget")
-		require.Contains(t, fmt.Sprint(c.List(t.Context(), &WidgetList{})), "ns/a")
-		require.NoError(t, c.List(t.Context(), &WidgetList{}, client.MatchingLabels{"app": "b"}))
-		put("a", map[string]any{})
-		s.Delete("widgets/ns/c")
-		pass(time.Second)
-		require.Equal(t, r.summary(), []string{"ns/a add", "ns/b initial", "ns/c tombstone ns/c"})
-		var list WidgetList
-		require.NoError(t, c.List(t.Context(), &list, client.MatchingFields{"name": "a"}))
-		require.Equal(t, len(list.Items), 1)
-	})
+func TestUndecodableObjectFailsOnlyTheReadsThatCouldReturnIt(t *testing.T) {
+	for _, transform := range []toolscache.TransformFunc{nil, cache.TransformStripManagedFields()} {
+		withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
+			good, bad := map[string]any{}, "not an object"
+			put := func(name string, spec any) {
+				s.Put("widgets", map[string]any{"metadata": map[string]any{"namespace": "ns", "name": name, "labels": map[string]any{"app": name}}, "spec": spec})
+			}
+			for name, spec := range map[string]any{"a": bad, "b": good, "c": bad, "d": good} {
+				put(name, spec)
+			}
+			c := startCache(t, s, bytesCache, cache.Options{DefaultTransform: transform})
+			require.NoError(t, c.IndexField(t.Context(), &Widget{}, "name", func(o client.Object) []string { return []string{o.GetName()} }))
+			r := record(t, c, &Widget{})
+			require.Contains(t, fmt.Sprint(c.Get(t.Context(), podA, &Widget{})), "ns/a", "Widget")
+			require.Contains(t, fmt.Sprint(c.List(t.Context(), &WidgetList{})), "ns/a")
+			require.Contains(t, fmt.Sprint(c.List(t.Context(), &WidgetList{}, client.MatchingFields{"name": "a"})), "ns/a could not be indexed")
+			require.NoError(t, c.List(t.Context(), &WidgetList{}, client.MatchingFields{"name": "a"}, client.InNamespace("other")))
+			require.NoError(t, c.List(t.Context(), &WidgetList{}, client.MatchingLabels{"app": "b"}))
+
+			put("b", bad)
+			put("d", bad)
+			pass(time.Second)
+			require.Contains(t, fmt.Sprint(c.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "b"}, &Widget{})), "ns/b")
+			require.Equal(t, r.summary(), []string{"ns/b initial", "ns/d initial"})
+
+			put("a", good)
+			put("b", good)
+			s.Delete("widgets/ns/c")
+			pass(time.Second)
+			require.Equal(t, r.summary(), []string{"ns/a add", "ns/b update"})
+			s.Delete("widgets/ns/d")
+			pass(time.Second)
+			deletion := r.take()["ns/d"][0]
+			require.Equal(t, []string{deletion.Type, deletion.Old.GetLabels()["app"]}, []string{"tombstone ns/d", "d"})
+			var list WidgetList
+			require.NoError(t, c.List(t.Context(), &list, client.MatchingFields{"name": "a"}))
+			require.Equal(t, len(list.Items), 1)
+		})
+	}
 }
 
 // slowLists delays each object of a streaming list by a second.

@@ -115,7 +115,7 @@ func (c codec) transform(o *wire.Object, change toolscache.TransformFunc, scanne
 	}
 	decoded, err := c.decode(o, version{})
 	if err != nil {
-		return nil, err
+		return o.Own(), nil //nolint:nilerr // As without a transform, the reads of this object report the error.
 	}
 	changed, err := change(decoded.value)
 	if err != nil {

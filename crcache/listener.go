@@ -1,6 +1,7 @@
 package crcache
 
 import (
+	"cmp"
 	"iter"
 	"math/rand/v2"
 	"sync"
@@ -27,6 +28,8 @@ type listener struct {
 	log          klog.Logger
 	resyncPeriod *time.Duration // nil selects the period of each source
 	resyncTimers []*time.Timer  // guarded by informer.mu
+	// lastDecodable has the handler's latest version of each object that no longer fits the Go type. Only run uses it.
+	lastDecodable map[types.NamespacedName]client.Object
 
 	synced, removed, wake chan struct{}
 
@@ -37,7 +40,7 @@ type listener struct {
 
 func newListener(i *informer, handler toolscache.ResourceEventHandler, opts toolscache.HandlerOptions) *listener {
 	l := &listener{
-		informer: i, handler: handler, log: i.log, resyncPeriod: opts.ResyncPeriod,
+		informer: i, handler: handler, log: i.log, resyncPeriod: opts.ResyncPeriod, lastDecodable: map[types.NamespacedName]client.Object{},
 		synced: make(chan struct{}), removed: make(chan struct{}), wake: make(chan struct{}, 1),
 	}
 	if opts.Logger != nil {
@@ -108,37 +111,31 @@ func (l *listener) run() {
 	}
 }
 
-// deliver calls the handler. A version that cannot be decoded counts as absent, except that its deletion is still reported.
+// deliver calls the handler. It skips a version that cannot be decoded, so the handler's next event for that object
+// continues from the last version that it received.
 func (l *listener) deliver(e event) {
-	if !e.new.exists() {
-		l.deliverDeletion(e)
-		return
+	key := cmp.Or(e.new, e.old).key()
+	old := l.decode(e.old)
+	value := old
+	if e.new != e.old {
+		value = l.decode(e.new)
 	}
-	value := l.decode(e.new)
-	old := value
-	if e.old != e.new {
-		old = l.decode(e.old)
+	if old == nil {
+		old, e.tombstone = l.lastDecodable[key], true
 	}
+	delete(l.lastDecodable, key)
 	switch {
-	case value == nil:
-	case old == nil:
-		l.handler.OnAdd(value, e.initial)
-	default:
+	case value != nil && old != nil:
 		l.handler.OnUpdate(old, value)
-	}
-}
-
-func (l *listener) deliverDeletion(e event) {
-	last, key := l.decode(e.old), e.old.key()
-	if last == nil {
-		last, e.tombstone = l.informer.newObject(), true
-		last.SetNamespace(key.Namespace)
-		last.SetName(key.Name)
-	}
-	if e.tombstone {
-		l.handler.OnDelete(toolscache.DeletedFinalStateUnknown{Key: storeKey(key), Obj: last})
-	} else {
-		l.handler.OnDelete(last)
+	case value != nil:
+		l.handler.OnAdd(value, e.initial)
+	case old == nil:
+	case e.new.exists():
+		l.lastDecodable[key] = old
+	case e.tombstone:
+		l.handler.OnDelete(toolscache.DeletedFinalStateUnknown{Key: toolscache.NewObjectName(key.Namespace, key.Name).String(), Obj: old})
+	default:
+		l.handler.OnDelete(old)
 	}
 }
 
@@ -152,8 +149,4 @@ func (l *listener) decode(o object) client.Object {
 		l.log.Error(err, "Cannot decode an object for an event handler; check that the Go type matches the CRD")
 	}
 	return v.value
-}
-
-func storeKey(key types.NamespacedName) string {
-	return toolscache.NewObjectName(key.Namespace, key.Name).String()
 }

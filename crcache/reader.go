@@ -150,6 +150,9 @@ func (i *informer) candidates(namespace string, selector fields.Selector) (iter.
 		if index == nil {
 			return nil, fmt.Errorf("Index with name %s does not exist", fieldIndexName(term.Field)) //nolint:staticcheck // This is client-go's text.
 		}
+		if failed := index.Glances(unindexed(namespace)); len(failed) > 0 { // they may match, so a result without them would mislead
+			return nil, fmt.Errorf("cannot list by %s, because %s could not be indexed; the log has the reason", term.Field, failed[0].Key())
+		}
 		if matches := index.Glances(fieldIndexValue(namespace, term.Value)); n == 0 {
 			found = matches
 		} else {

@@ -66,11 +66,13 @@ func (b *byteCache) newSource(i *informer, mapping *meta.RESTMapping, namespace 
 		return nil, err
 	}
 	s.run = func(ctx context.Context) error {
-		if handle := b.opts.DefaultWatchErrorHandler; handle != nil {
-			// The handler expects client-go's reflector, for its name and type. This one never runs.
-			r := toolscache.NewNamedReflector(i.store.Name(), &toolscache.ListWatch{}, i.newObject(), nil, 0)
-			watch.Trace.Failed = func(f reflector.Failure) { handle(ctx, r, f.Err) }
+		handle := b.opts.DefaultWatchErrorHandler
+		if handle == nil {
+			handle = toolscache.DefaultWatchErrorHandler
 		}
+		// The handler expects client-go's reflector, for its name and type. This one never runs.
+		r := toolscache.NewNamedReflector(i.store.Name(), &toolscache.ListWatch{}, i.newObject(), nil, 0)
+		watch.Trace.Failed = func(f reflector.Failure) { handle(ctx, r, f.Err) }
 		return reflector.New(client, mapping.Resource.Resource, s, watch).Run(ctx)
 	}
 	return s, nil
@@ -204,8 +206,13 @@ func (s *source) Delete(o *wire.Object) error {
 		s.unlisted[o.Key()] = true
 		delete(s.changed, o.Key())
 		delete(s.rejected, o.Key())
-	} else if last, err := s.transform(o); err == nil {
-		change := s.informer.describeChange(last)
+		return nil
+	}
+	var change event
+	if last, err := s.transform(o); err == nil {
+		change = s.informer.describeChange(last)
+	}
+	if change.new.value != nil {
 		s.remove(o.Key(), change.old.version, event{old: change.new})
 	} else {
 		s.Gone(o.Key())

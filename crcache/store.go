@@ -69,7 +69,8 @@ func (i *informer) AddIndexers(indexers toolscache.Indexers) error {
 		i.indexes[name] = indexer.AddIndex(i.store, name, func(o *wire.Object, add func(string)) {
 			found, err := i.indexValuesLocked(o, values)
 			if err != nil {
-				i.log.Error(err, "Cannot index an object; lists that use this index omit it", "index", name, "key", o.Key())
+				i.log.Error(err, "Cannot index an object; lists that use this index fail in its namespace", "index", name, "key", o.Key())
+				found = []string{unindexed(""), unindexed(o.Key().Namespace)}
 			}
 			for _, value := range found {
 				add(value)
@@ -109,6 +110,9 @@ func fieldIndex(field string, values client.IndexerFunc) toolscache.Indexers {
 		return slices.Compact(all), nil
 	}}
 }
+
+// unindexed returns the index value of the objects in a namespace whose values are unknown. No fieldIndexValue is equal to it.
+func unindexed(namespace string) string { return "unindexed in " + namespace }
 
 func fieldIndexName(field string) string { return "field:" + field }
 
