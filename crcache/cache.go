@@ -90,7 +90,8 @@ func (b *byteCache) choose(object client.Object) error {
 	}
 	gvk, err := apiutil.GVKForObject(object, b.opts.Scheme)
 	if err != nil {
-		return fmt.Errorf("crcache: find the kind of %T: %w; add the type to the manager's Scheme, or call SetGroupVersionKind on an untyped object", object, err)
+		return fmt.Errorf("crcache: find the kind of %T: %w; add the type to the manager's Scheme, or call SetGroupVersionKind on an untyped object",
+			object, err)
 	}
 	if item, isList := strings.CutSuffix(gvk.Kind, "List"); isList {
 		if _, err := b.opts.Mapper.RESTMapping(schema.GroupKind{Group: gvk.Group, Kind: item}, gvk.Version); err == nil {

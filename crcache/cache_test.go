@@ -29,26 +29,17 @@ import (
 
 var podA = client.ObjectKey{Namespace: "ns", Name: "a"}
 
-// withPods runs a test in a synctest bubble, against a server that has the pods ns/a and ns/b.
-func withPods(t *testing.T, config apiserver.Config, test func(*testing.T, *testserver.Server)) {
+// serverWithPods starts a server that has the pods ns/a and ns/b.
+func serverWithPods(t *testing.T, config apiserver.Config) *testserver.Server {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		s := newServer(t, config)
-		s.Apply("pods/ns/a", `metadata: {labels: {app: a}}`)
-		s.Apply("pods/ns/b", `metadata: {labels: {app: b}}`)
-		test(t, s)
-	})
+	s := newServer(t, config)
+	s.Apply("pods/ns/a", `metadata: {labels: {app: a}}`)
+	s.Apply("pods/ns/b", `metadata: {labels: {app: b}}`)
+	return s
 }
 
-// onBothCaches also runs the test on the stock cache, which shows that it expects the stock behaviour.
-func onBothCaches(t *testing.T, test func(*testing.T, *testserver.Server, cache.NewCacheFunc)) {
-	t.Helper()
-	for name, create := range map[string]cache.NewCacheFunc{"stock": cache.New, "bytes": bytesCache} {
-		t.Run(name, func(t *testing.T) {
-			withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) { t.Helper(); test(t, s, create) })
-		})
-	}
-}
+// bothCaches lets a test also run on the stock cache, which shows that it expects the stock behaviour.
+var bothCaches = map[string]cache.NewCacheFunc{"the stock cache": cache.New, "the byte cache": bytesCache}
 
 func TestBadArgumentsAreRejected(t *testing.T) {
 	for want, create := range map[string]cache.NewCacheFunc{
@@ -66,7 +57,8 @@ func TestBadArgumentsAreRejected(t *testing.T) {
 }
 
 func TestOnlyTheChosenKindsLeaveTheStockCache(t *testing.T) {
-	withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
+	synctest.Test(t, func(t *testing.T) {
+		s := serverWithPods(t, apiserver.Config{})
 		c := startCache(t, s, bytesCache, cache.Options{})
 		for object, want := range map[client.Object]bool{&corev1.Pod{}: false, &corev1.Secret{}: true} {
 			informer, err := c.GetInformer(t.Context(), object)
@@ -78,111 +70,135 @@ func TestOnlyTheChosenKindsLeaveTheStockCache(t *testing.T) {
 }
 
 func TestChangingAResultDoesNotChangeTheCache(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		c := startCache(t, s, create, cache.Options{})
-		for range 3 {
-			pod, list := corev1.Pod{Spec: corev1.PodSpec{NodeName: "left over"}}, corev1.PodList{}
-			require.NoError(t, c.Get(t.Context(), podA, &pod))
-			require.NoError(t, c.List(t.Context(), &list, client.MatchingLabels{"app": "b"}))
-			require.Equal(t, pod.Labels["app"]+list.Items[0].Labels["app"]+pod.Spec.NodeName, "ab")
-			pod.Labels["app"], list.Items[0].Labels["app"] = "changed", "changed"
-		}
-	})
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			c := startCache(t, s, create, cache.Options{})
+			for range 3 {
+				pod, list := corev1.Pod{Spec: corev1.PodSpec{NodeName: "left over"}}, corev1.PodList{}
+				require.NoError(t, c.Get(t.Context(), podA, &pod))
+				require.NoError(t, c.List(t.Context(), &list, client.MatchingLabels{"app": "b"}))
+				require.Equal(t, pod.Labels["app"]+list.Items[0].Labels["app"]+pod.Spec.NodeName, "ab")
+				pod.Labels["app"], list.Items[0].Labels["app"] = "changed", "changed"
+			}
+		})
+	}
 }
 
 // Guarantee 1: events are not merged, even for a handler that has fallen behind.
 func TestSlowHandlerDelaysOnlyItselfAndMissesNothing(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		c := startCache(t, s, create, cache.Options{})
-		informer, err := c.GetInformer(t.Context(), &corev1.Pod{})
-		require.NoError(t, err)
-		release, changes := make(chan struct{}), ""
-		slow, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-			AddFunc: func(any) { <-release },
-			UpdateFunc: func(old, o any) {
-				before, _ := old.(*corev1.Pod)
-				after, _ := o.(*corev1.Pod)
-				changes += before.Labels["app"] + ">" + after.Labels["app"] + " "
-			},
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			c := startCache(t, s, create, cache.Options{})
+			informer, err := c.GetInformer(t.Context(), &corev1.Pod{})
+			require.NoError(t, err)
+			release, changes := make(chan struct{}), ""
+			slow, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
+				AddFunc: func(any) { <-release },
+				UpdateFunc: func(old, o any) {
+					before, _ := old.(*corev1.Pod)
+					after, _ := o.(*corev1.Pod)
+					changes += before.Labels["app"] + ">" + after.Labels["app"] + " "
+				},
+			})
+			require.NoError(t, err)
+			fast := record(t, c, &corev1.Pod{})
+			for _, app := range []string{"p", "q", "p"} {
+				s.Apply("pods/ns/a", "metadata: {labels: {app: "+app+"}}")
+			}
+			pass(time.Second)
+			require.Equal(t, []bool{fast.registration.HasSynced(), slow.HasSynced()}, []bool{true, false})
+			require.Equal(t, len(fast.summary()), 5)
+			close(release)
+			<-slow.HasSyncedChecker().Done()
+			synctest.Wait()
+			require.Equal(t, changes, "a>p p>q q>p ")
 		})
-		require.NoError(t, err)
-		fast := record(t, c, &corev1.Pod{})
-		for _, app := range []string{"p", "q", "p"} {
-			s.Apply("pods/ns/a", "metadata: {labels: {app: "+app+"}}")
-		}
-		pass(time.Second)
-		require.Equal(t, []bool{fast.registration.HasSynced(), slow.HasSynced()}, []bool{true, false})
-		require.Equal(t, len(fast.summary()), 5)
-		close(release)
-		<-slow.HasSyncedChecker().Done()
-		synctest.Wait()
-		require.Equal(t, changes, "a>p p>q q>p ")
-	})
+	}
 }
 
 func TestResyncPeriods(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		c := newCache(t, s, create, cache.Options{SyncPeriod: new(time.Hour)})
-		informer, err := c.GetInformer(t.Context(), &corev1.Pod{})
-		require.NoError(t, err)
-		add := func(period time.Duration) *recorder {
-			r := &recorder{}
-			_, err := informer.AddEventHandlerWithResyncPeriod(r, period)
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			c := newCache(t, s, create, cache.Options{SyncPeriod: new(time.Hour)})
+			informer, err := c.GetInformer(t.Context(), &corev1.Pod{})
 			require.NoError(t, err)
-			return r
-		}
-		byDefault, never, early := record(t, c, &corev1.Pod{}), add(0), add(20*time.Minute)
-		s.Go(c.Start)
-		pass(time.Second)
-		late := add(time.Minute) // too short for an informer that has started
-		resyncs := func(r *recorder) int { return strings.Count(fmt.Sprint(r.summary()), "ns/a update") }
-		pass(30 * time.Minute)
-		require.Equal(t, []int{resyncs(byDefault), resyncs(never), resyncs(early), min(resyncs(late), 2) / 2}, []int{0, 0, 1, 0})
-		pass(60 * time.Minute)
-		require.Equal(t, []int{resyncs(byDefault), resyncs(never)}, []int{1, 0})
-	})
+			add := func(period time.Duration) *recorder {
+				r := &recorder{}
+				_, err := informer.AddEventHandlerWithResyncPeriod(r, period)
+				require.NoError(t, err)
+				return r
+			}
+			byDefault, never, early := record(t, c, &corev1.Pod{}), add(0), add(20*time.Minute)
+			s.Go(c.Start)
+			pass(time.Second)
+			late := add(time.Minute) // too short for an informer that has started
+			resyncs := func(r *recorder) int { return strings.Count(fmt.Sprint(r.summary()), "ns/a update") }
+			pass(30 * time.Minute)
+			require.Equal(t, []int{resyncs(byDefault), resyncs(never), resyncs(early), min(resyncs(late), 2) / 2}, []int{0, 0, 1, 0})
+			pass(60 * time.Minute)
+			require.Equal(t, []int{resyncs(byDefault), resyncs(never)}, []int{1, 0})
+		})
+	}
 }
 
 func TestReadsWaitForTheirNamespaceAndErrorsReachTheHandler(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		allow := s.Forbid("/namespaces/other/")
-		var forbidden atomic.Bool
-		c := startCache(t, s, create, cache.Options{
-			DefaultNamespaces: map[string]cache.Config{"ns": {}, "other": {}},
-			DefaultWatchErrorHandler: func(_ context.Context, r *toolscache.Reflector, err error) {
-				forbidden.Store(apierrors.IsForbidden(err) && r.TypeDescription() == "*v1.Pod")
-			},
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			allow := s.Forbid("/namespaces/other/")
+			var forbidden atomic.Bool
+			c := startCache(t, s, create, cache.Options{
+				DefaultNamespaces: map[string]cache.Config{"ns": {}, "other": {}},
+				DefaultWatchErrorHandler: func(_ context.Context, r *toolscache.Reflector, err error) {
+					forbidden.Store(apierrors.IsForbidden(err) && r.TypeDescription() == "*v1.Pod")
+				},
+			})
+			require.NoError(t, c.Get(t.Context(), podA, &corev1.Pod{}))
+			require.Equal(t, apierrors.IsTimeout(c.List(within(t, time.Minute), &corev1.PodList{})), true)
+			require.Equal(t, []bool{c.WaitForCacheSync(within(t, time.Minute)), forbidden.Load()}, []bool{false, true})
+			allow()
+			require.Equal(t, c.WaitForCacheSync(t.Context()), true)
 		})
-		require.NoError(t, c.Get(t.Context(), podA, &corev1.Pod{}))
-		require.Equal(t, apierrors.IsTimeout(c.List(within(t, time.Minute), &corev1.PodList{})), true)
-		require.Equal(t, []bool{c.WaitForCacheSync(within(t, time.Minute)), forbidden.Load()}, []bool{false, true})
-		allow()
-		require.Equal(t, c.WaitForCacheSync(t.Context()), true)
-	})
+	}
 }
 
 func TestNamespaceInAFieldSelectorNeedsOnlyARole(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		s.Forbid("/v1/pods$")
-		c := startCache(t, s, create, cache.Options{DefaultFieldSelector: fields.OneTermEqualSelector("metadata.namespace", "ns")})
-		require.NoError(t, c.Get(within(t, time.Minute), podA, &corev1.Pod{}))
-	})
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			s.Forbid("/v1/pods$")
+			c := startCache(t, s, create, cache.Options{DefaultFieldSelector: fields.OneTermEqualSelector("metadata.namespace", "ns")})
+			require.NoError(t, c.Get(within(t, time.Minute), podA, &corev1.Pod{}))
+		})
+	}
 }
 
 func TestRemovedInformerStopsAndIsRecreatedOnRequest(t *testing.T) {
-	onBothCaches(t, func(t *testing.T, s *testserver.Server, create cache.NewCacheFunc) {
-		c := startCache(t, s, create, cache.Options{ReaderFailOnMissingInformer: true})
-		informer, err := c.GetInformerForKind(t.Context(), corev1.SchemeGroupVersion.WithKind("Pod"))
-		require.NoError(t, err)
-		require.NoError(t, c.RemoveInformer(t.Context(), &corev1.Pod{}))
-		pass(time.Second)
-		_, err = informer.AddEventHandler(&recorder{})
-		_, notCached := errors.AsType[*cache.ErrResourceNotCached](c.Get(t.Context(), podA, &corev1.Pod{}))
-		require.Equal(t, []bool{informer.IsStopped(), err != nil, notCached}, []bool{true, true, true})
-		r := record(t, c, &corev1.Pod{})
-		pass(time.Second)
-		require.Equal(t, r.summary(), []string{"ns/a initial", "ns/b initial"})
-	})
+	for name, create := range bothCaches {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
+			s := serverWithPods(t, apiserver.Config{})
+			c := startCache(t, s, create, cache.Options{ReaderFailOnMissingInformer: true})
+			informer, err := c.GetInformerForKind(t.Context(), corev1.SchemeGroupVersion.WithKind("Pod"))
+			require.NoError(t, err)
+			require.NoError(t, c.RemoveInformer(t.Context(), &corev1.Pod{}))
+			pass(time.Second)
+			_, err = informer.AddEventHandler(&recorder{})
+			_, notCached := errors.AsType[*cache.ErrResourceNotCached](c.Get(t.Context(), podA, &corev1.Pod{}))
+			require.Equal(t, []bool{informer.IsStopped(), err != nil, notCached}, []bool{true, true, true})
+			r := record(t, c, &corev1.Pod{})
+			pass(time.Second)
+			require.Equal(t, r.summary(), []string{"ns/a initial", "ns/b initial"})
+		})
+	}
 }
 
 // Guarantee 5: a reconciler would take the missing object for a deleted one.
@@ -193,7 +209,8 @@ func TestCacheDoesNotSyncWhileATransformFails(t *testing.T) {
 		"another name": func(any) (any, error) { return &corev1.Pod{}, nil },
 	} {
 		t.Run(name, func(t *testing.T) {
-			withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
+			synctest.Test(t, func(t *testing.T) {
+				s := serverWithPods(t, apiserver.Config{})
 				c := startCache(t, s, bytesCache, cache.Options{DefaultTransform: func(o any) (any, error) {
 					if pod, _ := o.(*corev1.Pod); pod.Labels["app"] == "a" {
 						return broken(o)
@@ -226,7 +243,8 @@ func (d damage) Event(e apiserver.Event) (v apiserver.EventVerdict) {
 func TestUnreadableListItemIsNotReportedAsMissing(t *testing.T) {
 	for _, corruption := range []apiserver.Corruption{apiserver.Malformed, apiserver.Nameless} {
 		d := damage{next: make(chan apiserver.Corruption, 1)}
-		withPods(t, apiserver.Config{Interference: d}, func(t *testing.T, s *testserver.Server) {
+		synctest.Test(t, func(t *testing.T) {
+			s := serverWithPods(t, apiserver.Config{Interference: d})
 			d.next <- corruption
 			c := startCache(t, s, bytesCache, cache.Options{})
 			r := record(t, c, &corev1.Pod{})
@@ -235,7 +253,8 @@ func TestUnreadableListItemIsNotReportedAsMissing(t *testing.T) {
 			d.next <- corruption
 			s.EndWatches(apiserver.Expire)
 			pass(time.Hour)
-			if calls := fmt.Sprint(r.summary()); len(d.next) > 0 || !strings.HasPrefix(calls, "[ns/a initial ns/a update") || strings.Contains(calls, "tombstone") {
+			calls := fmt.Sprint(r.summary())
+			if len(d.next) > 0 || !strings.HasPrefix(calls, "[ns/a initial ns/a update") || strings.Contains(calls, "tombstone") {
 				t.Errorf("corruption %d: got the calls %s, want only updates after the initial list", corruption, calls)
 			}
 		})
@@ -245,10 +264,12 @@ func TestUnreadableListItemIsNotReportedAsMissing(t *testing.T) {
 // Guarantee 4: a list that decoded the other objects would fail.
 func TestUndecodableObjectFailsOnlyTheReadsThatCouldReturnIt(t *testing.T) {
 	for _, transform := range []toolscache.TransformFunc{nil, cache.TransformStripManagedFields()} {
-		withPods(t, apiserver.Config{}, func(t *testing.T, s *testserver.Server) {
+		synctest.Test(t, func(t *testing.T) {
+			s := serverWithPods(t, apiserver.Config{})
 			good, bad := map[string]any{}, "not an object"
 			put := func(name string, spec any) {
-				s.Put("widgets", map[string]any{"metadata": map[string]any{"namespace": "ns", "name": name, "labels": map[string]any{"app": name}}, "spec": spec})
+				metadata := map[string]any{"namespace": "ns", "name": name, "labels": map[string]any{"app": name}}
+				s.Put("widgets", map[string]any{"metadata": metadata, "spec": spec})
 			}
 			for name, spec := range map[string]any{"a": bad, "b": good, "c": bad, "d": good} {
 				put(name, spec)
@@ -297,7 +318,8 @@ func (slowLists) Event(e apiserver.Event) (v apiserver.EventVerdict) {
 // Guarantees 2 and 3: once a handler has seen a resourceVersion, the cache must have every older change.
 func TestRelistBecomesVisibleAtOnce(t *testing.T) {
 	server := slowLists{&faults{random: rand.New(rand.NewPCG(1, 1))}}
-	withPods(t, apiserver.Config{Interference: server}, func(t *testing.T, s *testserver.Server) {
+	synctest.Test(t, func(t *testing.T) {
+		s := serverWithPods(t, apiserver.Config{Interference: server})
 		c := startCache(t, s, bytesCache, cache.Options{})
 		r := record(t, c, &corev1.Pod{})
 		pass(time.Minute)

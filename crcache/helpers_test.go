@@ -50,7 +50,7 @@ type Widget struct {
 }
 
 func (w *Widget) DeepCopyObject() runtime.Object {
-	return &Widget{w.TypeMeta, *w.ObjectMeta.DeepCopy(), *w.Spec.DeepCopy(), *w.Status.DeepCopy()}
+	return &Widget{w.TypeMeta, *w.DeepCopy(), *w.Spec.DeepCopy(), *w.Status.DeepCopy()}
 }
 
 type WidgetList struct {

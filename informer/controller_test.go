@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,7 +44,8 @@ func TestNextReconcileWaitsOnlyForWritesThatReachTheCache(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			want, config := c.want, c.secrets
-			inCluster(t, func(t *testing.T, c *cluster) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t)
 				c.secretLag = 5 * time.Second
 				secrets := informer.New[corev1.Secret](c.group, informer.Config{Reflector: config})
 				var seen recorder
@@ -75,12 +77,14 @@ func TestNextReconcileWaitsOnlyForWritesThatReachTheCache(t *testing.T) {
 
 // Guarantee 6: an owned object enqueues an owner of either scope.
 func TestOwnedObjectEnqueuesItsOwner(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		var reconciled recorder
 		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
 		informer.NewController(informer.New[corev1.Node](c.group, informer.Config{}), recordKey[corev1.Node](&reconciled), reconcile.PoolConfig{}).Owns(secrets)
 		widgets := informer.New[Widget](c.group, informer.Config{Resource: widgetResource})
-		informer.NewController(widgets, recordKey[Widget](&reconciled), reconcile.PoolConfig{}, predicate.GenerationChanged).Owns(secrets, predicate.LabelChanged)
+		informer.NewController(widgets, recordKey[Widget](&reconciled), reconcile.PoolConfig{}, predicate.GenerationChanged).
+			Owns(secrets, predicate.LabelChanged)
 		c.start()
 		for _, step := range []struct{ path, change, want string }{
 			{"secrets/default/a", `metadata: {ownerReferences: [{apiVersion: v1, kind: Node, name: big, uid: u1}]}`, ""},
@@ -106,7 +110,8 @@ func TestOwnedObjectEnqueuesItsOwner(t *testing.T) {
 
 // Guarantee 8: a correction ends the backoff.
 func TestCorrectedConfigMapEndsItsBackoff(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		failIfEmpty := func(_ context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
 			if len(o.Data) == 0 {
@@ -127,7 +132,8 @@ func TestCorrectedConfigMapEndsItsBackoff(t *testing.T) {
 // Guarantee 8: a change during a failing reconcile ends the backoff only if another writer made it.
 func TestOwnPatchDoesNotEndTheBackoff(t *testing.T) {
 	for writer, want := range map[string]string{"reconcile": "0s; 5ms; 15ms; 35ms", "user": "0s; 0s; 0s; 0s"} {
-		inCluster(t, func(t *testing.T, c *cluster) {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
 			c.Apply("configmaps/default/web", `{}`)
 			configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
 			var times recorder
@@ -153,7 +159,8 @@ func TestOwnPatchDoesNotEndTheBackoff(t *testing.T) {
 }
 
 func TestPatchOfAnObjectThatWasJustDeletedIsNotAFailure(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
 		var errs recorder
@@ -169,12 +176,14 @@ func TestPatchOfAnObjectThatWasJustDeletedIsNotAFailure(t *testing.T) {
 
 // The library guide states these limits.
 func TestReconcileIsCancelledAfterThreeMinutesAndReportedIfItIgnoresThat(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		var cancelled recorder
 		start, release := time.Now(), make(chan struct{})
 		defer close(release)
-		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+		informer.NewController(configMaps, func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
 			<-ctx.Done()
 			cancelled.add(fmt.Sprint(time.Since(start), " ", context.Cause(ctx)))
 			<-release
@@ -188,7 +197,8 @@ func TestReconcileIsCancelledAfterThreeMinutesAndReportedIfItIgnoresThat(t *test
 }
 
 func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
 		informer.NewController(configMaps, func(ctx context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
@@ -205,11 +215,13 @@ func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
 
 // Guarantee 7: a reconcile that is finishing still sees changes.
 func TestCachesOutliveRunningReconciles(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
 		found := false
-		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(context.Context, *corev1.ConfigMap) (r reconcile.Result, err error) {
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+		informer.NewController(configMaps, func(context.Context, *corev1.ConfigMap) (r reconcile.Result, err error) {
 			time.Sleep(70 * time.Second) // until after runBriefly has started the shutdown
 			c.Apply("secrets/default/web", `{}`)
 			time.Sleep(time.Second)

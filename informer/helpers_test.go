@@ -57,23 +57,20 @@ func (c *cluster) Event(e apiserver.Event) apiserver.EventVerdict {
 	return apiserver.EventVerdict{}
 }
 
-// inCluster runs test on a fake clock.
-func inCluster(t *testing.T, test func(*testing.T, *cluster)) {
+func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{}
-		c.Server = testserver.Start(t, apiserver.Config{
-			Interference: c,
-			Custom:       []*apiserver.Resource{apiserver.Custom(widgetResource, "Widget", func() any { return new(Widget) })},
-			OnExchange: func(e apiserver.Exchange) {
-				if e.Actor == "test" && (e.Verb == "create" || e.Verb == "patch" || e.Verb == "delete") {
-					c.writes.add(strings.TrimSpace(e.Verb + " " + strings.TrimSuffix(e.Resource+"/"+e.Subresource, "/") + " " + string(e.Body)))
-				}
-			},
-		})
-		c.group = informer.NewGroup(c.Config())
-		test(t, c)
+	c := &cluster{}
+	c.Server = testserver.Start(t, apiserver.Config{
+		Interference: c,
+		Custom:       []*apiserver.Resource{apiserver.Custom(widgetResource, "Widget", func() any { return new(Widget) })},
+		OnExchange: func(e apiserver.Exchange) {
+			if e.Actor == "test" && (e.Verb == "create" || e.Verb == "patch" || e.Verb == "delete") {
+				c.writes.add(strings.TrimSpace(e.Verb + " " + strings.TrimSuffix(e.Resource+"/"+e.Subresource, "/") + " " + string(e.Body)))
+			}
+		},
 	})
+	c.group = informer.NewGroup(c.Config())
+	return c
 }
 
 // start runs the group until the test ends, and waits until it is idle.

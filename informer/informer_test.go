@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -23,7 +24,8 @@ import (
 
 // Guarantee 1: the Go type selects the resource, the kind and the format.
 func TestInformerReadsItsOwnType(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{metadata: {labels: {app: shop}}, data: {a: b}}`)
 		c.Apply("configmaps/other/db", `{}`)
 		c.Apply("widgets/default/web", `spec: {size: 3}`)
@@ -59,7 +61,7 @@ func TestRunRejectsAnInvalidInformer(t *testing.T) {
 		"informer for v1.Pod: wrong kind: the type belongs to pods in v1": func(g *informer.Group) {
 			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{Kind: "Secret"}})
 		},
-		"informer for informer_test.Widget: the type is not a built-in kind; set the group, version and plural name in Config.Resource": func(g *informer.Group) {
+		"informer_test.Widget: the type is not a built-in kind; set the group, version and plural name in Config.Resource": func(g *informer.Group) {
 			informer.New[Widget](g, informer.Config{})
 		},
 		`wrong kind: Config.Kind is "Gadget", but the resource has kind "Widget"`: func(g *informer.Group) {
@@ -72,9 +74,11 @@ func TestRunRejectsAnInvalidInformer(t *testing.T) {
 			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{LabelSelector: "a in"}})
 		},
 	} {
-		inCluster(t, func(t *testing.T, c *cluster) {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
 			c.Apply("configmaps/default/web", `{}`)
-			informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(context.Context, *corev1.ConfigMap) (reconcile.Result, error) {
+			configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+			informer.NewController(configMaps, func(context.Context, *corev1.ConfigMap) (reconcile.Result, error) {
 				t.Error("a reconcile started")
 				return reconcile.Result{}, nil
 			}, reconcile.PoolConfig{})
@@ -91,14 +95,17 @@ func TestGroupWithoutAClusterReportsTheFix(t *testing.T) {
 	pods := informer.New[corev1.Pod](group, informer.Config{})
 	_, _, getErr := pods.Get(web)
 	_, _, fetchErr := pods.Fetch(t.Context(), web)
-	for _, err := range []error{group.Run(t.Context()), getErr, fetchErr, pods.Patch(t.Context(), &corev1.Pod{}, nil), pods.Delete(t.Context(), &corev1.Pod{})} {
+	for _, err := range []error{
+		group.Run(t.Context()), getErr, fetchErr, pods.Patch(t.Context(), &corev1.Pod{}, nil), pods.Delete(t.Context(), &corev1.Pod{}),
+	} {
 		require.Contains(t, fmt.Sprint(err), "no cluster is configured; set KUBECONFIG")
 	}
 }
 
 // Guarantee 2: the client's rate limit and timeout do not apply.
 func TestClientLimitsAreIgnored(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		config := c.Config()
 		config.QPS, config.RateLimiter, config.Timeout = 0.001, flowcontrol.NewFakeNeverRateLimiter(), 2*time.Second
 		c.group = informer.NewGroup(config)
@@ -120,7 +127,8 @@ func TestClientLimitsAreIgnored(t *testing.T) {
 
 // Guarantee 3: workers, reads and the readiness check wait for every cache.
 func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
 		allow := c.Forbid("/secrets$")
 		var reconciled recorder
@@ -149,7 +157,8 @@ func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
 }
 
 func TestSetupAfterRunPanics(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		pods := informer.New[corev1.Pod](c.group, informer.Config{})
 		c.start()
 		for name, setUp := range map[string]func(){

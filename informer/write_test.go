@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,7 +41,8 @@ func TestPatchSendsOnlyTheChange(t *testing.T) {
 		// The stripped last-applied annotation must survive.
 		`patch widgets {"metadata":{"annotations":{"a":null},"resourceVersion":"RV"}}`: func(w *Widget) { w.Annotations = nil },
 	} {
-		inCluster(t, func(t *testing.T, c *cluster) {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
 			widgets := c.startWidgets()
 			w := cached(t, widgets)
 			want = strings.Replace(want, "RV", w.ResourceVersion, 1)
@@ -52,7 +54,8 @@ func TestPatchSendsOnlyTheChange(t *testing.T) {
 
 // Guarantee 5: a patched object stays current, and a stale one conflicts.
 func TestPatchConflictsOnlyForAStaleObject(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		widgets := c.startWidgets()
 		w, stale := cached(t, widgets), cached(t, widgets)
 		require.NoError(t, widgets.Patch(t.Context(), w, func() { w.Spec.Size = 2 }))
@@ -66,7 +69,8 @@ func TestPatchConflictsOnlyForAStaleObject(t *testing.T) {
 }
 
 func TestCreateOrPatchCreatesAnObjectOnceAndThenPatchesIt(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		widgets, key := c.startWidgets(), types.NamespacedName{Namespace: "default", Name: "new"}
 		for _, step := range []struct {
 			size int64
@@ -88,7 +92,8 @@ func TestCreateOrPatchCreatesAnObjectOnceAndThenPatchesIt(t *testing.T) {
 }
 
 func TestClusterScopedObjectIsCreatedPatchedAndDeleted(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		nodes, key := informer.New[corev1.Node](c.group, informer.Config{}), types.NamespacedName{Name: "big"}
 		c.start()
 		for _, zone := range []string{"a", "b"} {
@@ -106,7 +111,8 @@ func TestClusterScopedObjectIsCreatedPatchedAndDeleted(t *testing.T) {
 }
 
 func TestDeleteLeavesARecreatedObjectAlone(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		widgets := c.startWidgets()
 		old := cached(t, widgets)
 		for range 2 {
@@ -120,7 +126,8 @@ func TestDeleteLeavesARecreatedObjectAlone(t *testing.T) {
 }
 
 func TestInvalidWriteReportsTheFix(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		widgets := c.startWidgets()
 		renamed, w, unread := cached(t, widgets), cached(t, widgets), &Widget{}
 		unread.Namespace, unread.Name = "default", "web"
@@ -146,7 +153,8 @@ func TestInvalidWriteReportsTheFix(t *testing.T) {
 }
 
 func TestMissingRequiredFieldReportsTheFix(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *cluster) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
 		widgets := c.startWidgets()
 		c.Fail("/status$", apierrors.NewInvalid(widgets.Kind().GroupKind(), "web", field.ErrorList{field.Required(field.NewPath("status", "ready"), "")}))
 		w := cached(t, widgets)
