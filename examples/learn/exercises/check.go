@@ -44,9 +44,35 @@ func (m module) check(ctx context.Context, selected []chapter, patience time.Dur
 		}
 		return m.explain(c, r)
 	}
+	if err := m.checkForRaces(ctx, temp, selected, patience); err != nil {
+		return err
+	}
 	if len(selected) > 1 {
 		m.printf("\nYou have built an informer and a controller. To run them on a real cluster:\n\n    make learn WHAT=cluster NAMESPACE=default\n")
 	}
+	return nil
+}
+
+// checkForRaces repeats the checks with the race detector. It runs last, because its build and its checks are slow.
+func (m module) checkForRaces(ctx context.Context, temp string, selected []chapter, patience time.Duration) error {
+	binary, err := m.buildRaceChecks(ctx, temp)
+	if err != nil {
+		if ctx.Err() == nil {
+			m.printf("[skip] Race detector: %v\nWithout the race detector, a missing lock can pass the checks.\n", err)
+		}
+		return ctx.Err()
+	}
+	for _, c := range selected {
+		r, err := runChecks(ctx, binary, c, 10*patience) // the race detector makes code about ten times slower
+		if err != nil {
+			return err
+		}
+		if r.problem != "" {
+			m.printf("[ >> ] Race detector: %d. %s\n", c.number, c.title)
+			return m.explain(c, r)
+		}
+	}
+	m.printf("[done] Race detector\n")
 	return nil
 }
 
@@ -72,6 +98,8 @@ func (m module) explain(c chapter, r result) error {
 	m.printf("\n%s\n\nThis chapter's file is %s. For help: make learn WHAT=hint, or make learn WHAT=solution\n", m.localize(r.problem), file)
 	if c.number >= firstControllerChapter && slices.ContainsFunc(chapters()[c.number:], m.started) {
 		m.printf("This check also runs your later chapters, so the mistake may be in one of those.\n")
+	} else if c.number == len(chapters()) && strings.Contains(r.checks[last], "random run") {
+		m.printf("This check runs your whole program, so the mistake may be in an earlier chapter.\n")
 	}
 	return errFailed
 }
@@ -80,8 +108,9 @@ func (m module) explain(c chapter, r result) error {
 var stimulus = regexp.MustCompile(`^\S+ (user|server|network|directory|kubelet|handler: Add)`)
 
 // summarize shortens each long series of events from the learner's program, such as a hot loop, to its first and last events.
+// Of a log that is still long, such as that of a random run, it keeps the end.
 func summarize(events []string) (short []string) {
-	const keep = 5
+	const keep, limit = 5, 60
 	for len(events) > 0 {
 		n := slices.IndexFunc(events[1:], stimulus.MatchString) + 1
 		if n == 0 {
@@ -94,6 +123,9 @@ func summarize(events []string) (short []string) {
 		}
 		events = events[n:]
 	}
+	if n := len(short) - limit; n > 1 {
+		short = slices.Replace(short, 0, n, fmt.Sprintf("… %d earlier lines", n))
+	}
 	return short
 }
 
@@ -104,10 +136,11 @@ type result struct {
 	problem string   // why the last check failed, or empty
 }
 
-// runChecks runs a chapter's checks until one fails. The argument patience is how long a check may run before it counts as stuck in a busy loop.
+// runChecks runs a chapter's checks until one fails. The argument patience is how much CPU time a check may use before it counts as stuck in a busy loop.
 func runChecks(ctx context.Context, binary string, c chapter, patience time.Duration) (r result, err error) {
 	test := fmt.Sprint("TestChapter", c.number)
 	cmd := exec.CommandContext(ctx, binary, "-test.v", "-test.failfast", "-test.run=^"+test+"$", "-patience="+patience.String())
+	cmd.Env = append(os.Environ(), "GORACE=halt_on_error=1 atexit_sleep_ms=0")
 	pipe, err := cmd.StdoutPipe()
 	if err != nil {
 		return r, err
@@ -116,7 +149,7 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 	if err := cmd.Start(); err != nil {
 		return r, err
 	}
-	var other []string // the output of a panic or fatal error
+	var other []string // the output of a panic, fatal error or data race
 	for lines := bufio.NewReader(pipe); r.problem == ""; {
 		line, err := lines.ReadString('\n')
 		if err != nil {
@@ -130,9 +163,9 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 		} else if problem, ok := strings.CutPrefix(line, "problem: "); ok {
 			r.problem = "Problem: " + problem
 			_ = cmd.Process.Kill() // kill the test binary, because the learner's code may never return
-		} else if len(other) > 0 || strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
+		} else if len(other) > 0 || strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") || line == raceWarning {
 			other = append(other, line)
-		} else if !strings.HasPrefix(line, "=== ") && !strings.HasPrefix(line, "--- ") {
+		} else if !strings.HasPrefix(line, "===") && !strings.HasPrefix(line, "--- ") {
 			r.events = append(r.events, "(printed) "+line)
 		}
 	}
@@ -142,10 +175,36 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 		return r, ctx.Err()
 	case len(r.checks) == 0:
 		return r, fmt.Errorf("no check of chapter %d ran:\n%s", c.number, strings.Join(slices.Concat(r.events, other), "\n"))
+	case r.problem == "" && slices.Contains(other, raceWarning):
+		r.problem = describeRace(other)
 	case r.problem == "" && exit != nil:
 		r.problem = describeCrash(other, exit)
 	}
 	return r, nil
+}
+
+const raceWarning = "WARNING: DATA RACE"
+
+// describeRace shortens the race detector's report to the two accesses, each with its stack frames in the learner's code.
+func describeRace(report []string) string {
+	lines := []string{"Problem: your program has a data race. Two goroutines use the same memory without a common lock, and one of them writes."}
+	for _, line := range report {
+		if strings.HasPrefix(line, "Goroutine ") { // the rest shows where the goroutines started
+			break
+		}
+		if access, _, ok := strings.Cut(line, " at 0x"); ok {
+			lines = append(lines, "  "+access)
+		} else if place, ok := learnerFrame(line); ok {
+			lines = append(lines, place)
+		}
+	}
+	return strings.Join(append(lines, "Hold one mutex for every access, including reads. If the memory is a cached object, change a DeepCopy instead."), "\n")
+}
+
+// learnerFrame formats a line of a stack trace, and reports whether the line is a position in the learner's code.
+func learnerFrame(line string) (string, bool) {
+	place, _, _ := strings.Cut(line, " +0x")
+	return "    at " + place, strings.Contains(line, home+"/program/") && !strings.Contains(line, "_test.go")
 }
 
 // describeCrash returns the panic message and the stack frames that are in the learner's code. It shows only the first goroutine with such frames.
@@ -158,9 +217,8 @@ func describeCrash(output []string, exit error) string {
 		if line == "" && len(lines) > 1 {
 			break
 		}
-		if strings.Contains(line, home+"/program/") && !strings.Contains(line, "_test.go") {
-			place, _, _ := strings.Cut(line, " +0x")
-			lines = append(lines, "    at "+place)
+		if place, ok := learnerFrame(line); ok {
+			lines = append(lines, place)
 		}
 	}
 	if strings.Contains(output[0], "concurrent map") {

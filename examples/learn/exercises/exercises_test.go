@@ -40,6 +40,17 @@ func build(t *testing.T, m module) (binary string) {
 	return binary
 }
 
+// buildWithRace returns the checks with the race detector, or "" without the flag -thorough.
+func buildWithRace(t *testing.T, m module) (binary string) {
+	t.Helper()
+	if !*thorough {
+		return ""
+	}
+	binary, err := m.buildRaceChecks(t.Context(), t.TempDir())
+	require.NoError(t, err)
+	return binary
+}
+
 func mustRun(t *testing.T, binary string, c chapter, patience time.Duration) result {
 	t.Helper()
 	r, err := runChecks(t.Context(), binary, c, patience)
@@ -97,6 +108,25 @@ func TestCheckShowsProgressAndExplainsTheFirstFailure(t *testing.T) {
 	learn(t, m, errFailed, "check", "Your module does not compile", file+":28:9: undefined: older")
 }
 
+// The folder testdata/other has a correct program that shares no design with the solutions. For example, its informer serializes
+// the handler with a second mutex.
+func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T) {
+	m := newModule(t, 0)
+	for _, c := range chapters() {
+		require.WriteFile(t, filepath.Join(m.dir, c.file), require.ReadFile(t, filepath.Join(home, "testdata/other", c.file)))
+	}
+	if *thorough {
+		learn(t, m, nil, "check", "[done] 9. ", "[done] Race detector\n")
+		file := filepath.Join(m.dir, "ch8_index.go")
+		index := require.ReadFile(t, file)
+		require.WriteFile(t, file, strings.Replace(index, "return &Index{", "go func() { n++ }(); n++; return &Index{", 1)+"var n int\n")
+		learn(t, m, errFailed, "-chapter 8 check", "[ >> ] Race detector: 8. ", dataRace, "    at "+file+":")
+		require.WriteFile(t, file, index)
+	}
+	t.Setenv("CC", "no-such-cc")
+	learn(t, m, nil, "check", "[done] 9. ", "[skip] Race detector: it needs cgo, and the C compiler no-such-cc is not installed\n", "You have built")
+}
+
 func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {
 	m := newModule(t, len(chapters()))
 	t.Setenv("GOPROXY", "off")
@@ -130,6 +160,11 @@ func TestSummarizeShortensHotLoopsAndKeepsWhatTheUserDid(t *testing.T) {
 	got := summarize(slices.Concat([]string{"0s user: creates web"}, loop, []string{"1s user: deletes web"}, loop[:3]))
 	want := slices.Concat([]string{"0s user: creates web"}, loop[:5], []string{"… 90 more events"}, loop[:5], []string{"1s user: deletes web"}, loop[:3])
 	require.Equal(t, got, want)
+}
+
+func TestSummarizeKeepsTheEndOfALongLog(t *testing.T) {
+	events := append(slices.Repeat([]string{"0s user: creates web"}, 99), "1s user: deletes web")
+	require.Equal(t, summarize(events), append([]string{"… 40 earlier lines"}, events[40:]...))
 }
 
 func TestCourseHasASectionForEachChapter(t *testing.T) {

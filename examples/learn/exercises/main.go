@@ -1,7 +1,7 @@
 // Exercises is the program behind make learn. It creates the learner's module, and checks it.
 //
-// The folder program holds the finished program and the checks, _stubs the chapters as the learner gets them, and hints
-// the hints. It must run in the repository's root.
+// The folder program holds the finished program and the checks, _stubs the chapters as the learner gets them, hints
+// the hints, and _sync the mutexes that the checks substitute. It must run in the repository's root.
 package main
 
 import (
@@ -65,7 +65,7 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 	dir := flags.String("dir", "my-informer", "the learner's module")
 	number := flags.String("chapter", "", "the chapter's number (default: the first unfinished chapter)")
 	namespace := flags.String("namespace", "", "the namespace for the command cluster")
-	patience := flags.Duration("patience", 30*time.Second, "report a busy loop if a check takes this long (0: never)")
+	patience := flags.Duration("patience", 30*time.Second, "report a busy loop if a check uses this much CPU time (0: never)")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/parser"
+	"go/token"
 	"io"
 	"io/fs"
 	"os"
@@ -18,6 +20,11 @@ import (
 
 // currentChapterFile records the chapter that the last check stopped at. The commands "hint" and "solution" default to that chapter.
 const currentChapterFile = ".chapter"
+
+const (
+	overlayFile = "overlay.json"
+	checkedSync = "millrace/" + home + "/_sync"
+)
 
 // A module is the learner's Go module.
 type module struct {
@@ -82,37 +89,64 @@ func (m module) started(c chapter) bool {
 	return !bytes.Equal(stub, own)
 }
 
-// buildChecks compiles the tests in the directory "program" into a binary in temp. A build overlay replaces the solution's files with the
-// learner's files. The tests stay in this repository, so the learner's module does not depend on Millrace.
-func (m module) buildChecks(ctx context.Context, temp string) (binary string, err error) {
+// writeOverlay writes a build overlay that replaces the solution's files with copies of the learner's files. The copies import _sync instead of sync.
+func (m module) writeOverlay(temp string) error {
 	program, overlay := filepath.Join(home, "program"), map[string]string{}
 	for _, dir := range []string{program, m.dir} {
 		entries, err := os.ReadDir(dir)
 		if err != nil {
-			return "", err
+			return err
 		}
 		for _, entry := range entries {
-			if name := entry.Name(); strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
-				overlay[filepath.Join(program, name)] = "" // hides the file
-				if dir == m.dir {
-					overlay[filepath.Join(program, name)] = filepath.Join(dir, name)
+			name := entry.Name()
+			if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+				continue
+			}
+			overlay[filepath.Join(program, name)] = "" // hides the file
+			if dir == m.dir {
+				overlay[filepath.Join(program, name)] = filepath.Join(temp, name)
+				if err := copyWithCheckedSync(filepath.Join(dir, name), filepath.Join(temp, name)); err != nil {
+					return err
 				}
 			}
 		}
 	}
 	text, err := json.Marshal(map[string]any{"Replace": overlay})
 	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(temp, overlayFile), text, 0o644)
+}
+
+func copyWithCheckedSync(from, to string) error {
+	text, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	file, _ := parser.ParseFile(token.NewFileSet(), from, text, parser.ImportsOnly) // the compiler reports syntax errors
+	for _, spec := range slices.Backward(file.Imports) {
+		if spec.Path.Value == `"sync"` {
+			text = slices.Concat(text[:spec.Path.Pos()-1], []byte(`"`+checkedSync+`"`), text[spec.Path.End()-1:])
+		}
+	}
+	return os.WriteFile(to, text, 0o644)
+}
+
+// buildChecks compiles the tests in the directory "program", with the learner's files, into a binary in temp.
+// The tests stay in this repository, so the learner's module does not depend on Millrace.
+func (m module) buildChecks(ctx context.Context, temp string) (binary string, err error) {
+	if err := m.writeOverlay(temp); err != nil {
 		return "", err
 	}
-	binary, overlayFile := filepath.Join(temp, "checks"), filepath.Join(temp, "overlay.json")
-	if err := os.WriteFile(overlayFile, text, 0o644); err != nil {
-		return "", err
-	}
-	if out, err := goCommand(ctx, ".", "test", "-c", "-vet=off", "-ldflags=-s", "-overlay", overlayFile, "-o", binary, "./"+program); err != nil {
+	binary = filepath.Join(temp, "checks")
+	if out, err := compile(ctx, temp, binary); err != nil {
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
-		m.printf("Your module does not compile:\n\n%s", m.localize(regexp.MustCompile(`(?m)^(#|FAIL).*\n`).ReplaceAllString(out, "")))
+		out = regexp.MustCompile(`(?m)^(#|FAIL).*\n`).ReplaceAllString(out, "")
+		// The go command prints the path of a copy as relative or absolute, whichever is shorter.
+		out = regexp.MustCompile(`\S*/`+regexp.QuoteMeta(filepath.Base(temp))+`/`).ReplaceAllLiteralString(out, m.dir+"/")
+		m.printf("Your module does not compile:\n\n%s", m.localize(strings.ReplaceAll(out, checkedSync, "sync")))
 		if strings.Contains(out, "_test.go") {
 			m.printf("\nThe checks use the names and signatures in the stubs, so keep those.\n")
 		}
@@ -121,14 +155,34 @@ func (m module) buildChecks(ctx context.Context, temp string) (binary string, er
 	return binary, nil
 }
 
+// buildRaceChecks is like buildChecks, with the race detector. It is for code that compiles, so an error means that the detector is unavailable.
+func (m module) buildRaceChecks(ctx context.Context, temp string) (binary string, err error) {
+	compiler, err := goCommand(ctx, ".", "env", "CC")
+	if err != nil {
+		return "", err
+	}
+	compiler, _, _ = strings.Cut(strings.TrimSpace(compiler), " ")
+	if _, err := exec.LookPath(compiler); err != nil {
+		return "", fmt.Errorf("it needs cgo, and the C compiler %s is not installed", compiler)
+	}
+	if err := m.writeOverlay(temp); err != nil {
+		return "", err
+	}
+	m.printf("\nRunning the checks again with the race detector. Its first build can take a few minutes.\n")
+	binary = filepath.Join(temp, "race-checks")
+	if out, err := compile(ctx, temp, binary, "-race"); err != nil {
+		return "", fmt.Errorf("the build failed:\n%s", strings.TrimSpace(out))
+	}
+	return binary, nil
+}
+
+func compile(ctx context.Context, temp, binary string, flags ...string) (string, error) {
+	args := []string{"test", "-c", "-vet=off", "-ldflags=-s", "-overlay", filepath.Join(temp, overlayFile), "-o", binary}
+	return goCommand(ctx, ".", slices.Concat(args, flags, []string{"./" + home + "/program"})...)
+}
+
 // localize rewrites the file paths in text: each path of a solution file becomes the path of the learner's corresponding file.
 func (m module) localize(text string) string {
-	// The go command prints a file's relative path if that is shorter than the absolute one. Make such paths absolute.
-	if cwd, err := os.Getwd(); err == nil {
-		if relative, err := filepath.Rel(cwd, m.dir); err == nil && strings.HasPrefix(relative, "../") {
-			text = strings.ReplaceAll(text, relative+"/", m.dir+"/")
-		}
-	}
 	return regexp.MustCompile(`\S*`+home+`/program/\w+\.go`).ReplaceAllStringFunc(text, func(file string) string {
 		if strings.HasSuffix(file, "_test.go") {
 			return file
@@ -142,6 +196,9 @@ func goCommand(ctx context.Context, dir string, args ...string) (string, error) 
 	var messages strings.Builder
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = dir, &messages
+	if slices.Contains(args, "-race") {
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=1") // the Makefile disables cgo
+	}
 	out, err := cmd.Output()
 	if err != nil {
 		return messages.String(), fmt.Errorf("go %s: %w\n%s", args[0], err, messages.String())

@@ -3,9 +3,8 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -152,76 +151,81 @@ var variants = []variant{
 	{9, "ignores its own condition", "before.String() != after.String()", "before == after && false", "dropped a change of your own condition"},
 }
 
-func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
-	m := newModule(t, len(chapters()))
-	for _, c := range chapters() {
-		addVariants(t, filepath.Join(m.dir, c.file), slices.DeleteFunc(slices.Clone(variants), func(v variant) bool { return v.chapter != c.number }))
-	}
-	require.WriteFile(t, filepath.Join(m.dir, "variant.go"), "package main\nimport \"os\"\nvar variant = os.Getenv(\"VARIANT\")\n")
-	binary := build(t, m)
+// id selects the variant at run time, through the environment variable VARIANT.
+func (v variant) id() string { return fmt.Sprint(v.chapter, " ", v.name) }
 
-	for _, v := range variants {
-		t.Run(fmt.Sprint(v.chapter, " ", v.name), func(t *testing.T) {
-			t.Setenv("VARIANT", fmt.Sprint(v.chapter, v.name))
-			if v.problem == "" {
-				for _, c := range chapters()[v.chapter-1:] {
-					if r := mustRun(t, binary, c, 0); r.problem != "" {
-						t.Errorf("chapter %d rejects a correct solution: %s", c.number, r.problem)
-					}
+func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
+	m, selected := newModule(t, len(chapters())), variants
+	spins := variant{chapter: 4, name: "spins", old: "q.cond.Wait()", new: "q.cond.L.Unlock(); q.cond.L.Lock()"}
+	if *thorough {
+		selected = slices.Concat(variants, slowVariants)
+	}
+	writeVariants(t, m, append(slices.Clone(selected), spins))
+	binary, raceBinary := build(t, m), buildWithRace(t, m)
+
+	for _, v := range selected {
+		t.Run(v.id(), func(t *testing.T) {
+			t.Setenv("VARIANT", v.id())
+			switch {
+			case v.problem == "":
+				if problem := firstProblem(t, binary, raceBinary, chapters()[v.chapter-1:]...); problem != "" {
+					t.Errorf("a correct solution is rejected: %s", problem)
 				}
-			} else if r := mustRun(t, binary, chapters()[v.chapter-1], 0); !strings.Contains(r.problem, v.problem) {
-				t.Errorf("got %q, want a message with %q", r.problem, v.problem)
+			case v.problem == dataRace:
+				if r := mustRun(t, raceBinary, chapters()[v.chapter-1], 0); !strings.Contains(r.problem, dataRace) {
+					t.Errorf("got %q, want a data race", r.problem)
+				}
+			default:
+				if r := mustRun(t, binary, chapters()[v.chapter-1], 0); !strings.Contains(r.problem, v.problem) {
+					t.Errorf("got %q, want a message with %q", r.problem, v.problem)
+				}
 			}
 		})
 	}
 
 	t.Run("busy loop", func(t *testing.T) {
-		t.Setenv("VARIANT", "4spins")
-		if r := mustRun(t, binary, chapters()[3], time.Second); !strings.Contains(r.problem, "your code is in a busy loop") {
+		t.Setenv("VARIANT", spins.id())
+		if r := mustRun(t, binary, chapters()[3], 300*time.Millisecond); !strings.Contains(r.problem, "your code is in a busy loop") {
 			t.Errorf("got %q, want a message about a busy loop", r.problem)
 		}
 	})
 }
 
-// addVariants merges all variants (edited versions of a solution) into the solution's file, so that one build covers them.
-// It starts each affected function with "if variant == NAME { EDITED BODY }", so the variable "variant" selects one at run time.
-func addVariants(t *testing.T, file string, variants []variant) {
+// variantSwitch starts the copy of a function's body that a variant has edited.
+const variantSwitch = "if variant == "
+
+// writeVariants writes the solutions with all variants merged in, so that one build covers them.
+// It starts each affected function with "if variant == ID { EDITED BODY }", so the variable "variant" selects one at run time.
+func writeVariants(t *testing.T, m module, variants []variant) {
 	t.Helper()
-	source, positions := require.ReadFile(t, file), token.NewFileSet()
-	parsed, err := parser.ParseFile(positions, file, source, 0)
-	require.NoError(t, err)
-	if len(slices.DeleteFunc(slices.Clone(variants), func(v variant) bool { return v.problem == "" })) < 3 {
-		t.Errorf("%s has fewer than three wrong variants", file)
-	}
-	if variants[0].chapter == 4 {
-		variants = append(variants, variant{chapter: 4, name: "spins", old: "q.cond.Wait()", new: "q.cond.L.Unlock(); q.cond.L.Lock()"})
-	}
-	for _, v := range variants {
-		if n := strings.Count(source, v.old); n != 1 {
-			t.Fatalf("the text that the variant %q replaces occurs %d times in %s", v.name, n, file)
-		}
-	}
-	for _, declaration := range slices.Backward(parsed.Decls) {
-		function, ok := declaration.(*ast.FuncDecl)
-		if !ok {
-			continue
-		}
-		start, end := positions.Position(function.Body.Lbrace).Offset+1, positions.Position(function.Body.Rbrace).Offset
-		body, exit := source[start:end], ""
-		if function.Type.Results == nil {
-			exit = "return"
-		}
+	require.WriteFile(t, filepath.Join(m.dir, "variant.go"), "package main\nimport \"os\"\nvar variant = os.Getenv(\"VARIANT\")\n")
+	for _, c := range chapters() {
+		source := require.ReadFile(t, filepath.Join(home, "program", c.file))
+		all := functions(t, source)
+		copies := make([]string, len(all))
 		for _, v := range variants {
-			if strings.Contains(body, v.old) {
-				changed := fmt.Sprintf("\nif variant == %q {%s%s}\n", fmt.Sprint(v.chapter, v.name), strings.Replace(body, v.old, v.new, 1), exit)
-				source = source[:start] + changed + source[start:]
+			if v.chapter != c.number {
+				continue
+			}
+			if n := strings.Count(source, v.old); n != 1 {
+				t.Fatalf("the text that the variant %q replaces occurs %d times in %s", v.name, n, c.file)
+			}
+			end := strings.Index(source, v.old) + len(v.old)
+			i := slices.IndexFunc(all, func(f *ast.FuncDecl) bool { return end < int(f.End()) })
+			body := strings.Replace(source, v.old, v.new, 1)[all[i].Body.Lbrace : int(all[i].Body.Rbrace)-1+len(v.new)-len(v.old)]
+			if all[i].Type.Results == nil {
+				body += "; return"
+			}
+			copies[i] += fmt.Sprintf("\n%s%q {%s}\n", variantSwitch, v.id(), body)
+		}
+		for i, function := range slices.Backward(all) {
+			source = source[:function.Body.Lbrace] + copies[i] + source[function.Body.Lbrace:]
+		}
+		for name, path := range map[string]string{"time": "time", "errors": "errors", "apierrors": "k8s.io/apimachinery/pkg/api/errors"} {
+			if regexp.MustCompile(`\b`+name+`\.[A-Z]`).MatchString(source) && !strings.Contains(source, `"`+path+`"`) {
+				source = strings.Replace(source, "package main\n", fmt.Sprintf("package main\nimport %s %q\n", name, path), 1)
 			}
 		}
+		require.WriteFile(t, filepath.Join(m.dir, c.file), source)
 	}
-	for name, path := range map[string]string{"time": "time", "apierrors": "k8s.io/apimachinery/pkg/api/errors"} {
-		if strings.Contains(source, name+".") && !strings.Contains(source, `"`+path+`"`) {
-			source = strings.Replace(source, "package main\n", fmt.Sprintf("package main\nimport %s %q\n", name, path), 1)
-		}
-	}
-	require.WriteFile(t, file, source)
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	program "millrace/examples/learn/exercises/program"
-	"millrace/examples/learn/lab"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -23,6 +22,7 @@ type testDirectory struct {
 	s       *scenario
 	entries sync.Map
 	down    atomic.Bool
+	removals atomic.Int32 // calls of Unregister
 }
 
 func (d *testDirectory) Register(_ context.Context, key string) error {
@@ -39,6 +39,7 @@ func (d *testDirectory) Register(_ context.Context, key string) error {
 }
 
 func (d *testDirectory) Unregister(_ context.Context, key string) error {
+	d.removals.Add(1)
 	if d.down.Load() {
 		return errors.New("the directory is down")
 	}
@@ -60,29 +61,41 @@ func (s *scenario) startController(directory *testDirectory) *background {
 	}
 	s.Printf("controller: starts")
 	c := program.NewController(s.client, "", directory, func(format string, args ...any) { s.Printf("controller: "+format, args...) })
-	s.afterWait = func() {
-		s.requireUnmodified("pods", c.Pods.Cache)
-		s.requireUnmodified("configmaps", c.ConfigMaps.Cache)
-	}
+	s.controller.Store(c)
 	return s.run(c.Run)
 }
 
-// requireUnmodified fails the check if the learner's code modified a cached object. It compares each object with the API server's copy.
-func (s *scenario) requireUnmodified(resource string, cache *program.Cache) {
-	for key, cached := range cache.Snapshot() {
-		stored, exists := s.Server.Object(resource, keyOf(key))
-		if !exists || stored.GetResourceVersion() != cached.GetResourceVersion() {
-			continue
+// requireUnmodified fails the check if the learner's code modified a cached object. It compares each object with the API server's copy,
+// for the last time after the object has left the cache.
+func (s *scenario) requireUnmodified() {
+	c := s.controller.Load()
+	if c == nil {
+		return
+	}
+	caches := map[string]map[string]program.Object{"pods": c.Pods.Cache.Snapshot(), "configmaps": c.ConfigMaps.Cache.Snapshot()}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for resource, objects := range caches {
+		for key, cached := range objects {
+			stored, exists := s.Server.Object(resource, keyOf(key))
+			if s.cached[cached] != nil || !exists || stored.GetResourceVersion() != cached.GetResourceVersion() {
+				continue
+			}
+			if resource == "pods" {
+				s.cached[cached] = apiserver.As[corev1.Pod](stored).DeepCopy()
+			} else {
+				s.cached[cached] = apiserver.As[corev1.ConfigMap](stored).DeepCopy()
+			}
+			s.cached[cached].GetObjectKind().SetGroupVersionKind(cached.(runtime.Object).GetObjectKind().GroupVersionKind())
 		}
-		var want runtime.Object
-		if resource == "pods" {
-			want = apiserver.As[corev1.Pod](stored).DeepCopy()
-		} else {
-			want = apiserver.As[corev1.ConfigMap](stored).DeepCopy()
+	}
+	for cached, want := range s.cached {
+		key := program.Key(cached)
+		s.requiref(equality.Semantic.DeepEqual(cached, want), "you modified the cached copy of %s, so the cache shows a state that the server never had. "+
+			"Call DeepCopy before you change an object. A plain copy shares its maps and slices.", key)
+		if caches["pods"][key] != cached && caches["configmaps"][key] != cached {
+			delete(s.cached, cached)
 		}
-		want.GetObjectKind().SetGroupVersionKind(cached.(runtime.Object).GetObjectKind().GroupVersionKind())
-		s.requiref(equality.Semantic.DeepEqual(cached, want),
-			"you modified the cached copy of %s, so the cache shows a state that the server never had. Call DeepCopy before you change an object.", key)
 	}
 }
 
@@ -111,13 +124,42 @@ func (s *scenario) holdEvents(resource string) (release func()) {
 	}
 }
 
-// createPod creates a pod that wants a badge.
-func (s *scenario) createPod(name, template string) {
+// rejectWrites makes the server reject the writes of a resource, such as "pods/status". The function accept ends that, and waits for retries.
+func (s *scenario) rejectWrites(resource string) (accept func()) {
+	reject := func(n int) {
+		for _, verb := range []string{"create ", "update ", "patch "} {
+			s.Reject(verb+resource, n)
+		}
+	}
+	s.Printf("server: rejects writes of %s", resource)
+	reject(always)
+	return func() {
+		s.Printf("server: accepts writes again")
+		reject(0)
+		s.wait(reconnectTime)
+	}
+}
+
+// holdWrites delays the updates and patches of a resource until release is called.
+func (s *scenario) holdWrites(resource string) (release func()) {
+	s.Printf("network: delays writes of %s", resource)
+	updates, patches := s.Hold("update "+resource), s.Hold("patch "+resource)
+	return func() {
+		s.Printf("network: delivers the writes of %s", resource)
+		updates()
+		patches()
+		s.settle()
+	}
+}
+
+// createPod creates a pod that wants a badge. Its second container must never affect the badge.
+func (s *scenario) createPod(name, template string, finalizers ...string) {
 	s.Printf("user: creates %s with the image v1 and the badge annotation %q", name, template)
 	pod := newPod(name, "v1")
 	pod.Annotations = map[string]string{program.BadgeAnnotation: template}
-	_, err := s.Client.Pods(pod.Namespace).Create(s.ctx, pod, metav1.CreateOptions{})
-	lab.Check(err)
+	pod.Finalizers = finalizers
+	pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "sidecar", Image: "sidecar"})
+	must(s.Server.Actor("user").Create("pods", pod))
 }
 
 // changePod changes a pod's spec or metadata.
@@ -140,6 +182,24 @@ func (s *scenario) pod(name string) *corev1.Pod {
 	return nil
 }
 
+// createConfigMap creates a ConfigMap with the given text and owners.
+func (s *scenario) createConfigMap(name, text string, owners ...metav1.OwnerReference) {
+	event := fmt.Sprintf("user: creates the ConfigMap %s with the text %q", name, text)
+	for _, owner := range owners {
+		event += fmt.Sprintf(", owned by the %s %s (UID %s, controller: %t)", owner.Kind, owner.Name, owner.UID, owner.Controller != nil && *owner.Controller)
+	}
+	s.Printf("%s", event)
+	must(s.Server.Actor("user").Create("configmaps", &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: keyOf(name).Namespace, Name: keyOf(name).Name, OwnerReferences: owners},
+		Data:       map[string]string{program.TextKey: text},
+	}))
+}
+
+func (s *scenario) changeConfigMap(name, event string, change func(*corev1.ConfigMap)) {
+	s.Printf("%s", event)
+	must(apiserver.Change(s.Server.Actor("user"), "configmaps", "", keyOf(name), change))
+}
+
 // setTemplate creates a ConfigMap or changes its text.
 func (s *scenario) setTemplate(name, text string) {
 	user, key := s.Server.Actor("user"), keyOf(name)
@@ -148,10 +208,7 @@ func (s *scenario) setTemplate(name, text string) {
 		must(user.Patch("configmaps", "", key, fmt.Sprintf(`{"data":{%q:%q}}`, program.TextKey, text)))
 		return
 	}
-	s.Printf("user: creates the ConfigMap %s with the text %q", name, text)
-	must(user.Create("configmaps", &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Data: map[string]string{program.TextKey: text},
-	}))
+	s.createConfigMap(name, text)
 }
 
 func (s *scenario) deleteConfigMap(name string) {

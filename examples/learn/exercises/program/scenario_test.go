@@ -6,6 +6,7 @@ package main_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
@@ -29,6 +31,9 @@ import (
 // reconnectTime is long enough for a reflector with exponential backoff to recover.
 const reconnectTime = 2 * time.Minute
 
+// longestCheck is more time on the fake clock than any check needs.
+const longestCheck = 12 * time.Hour
+
 // A scenario is one check's API server and event log. Its methods take names such as "web" or "other/web".
 type scenario struct {
 	*lab.Lab
@@ -37,7 +42,8 @@ type scenario struct {
 	ctx        context.Context //nolint:containedctx // it ends with the scenario
 	start      time.Time
 	client     typedv1.CoreV1Interface // the program's client
-	afterWait  func()                  // called after each wait, to check invariants
+	controller atomic.Pointer[program.Controller] // the one that started last
+	lossy atomic.Bool // if true, the server executes writes, but their responses are lost
 	emptyWatch atomic.Bool             // if true, every watch closes immediately, with no events
 	expired    atomic.Pointer[string]  // the version for which Source.Watch returns 410 Gone
 	over       atomic.Bool
@@ -45,6 +51,7 @@ type scenario struct {
 	mu      sync.Mutex
 	instant time.Time
 	calls   int // at that instant
+	cached map[program.Object]runtime.Object // the server's copy of each object that has been seen in the controller's caches
 }
 
 // check runs one scenario.
@@ -52,7 +59,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		defer startWatchdog()()
-		s := &scenario{afterWait: func() {}}
+		s := &scenario{cached: map[program.Object]runtime.Object{}}
 		defer func() {
 			// synctest panics if goroutines are still blocked at the end. Ignore that if this check has finished: shutdown has its own checks.
 			if r := recover(); r != nil && !strings.HasPrefix(fmt.Sprint(r), "deadlock:") {
@@ -64,6 +71,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 		}()
 		synctest.Test(t, func(t *testing.T) {
 			s.t, s.start = t, time.Now()
+			defer time.AfterFunc(longestCheck, func() { exitWith("a call into your code never returned.%s", mutexAdvice()) }).Stop()
 			lab.Run(t.Context(), s, "", func(ctx context.Context, l *lab.Lab) {
 				s.Lab, s.ctx = l, ctx
 				transport := recorder{s, &http.Transport{DialContext: l.Server.Connect("learner").Dial}}
@@ -71,6 +79,10 @@ func check(t *testing.T, name string, run func(*scenario)) {
 				run(s)
 				s.over.Store(true)
 			})
+			time.Sleep(time.Second)
+			if advice := mutexAdvice(); advice != "" {
+				exitWith("your program is deadlocked.%s", advice)
+			}
 		})
 	})
 }
@@ -89,7 +101,7 @@ func (s *scenario) requiref(ok bool, format string, args ...any) {
 		return
 	}
 	if !s.over.Swap(true) {
-		_, _ = fmt.Fprintf(s.t.Output(), "problem: "+format+"\n", args...)
+		_, _ = fmt.Fprintf(s.t.Output(), "problem: %s%s\n", fmt.Sprintf(format, args...), mutexAdvice())
 		s.t.FailNow()
 	}
 	if s.t.Failed() {
@@ -98,10 +110,10 @@ func (s *scenario) requiref(ok bool, format string, args ...any) {
 	select {} // the check has passed, and this goroutine is left over
 }
 
-// limitRate detects a hot loop. On the 200th call without the fake clock advancing, it fails the check with the given message.
+// limitRate detects a hot loop. On the 200th call within a millisecond of the fake clock, it fails the check with the given message.
 func (s *scenario) limitRate(problem string) {
 	s.mu.Lock()
-	if now := time.Now(); !now.Equal(s.instant) {
+	if now := time.Now().Truncate(time.Millisecond); !now.Equal(s.instant) {
 		s.instant, s.calls = now, 0
 	}
 	s.calls++
@@ -113,7 +125,7 @@ func (s *scenario) limitRate(problem string) {
 func (s *scenario) wait(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
-	s.afterWait()
+	s.requireUnmodified()
 }
 
 // settle waits for one second on the fake clock, so that the learner's program can react.
@@ -166,8 +178,14 @@ func (r recorder) RoundTrip(request *http.Request) (*http.Response, error) {
 		return r.next.RoundTrip(request)
 	case verb == "gets" && (strings.HasSuffix(path, "pods") || strings.HasSuffix(path, "configmaps")):
 		verb = "lists"
+	case verb != "gets":
+		r.s.requireUnmodified() // after the write, its event would replace a modified object
 	}
 	response, err := r.next.RoundTrip(request)
+	if err == nil && request.Method != http.MethodGet && r.s.lossy.Load() {
+		r.s.Printf("program: %s %s → the response is lost", verb, path)
+		return nil, errors.Join(errors.New("the response is lost"), response.Body.Close())
+	}
 	if err != nil {
 		r.s.Printf("program: %s %s → no connection", verb, path)
 		return nil, err

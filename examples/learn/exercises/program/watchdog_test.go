@@ -7,34 +7,50 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 )
 
-var patience = flag.Duration("patience", 0, "report a busy loop if a check takes this long in real time (0: never)")
+var patience = flag.Duration("patience", 0, "report a busy loop if a check uses this much CPU time (0: never)")
 
-// startWatchdog detects two mistakes that stop the fake clock: a busy loop, and blocking while holding a mutex. If it finds one, it
+// startWatchdog detects two mistakes that stop the fake clock: a busy loop, and a wait for something outside the bubble. If it finds one, it
 // prints an explanation and exits the process. It must be called outside the synctest bubble.
 func startWatchdog() (stop func()) {
 	done := make(chan struct{})
 	go func() {
-		start, previous := time.Now(), ""
+		start, previous := cpuTime(), ""
 		for {
 			select {
 			case <-done:
 				return
 			case <-time.After(200 * time.Millisecond):
 			}
-			busy, locked := inspectBubble()
+			busy, blocked, _ := inspectBubble()
 			switch {
-			case busy == "" && locked != "" && locked == previous:
-				exitWith("a goroutine waits forever for a mutex%s. Unlock it on every path, and before you call a handler, sleep or wait.", locked)
-			case *patience > 0 && time.Since(start) > *patience:
+			case busy == "" && blocked != "" && blocked == previous:
+				exitWith("a goroutine waits forever%s. Do not block inside a sync.Once, and create channels in constructors, not in package variables.", blocked)
+			case *patience > 0 && cpuTime()-start > *patience:
 				exitWith("your code is in a busy loop%s. Block on a channel or a sync.Cond instead. A closed channel never blocks.", busy)
 			}
-			previous = locked
+			previous = blocked
 		}
 	}()
 	return func() { close(done) }
+}
+
+// cpuTime returns the CPU time that the process has used. Unlike the elapsed time, it does not grow with the machine's load.
+func cpuTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // it fails only for invalid arguments
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+// mutexAdvice returns two sentences about a goroutine that waits for one of the learner's mutexes, or "" if none does.
+func mutexAdvice() string {
+	if _, _, locked := inspectBubble(); locked != "" {
+		return " A goroutine is waiting for a mutex" + strings.TrimRight(locked, " ") + ". Unlock it on every path, and do not lock it twice."
+	}
+	return ""
 }
 
 func exitWith(problem, place string) {
@@ -42,15 +58,18 @@ func exitWith(problem, place string) {
 	os.Exit(1)
 }
 
-var learnerFrame = regexp.MustCompile(`exercises/program/(\w+\.go:\d+)`)
+var (
+	learnerFrame = regexp.MustCompile(`exercises/program/(\w+\.go:\d+)`)
+	blockedState = regexp.MustCompile(`\[(sync\.|chan |select)`)
+)
 
-// inspectBubble looks in the synctest bubble for a busy goroutine and for one that waits for a mutex. Each result is " at FILE:LINE" if the
-// goroutine is in the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
-func inspectBubble() (busy, locked string) {
+// inspectBubble looks in the synctest bubble for a busy goroutine, for one whose wait stops the fake clock, and for one that waits for a mutex of
+// package _sync. Each result is " at FILE:LINE" if the goroutine is in the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
+func inspectBubble() (busy, blocked, locked string) {
 	stacks := make([]byte, 4<<20)
 	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
 		state, _, _ := strings.Cut(stack, "\n")
-		if !strings.Contains(state, "synctest bubble") || strings.Contains(state, "(durable)") {
+		if !strings.Contains(state, "synctest bubble") {
 			continue
 		}
 		place := " "
@@ -59,11 +78,16 @@ func inspectBubble() (busy, locked string) {
 				place = " at " + frame[1]
 			}
 		}
-		if strings.Contains(state, "Mutex.") {
-			locked = max(locked, place)
-		} else {
+		switch {
+		case strings.Contains(state, "(durable)"):
+			if strings.Contains(stack, "(*waiters).await") {
+				locked = max(locked, place)
+			}
+		case blockedState.MatchString(state):
+			blocked = max(blocked, place)
+		default:
 			busy = max(busy, place)
 		}
 	}
-	return busy, locked
+	return busy, blocked, locked
 }
