@@ -2,16 +2,14 @@
 //
 //   - They wait on a Cond. The fake clock of a synctest bubble stops while a goroutine waits for a standard mutex, so a
 //     check could not block a handler that runs under one.
-//   - While the environment variable LEARN_SEED is set, Unlock sleeps for a few microseconds on the fake clock. Other
-//     goroutines then run between two critical sections, in an order that depends on the seed.
+//   - After a call of Shuffle, they pause for a few microseconds on the fake clock before each Lock and after each Unlock.
+//     Other goroutines then run between two critical sections, in an order that depends on the seed.
 //
 // Each mutex wraps a standard one, so the race detector sees the usual synchronization.
 package sync
 
 import (
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,14 +20,13 @@ type (
 	Cond      = sync.Cond
 	Locker    = sync.Locker
 	Map       = sync.Map
-	Once      = sync.Once
 	Pool      = sync.Pool
 	WaitGroup = sync.WaitGroup
 )
 
-func NewCond(l Locker) *Cond                              { return sync.NewCond(l) }
-func OnceFunc(f func()) func()                            { return sync.OnceFunc(f) }
-func OnceValue[T any](f func() T) func() T                { return sync.OnceValue(f) }
+func NewCond(l Locker) *Cond                             { return sync.NewCond(l) }
+func OnceFunc(f func()) func()                           { return sync.OnceFunc(f) }
+func OnceValue[T any](f func() T) func() T               { return sync.OnceValue(f) }
 func OnceValues[A, B any](f func() (A, B)) func() (A, B) { return sync.OnceValues(f) }
 
 // A Mutex is a mutual exclusion lock.
@@ -39,8 +36,23 @@ type Mutex struct {
 }
 
 func (m *Mutex) TryLock() bool { return m.inner.TryLock() }
-func (m *Mutex) Lock()         { m.waiters.await(m.TryLock) }
-func (m *Mutex) Unlock()       { m.inner.Unlock(); m.waiters.wake() }
+func (m *Mutex) Lock()         { pause(); m.waiters.await(m.TryLock) }
+func (m *Mutex) Unlock()       { m.inner.Unlock(); m.waiters.wake(); pause() }
+
+// A Once performs one action. It uses this package's Mutex, because the action may pause.
+type Once struct {
+	mu   Mutex
+	done bool
+}
+
+func (o *Once) Do(f func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.done {
+		o.done = true
+		f()
+	}
+}
 
 // An RWMutex is a reader/writer lock. As in the standard package, a waiting writer blocks new readers.
 type RWMutex struct {
@@ -51,13 +63,13 @@ type RWMutex struct {
 
 func (m *RWMutex) TryLock() bool   { return m.inner.TryLock() }
 func (m *RWMutex) TryRLock() bool  { return m.writers.Load() == 0 && m.inner.TryRLock() }
-func (m *RWMutex) RLock()          { m.waiters.await(m.TryRLock) }
-func (m *RWMutex) Unlock()         { m.inner.Unlock(); m.waiters.wake() }
-func (m *RWMutex) RUnlock()        { m.inner.RUnlock(); m.waiters.wake() }
+func (m *RWMutex) RLock()          { pause(); m.waiters.await(m.TryRLock) }
+func (m *RWMutex) Unlock()         { m.inner.Unlock(); m.waiters.wake(); pause() }
+func (m *RWMutex) RUnlock()        { m.inner.RUnlock(); m.waiters.wake(); pause() }
 func (m *RWMutex) RLocker() Locker { return reader{m} }
 
 func (m *RWMutex) Lock() {
-	if !m.TryLock() {
+	if pause(); !m.TryLock() {
 		m.writers.Add(1)
 		m.waiters.await(m.TryLock)
 		m.writers.Add(-1)
@@ -82,6 +94,8 @@ func (w *waiters) await(try func() bool) {
 	}
 	w.count.Add(1)
 	defer w.count.Add(-1)
+	waiting.Add(1)
+	defer waiting.Add(-1)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.cond.L == nil {
@@ -92,17 +106,32 @@ func (w *waiters) await(try func() bool) {
 	}
 }
 
-var unlocks atomic.Uint64
-
 func (w *waiters) wake() {
 	if w.count.Load() > 0 {
 		w.mu.Lock()
 		w.cond.Broadcast()
 		w.mu.Unlock()
 	}
-	if text := os.Getenv("LEARN_SEED"); text != "" {
-		seed, _ := strconv.ParseUint(text, 10, 64)
-		random := rand.New(rand.NewPCG(seed, unlocks.Add(1)))
+}
+
+var (
+	waiting atomic.Int32
+	state   atomic.Uint64 // selects the next pause; zero for none
+)
+
+// Contended reports whether any goroutine is waiting for a mutex.
+func Contended() bool { return waiting.Load() > 0 }
+
+// Shuffle makes all mutexes pause until stop is called.
+func Shuffle(seed uint64) (stop func()) {
+	state.Store(seed<<32 + 1)
+	return func() { state.Store(0) }
+}
+
+func pause() {
+	if n := state.Load(); n != 0 {
+		state.CompareAndSwap(n, n+1)
+		random := rand.New(rand.NewPCG(n, n))
 		time.Sleep(time.Duration(1 + random.IntN(16<<random.IntN(12)))) // mostly short, so that one goroutine sometimes falls far behind
 	}
 }

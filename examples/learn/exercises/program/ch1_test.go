@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,7 +54,25 @@ func (l limitedSource) Watch(ctx context.Context, version string) (watch.Interfa
 		l.s.Printf("program: watches pods from version %q → 410 Gone", version)
 		return nil, apierrors.NewResourceExpired("too old resource version")
 	}
-	return l.source.Watch(ctx, version)
+	w, err := l.source.Watch(ctx, version)
+	if err != nil {
+		return nil, err
+	}
+	l.s.watches.Add(1)
+	ctx, release := context.WithCancel(ctx)
+	context.AfterFunc(ctx, func() { l.s.watches.Add(-1) })
+	return countedWatch{w, release}, nil
+}
+
+type countedWatch struct {
+	watch.Interface
+
+	release func()
+}
+
+func (w countedWatch) Stop() {
+	w.release()
+	w.Interface.Stop()
 }
 
 // A callLog records the calls that the learner's code makes to a store or a handler.
@@ -85,11 +104,24 @@ func (l *callLog) expect(advice string, want ...string) {
 	l.s.requiref(slices.Equal(got, want), "%s Got the calls %q, want %q.", advice, got, want)
 }
 
-type recordingStore struct{ callLog }
+type recordingStore struct {
+	callLog
+
+	busy atomic.Bool
+}
+
+// work takes a moment, so that it detects overlapping calls.
+func (r *recordingStore) work() {
+	r.s.requiref(!r.busy.Swap(true), "your reflector called the store while an earlier call was running, so an old state could replace a newer one.")
+	time.Sleep(time.Millisecond)
+	r.busy.Store(false)
+}
 
 func (r *recordingStore) Add(d program.Delta) {
 	r.s.requiref(d.Object != nil && d.Object.GetName() != "",
 		"your reflector passed a bookmark to the store. A bookmark is not a change: keep only its version.")
+	r.s.requiref(!d.Tombstone, "your reflector marked a watch event as a tombstone. A tombstone is only for a deletion that no event reported.")
+	r.work()
 	if d.Deleted {
 		r.recordf("store", "Add(deleted %s)", describe(d.Object))
 	} else {
@@ -98,6 +130,7 @@ func (r *recordingStore) Add(d program.Delta) {
 }
 
 func (r *recordingStore) Replace(objects []program.Object) {
+	r.work()
 	names := []string{}
 	for _, object := range objects {
 		names = append(names, describe(object))
@@ -108,7 +141,7 @@ func (r *recordingStore) Replace(objects []program.Object) {
 // startReflector creates a pod named "web", and then starts the learner's reflector.
 func (s *scenario) startReflector() (*recordingStore, *background) {
 	s.Create("web")
-	store := &recordingStore{callLog{s: s}}
+	store := &recordingStore{callLog: callLog{s: s}}
 	reflector := &program.Reflector{Source: s.pods(), Store: store}
 	running := s.run(reflector.Run)
 	s.requiref(slices.Index(store.take(), "Replace([web:v1])") == 0,
@@ -124,7 +157,7 @@ func TestChapter1(t *testing.T) {
 		s.setTemplate("unrelated", "") // this write makes the list's resourceVersion newer than that of any pod
 		version := s.Server.Version()
 		release := s.Hold("watch pods")
-		store := &recordingStore{callLog{s: s}}
+		store := &recordingStore{callLog: callLog{s: s}}
 		s.run((&program.Reflector{Source: s.pods(), Store: store}).Run)
 		store.take()
 		s.requiref(s.Count("program: watches") > 0, "your reflector listed, but did not start a watch.")
@@ -161,6 +194,23 @@ func TestChapter1(t *testing.T) {
 		store.expect("Resume from the version of the last event, so that no change is repeated or missed.", "Add(web:v2)")
 	})
 
+	check(t, "resumes after each kind of event, and after none", func(s *scenario) {
+		store, _ := s.startReflector()
+		for _, change := range []func(){func() {}, func() { s.SetImage("web", "v2") }, func() { s.Delete("web") }, func() {}} {
+			change()
+			s.settle()
+			store.take()
+			resume := fmt.Sprintf(`from version "%d"`, s.Server.Version())
+			watches := s.Count(resume)
+			s.Printf("server: closes the watch")
+			s.Server.EndWatches(apiserver.Close)
+			s.wait(20 * time.Second)
+			s.requiref(s.Count(resume) == watches+1, "your reflector did not resume %s. Every event advances the version, including a deletion. "+
+				"After a watch without events, wait about a second and use the same version again.", resume)
+			store.expect("Nothing changed while the watch was closed.")
+		}
+	})
+
 	check(t, "uses bookmarks", func(s *scenario) {
 		s.startReflector()
 		s.setTemplate("unrelated", "")
@@ -179,6 +229,23 @@ func TestChapter1(t *testing.T) {
 		reconnect()
 		s.requiref(s.Count("program: lists") > 1, "the server answered the watch with 410 Gone, and your reflector did not list again.")
 		store.expect("Pass every list to Store.Replace, even an empty one.", "Replace([])")
+	})
+
+	check(t, "stops a watch that it abandons", func(s *scenario) {
+		s.startReflector()
+		s.Printf("server: sends an error event")
+		s.Server.EndWatches(apiserver.Expire)
+		s.wait(20 * time.Second)
+		s.requiref(s.Count("program: lists") > 1, "your reflector has not listed again 20 s after an error. Wait only about a second.")
+		s.requiref(s.watches.Load() == 1, "your reflector has %d open watches. Call Stop on a watch that you abandon, or it leaks.", s.watches.Load())
+	})
+
+	check(t, "waits if every watch fails", func(s *scenario) {
+		s.Printf("server: allows list requests, but rejects watches")
+		s.Reject("watch pods", always)
+		s.startReflector()
+		s.wait(10 * time.Second)
+		s.requiref(s.Count("program: ") < 150, "your reflector sent %d requests in 10 s. Wait after a failed watch too.", s.Count("program: "))
 	})
 
 	check(t, "lists again if Watch returns 410 Gone", func(s *scenario) {
@@ -218,6 +285,14 @@ func TestChapter1(t *testing.T) {
 
 	check(t, "stops", func(s *scenario) {
 		_, running := s.startReflector()
+		s.stop(running, "Reflector.Run")
+	})
+
+	check(t, "stops while the server is down", func(s *scenario) {
+		_, running := s.startReflector()
+		s.Printf("server: goes down")
+		s.Server.Down()
+		s.wait(time.Minute)
 		s.stop(running, "Reflector.Run")
 	})
 }

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
+	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
 )
 
@@ -84,9 +86,12 @@ func TestChapter2(t *testing.T) {
 		s.requiref(len(snapshot) == 2, "a later Apply changed the snapshot. Return a copy of the map, because callers read it without your lock.")
 	})
 
-	// Without a lock, the runtime usually detects the concurrent access and ends the process.
+	// Without a lock, the runtime usually detects the concurrent access and ends the process. The race detector always does.
 	check(t, "is safe for concurrent use", func(s *scenario) {
-		cache := program.NewCache()
+		cache, web := program.NewCache(), newPod("web", "v1")
+		s.concurrently(func() { cache.Get("learn/web") }, func() { cache.Snapshot() },
+			func() { cache.Apply(program.Delta{Object: web}) }, func() { cache.Apply(program.Delta{Object: web, Deleted: true}) })
+		cache = program.NewCache()
 		var users sync.WaitGroup
 		for user := range 4 {
 			users.Go(func() {
@@ -100,6 +105,20 @@ func TestChapter2(t *testing.T) {
 		}
 		users.Wait()
 		s.requiref(len(cache.Snapshot()) == 4, "four goroutines each stored a pod, but your cache has %d.", len(cache.Snapshot()))
+	})
+
+	check(t, "applies a delta in one step", func(s *scenario) {
+		defer checked.Shuffle(1)()
+		cache := program.NewCache()
+		var returned sync.Map
+		var repeated atomic.Bool
+		replace := func() {
+			if _, seen := returned.Swap(cache.Apply(program.Delta{Object: newPod("web", "v1")}), true); seen {
+				repeated.Store(true)
+			}
+		}
+		s.concurrently(replace, replace, replace)
+		s.requiref(!repeated.Load(), "two concurrent calls of Apply returned the same previous state. Read and write the map under one lock.")
 	})
 
 	check(t, "finds a deletion during a disconnect", func(s *scenario) {
@@ -118,6 +137,13 @@ func TestChapter2(t *testing.T) {
 		s.requiref(len(store.deleted) == 0, "web was only updated, but Diff reported a deletion.")
 	})
 
+	check(t, "finds an update that keeps the generation", func(s *scenario) {
+		store := s.relistAfter(func() { s.markReady("web") })
+		s.requiref(store.cache.Get("learn/web").GetResourceVersion() == s.pod("web").ResourceVersion,
+			"the status of web changed during the disconnect, and your cache still has the old state. Only the resourceVersion changes with every write. "+
+				"The generation ignores the status and the metadata.")
+	})
+
 	check(t, "finds a pod that was recreated during a disconnect", func(s *scenario) {
 		store := s.relistAfter(func() {
 			s.Delete("job")
@@ -128,4 +154,6 @@ func TestChapter2(t *testing.T) {
 		job, cached := store.cache.Get("learn/job").(*corev1.Pod)
 		s.requiref(cached && job.UID == s.Pod("job").UID, "the new job is not in your cache. The old job's tombstone has the same key, so it must come first.")
 	})
+
+	checkRandom(t, randomRelists)
 }

@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
 
 	program "millrace/examples/learn/exercises/program"
 	"millrace/test/simulation/apiserver"
@@ -18,14 +20,22 @@ type testInformer struct {
 	*program.Informer
 	callLog
 
-	unblocked atomic.Pointer[chan struct{}]
-	busy      atomic.Bool
+	unblocked  atomic.Pointer[chan struct{}]
+	busy       atomic.Bool
+	transforms atomic.Int32
 }
 
 func (s *scenario) newInformer() *testInformer {
 	i := &testInformer{callLog: callLog{s: s}}
-	i.Informer = program.NewInformer(s.pods(), func(object program.Object) { object.SetGenerateName("transformed") }, i.handle)
+	i.Informer = program.NewInformer(s.pods(), i.transform, i.handle)
 	return i
+}
+
+func (i *testInformer) transform(object program.Object) {
+	i.s.requiref(i.Cache.Get(program.Key(object)) != object, "you called transform on the cached copy of %s, which other goroutines may be reading. "+
+		"Transform an object before you queue it. A tombstone's object is already transformed.", object.GetName())
+	object.SetGenerateName("transformed")
+	i.transforms.Add(1)
 }
 
 func (i *testInformer) handle(old, current program.Object) {
@@ -43,6 +53,8 @@ func (i *testInformer) handle(old, current program.Object) {
 			describe(current))
 	case old == nil:
 		s.requiref(false, "the handler was called with two nil objects. Skip the deletion of an object that the cache does not have.")
+	default:
+		s.requiref(i.Cache.Get(program.Key(old)) != old, "the handler ran while the cache still had the deleted %s. Update the cache first.", old.GetName())
 	}
 	if unblocked := i.unblocked.Load(); unblocked != nil {
 		s.Printf("handler: is blocked")
@@ -74,6 +86,15 @@ func (i *testInformer) synced() bool {
 	}
 }
 
+// A fixedWatch is a Source whose watch events come from the check.
+type fixedWatch struct {
+	program.Source
+
+	events watch.Interface
+}
+
+func (f fixedWatch) Watch(context.Context, string) (watch.Interface, error) { return f.events, nil }
+
 func TestChapter3(t *testing.T) {
 	check(t, "calls the handler after each change", func(s *scenario) {
 		s.Create("web")
@@ -93,6 +114,8 @@ func TestChapter3(t *testing.T) {
 			s.Create(name)
 			s.settle()
 		}
+		s.requiref(i.transforms.Load() >= 2, "job is not transformed while it waits for the handler. Transform it before you queue it, to save memory. "+
+			"The reflector must not wait for the handler.")
 		unblock()
 		i.expect("Deliver the queued changes when the handler continues.", "nil → web:v1", "nil → job:v1")
 	})
@@ -150,6 +173,33 @@ func TestChapter3(t *testing.T) {
 				"so Replace must compare the list with the queued objects too.")
 	})
 
+	check(t, "reports a pod that was recreated while the handler was blocked", func(s *scenario) {
+		s.Create("web")
+		i := s.newInformer()
+		s.run(i.Run)
+		unblock := i.block()
+		s.Create("job")
+		s.settle()
+		s.Delete("web")
+		s.Create("web")
+		s.settle()
+		i.take()
+		unblock()
+		s.requiref(slices.Contains(i.take(), "web:v1 → nil"), "web was deleted and recreated, and the handler got no deletion. Do not merge a deletion away.")
+	})
+
+	check(t, "skips the deletion of an unknown object", func(s *scenario) {
+		events := watch.NewRaceFreeFake()
+		defer events.Stop()
+		i := s.newInformer()
+		i.Informer = program.NewInformer(fixedWatch{s.pods(), events}, i.transform, i.handle)
+		s.run(i.Run)
+		s.Printf("server: sends the deletion of job, which was never listed")
+		events.Delete(newPod("job", "v1"))
+		s.settle()
+		i.expect("The cache did not have job, so nothing changed.")
+	})
+
 	check(t, "is synced after the first list has been processed", func(s *scenario) {
 		s.Create("job")
 		s.Create("web")
@@ -165,6 +215,27 @@ func TestChapter3(t *testing.T) {
 		s.requiref(i.synced(), "the first list has been processed, but the channel from Synced is not closed.")
 	})
 
+	check(t, "is synced after the handler has returned for the last object", func(s *scenario) {
+		s.Create("web")
+		i := s.newInformer()
+		synced, unblock := i.Synced(), i.block()
+		s.run(i.Run)
+		s.requiref(!i.synced(), "your informer is synced while the handler still processes the first list. An index that the handler fills would be incomplete.")
+		s.Create("job")
+		s.settle()
+		s.Printf("handler: will block again for job")
+		first := i.unblocked.Swap(new(make(chan struct{})))
+		*first <- struct{}{}
+		s.settle()
+		s.requiref(i.synced(), "the first list has been processed, but your informer is not synced. On a busy cluster, the queue may never be empty.")
+		select {
+		case <-synced:
+		default:
+			s.requiref(false, "Synced was called before Run, and that channel is not closed. Create the channel in NewInformer.")
+		}
+		unblock()
+	})
+
 	check(t, "is synced after an empty list", func(s *scenario) {
 		i := s.newInformer()
 		s.run(i.Run)
@@ -178,4 +249,6 @@ func TestChapter3(t *testing.T) {
 		s.disconnect()()
 		s.requiref(s.Count("program: watches") == watches, "Informer.Run returned, but its reflector is still running. Pass ctx to it.")
 	})
+
+	checkRandom(t, randomEvents)
 }

@@ -1,8 +1,10 @@
 package main_test
 
 import (
+	"strconv"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	program "millrace/examples/learn/exercises/program"
 )
@@ -96,11 +98,71 @@ func TestChapter4(t *testing.T) {
 		s.requiref(q.get()() == waiting, "web was added twice during one reconcile, which needs only one more reconcile.")
 	})
 
+	checkQueue("puts a key that changed during its reconcile last", func(s *scenario, q testQueue) {
+		q.add("web")
+		q.get()
+		q.add("job", "web")
+		q.done("web")
+		s.requiref(q.get()() == "job", "job has waited longer than web. If Done puts a key first, a key that keeps changing starves the others.")
+		q.add("web")
+		q.get()
+		q.done("web")
+		s.requiref(q.get()() == waiting, "Done queued web, and Add queued it a second time. A key that Done queues is still dirty.")
+	})
+
+	checkQueue("holds any number of keys", func(s *scenario, q testQueue) {
+		var added atomic.Int32
+		go func() {
+			for n := range 20_000 {
+				q.queue.Add(strconv.Itoa(n))
+				added.Add(1)
+			}
+		}()
+		s.settle()
+		s.requiref(added.Load() == 20_000, "Add blocks when %d keys are waiting. The first list adds every key before any worker starts.", added.Load())
+		for n := range 20_000 {
+			key, _ := q.queue.Get()
+			s.requiref(key == strconv.Itoa(n), "20000 keys were added, and Get returned %q instead of key %d. Do not drop or reorder keys.", key, n)
+		}
+	})
+
+	checkQueue("forgets finished keys", func(s *scenario, q testQueue) {
+		s.requiref(!leaks(func(key string) {
+			q.queue.Add(key)
+			q.queue.Get()
+			q.queue.Done(key)
+		}), "your queue keeps finished keys in memory, so it grows with every pod that ever existed. Delete map entries instead of setting them to false.")
+	})
+
+	checkQueue("is safe for concurrent use", func(s *scenario, q testQueue) {
+		work := func() {
+			if key, ok := q.queue.Get(); ok {
+				time.Sleep(time.Microsecond)
+				q.queue.Done(key)
+			}
+		}
+		time.AfterFunc(time.Second, q.queue.ShutDown)
+		s.concurrently(func() { q.queue.Add("web") }, func() { q.queue.Add("job") }, work, work)
+	})
+
 	checkQueue("shuts down", func(s *scenario, q testQueue) {
 		first, second := q.get(), q.get()
 		s.Printf("controller: ShutDown()")
 		q.queue.ShutDown()
 		s.requiref(first() == shutDown && second() == shutDown, "a worker is still waiting after ShutDown. Wake all of them, and return false.")
 		s.requiref(q.get()() == shutDown, "a Get after ShutDown must return false too.")
+		q.add("web") // a retry timer can still fire
 	})
+
+	checkQueue("accepts Done after ShutDown", func(s *scenario, q testQueue) {
+		q.add("web")
+		q.get()
+		q.add("web")
+		s.Printf("controller: ShutDown()")
+		q.queue.ShutDown()
+		q.done("web")
+		s.requiref(q.get()() != waiting, "Get waits after ShutDown.")
+	})
+
+	checkRandom(t, randomQueueCalls)
 }

@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	program "millrace/examples/learn/exercises/program"
 )
 
@@ -23,6 +26,13 @@ type testWorkers struct {
 }
 
 const always = 1 << 30
+
+// failures are errors that a reconcile returns while the workers must keep running. Each needs a retry.
+var failures = []error{
+	errors.New("exceeded quota"), context.DeadlineExceeded, context.Canceled,
+	apierrors.NewConflict(schema.GroupResource{}, "web", errors.New("stale")), apierrors.NewAlreadyExists(schema.GroupResource{}, "web"),
+	apierrors.NewNotFound(schema.GroupResource{}, "web"),
+}
 
 // startWorkers starts n workers. A reconcile of the key "slow" takes an hour.
 func (s *scenario) startWorkers(n int) *testWorkers {
@@ -49,7 +59,7 @@ func (w *testWorkers) reconcile(_ context.Context, key string) error {
 		time.Sleep(time.Hour)
 	case fails:
 		w.s.Printf("reconcile of %s: fails", key)
-		return errors.New("exceeded quota")
+		return failures[retries%len(failures)]
 	}
 	w.s.Printf("reconcile of %s: succeeds", key)
 	return nil
@@ -89,19 +99,30 @@ func TestChapter5(t *testing.T) {
 		s.requiref(len(w.add("web", 0, time.Second)) == 0, "two reconciles run at once, although there is one worker. The number of workers limits the load.")
 	})
 
+	check(t, "holds a key during its reconcile", func(s *scenario) {
+		w := s.startWorkers(2)
+		w.add("slow", 0, time.Second)
+		s.requiref(len(w.add("slow", 0, time.Second)) == 0, "two workers reconcile slow at once. Call Done only after the reconcile has returned.")
+	})
+
 	check(t, "retries with a growing delay", func(s *scenario) {
 		delays := s.startWorkers(1).add("web", 8, 5*time.Minute)
 		s.requiref(len(delays) > 1, "web failed and was never retried. No event may follow, so add the key again. Call Done after a failure too.")
-		s.requiref(len(delays) == 9, "web fails 8 times and then succeeds, but it was reconciled %d times.", len(delays))
+		s.requiref(len(delays) == 9, "web fails 8 times and then succeeds, but it was reconciled %d times. Retry after every kind of error.", len(delays))
 		s.requiref(delays[1] > 0, "web was retried at once. If the error lasts, that is a hot loop against the API server. Delay the retry.")
 		s.requiref(delays[1] <= time.Second, "the first retry came after %s. Most errors are brief, so start with 5 ms.", delays[1])
 		s.requiref(delays[8] >= max(4*delays[1], 300*time.Millisecond), "the delay does not grow enough: %v. Double it after each failure.", delays[1:])
+		for n, delay := range delays[1:] {
+			want := 5 * time.Millisecond << n
+			s.requiref(want/2 <= delay && delay <= 2*want, "retry %d came after %s instead of about %s. Start with 5 ms, and double it.", n+1, delay, want)
+		}
 	})
 
 	check(t, "limits the delay", func(s *scenario) {
 		delays := s.startWorkers(1).add("web", always, 3*time.Hour)
 		s.requiref(slices.Max(delays) <= 2*time.Minute,
 			"web waited %s for a retry, so it would stay broken long after a fix. Limit the delay to one minute.", slices.Max(delays))
+		s.requiref(len(delays) > 90, "your workers gave up after %d attempts. No event may follow, so retry until the reconcile succeeds.", len(delays))
 		s.requiref(slices.Min(delays[len(delays)/2:]) > 10*time.Second, "after many failures, the delay became short again. It has probably overflowed.")
 	})
 
@@ -120,6 +141,13 @@ func TestChapter5(t *testing.T) {
 		s.requiref(len(delays) == 2 && delays[1] <= time.Second, "job failed once, and got the long delay of web. Keep a delay for each key.")
 	})
 
+	check(t, "keeps the delay of a failing key", func(s *scenario) {
+		w := s.startWorkers(1)
+		w.add("web", always, 10*time.Minute)
+		w.add("job", 0, time.Second)
+		s.requiref(len(w.add("web", always, 10*time.Second)) <= 2, "the delay of web became short again. Only a success of web may reset it.")
+	})
+
 	check(t, "keeps one retry for each key", func(s *scenario) {
 		w := s.startWorkers(1)
 		w.add("web", always, 10*time.Minute)
@@ -129,6 +157,36 @@ func TestChapter5(t *testing.T) {
 		attempts := len(w.add("web", always, 10*time.Minute))
 		s.requiref(attempts <= 25,
 			"web was reconciled %d times in 10 minutes. Each event started another series of retries. Stop the key's earlier timer.", attempts)
+	})
+
+	check(t, "forgets a key after a success", func(s *scenario) {
+		queue, failed := program.NewWorkQueue(), false
+		s.run(func(ctx context.Context) {
+			program.RunWorkers(ctx, queue, 1, func(context.Context, string) error {
+				if failed = !failed; failed {
+					return failures[0]
+				}
+				return nil
+			})
+		})
+		s.requiref(!leaks(func(key string) { queue.Add(key); s.settle() }),
+			"your workers keep a key in memory after its success, so they grow with every pod that ever failed. Delete its delay and its timer.")
+	})
+
+	// Only the race detector reliably finds a missing lock here.
+	check(t, "is safe if several workers fail at once", func(s *scenario) {
+		queue := program.NewWorkQueue()
+		for _, key := range []string{"web", "job", "db", "api"} {
+			queue.Add(key)
+		}
+		s.stop(s.run(func(ctx context.Context) {
+			program.RunWorkers(ctx, queue, 4, func(_ context.Context, key string) error {
+				if time.Sleep(time.Millisecond); key == "db" {
+					return nil
+				}
+				return failures[0]
+			})
+		}), "RunWorkers")
 	})
 
 	check(t, "stops after the running reconciles", func(s *scenario) {

@@ -1,6 +1,8 @@
 package main_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -45,15 +47,10 @@ func TestChapter6(t *testing.T) {
 
 	check(t, "updates the badge, and retries a rejected write", func(s *scenario) {
 		s.startWithBadge(nil)
-		s.Printf("server: rejects writes of ConfigMaps")
-		s.Reject("update configmaps", always)
-		s.Reject("patch configmaps", always)
+		accept := s.rejectWrites("configmaps")
 		s.SetImage("web", "v2")
 		s.settle()
-		s.Printf("server: accepts writes again")
-		s.Reject("update configmaps", 0)
-		s.Reject("patch configmaps", 0)
-		s.wait(reconnectTime)
+		accept()
 		s.requireBadge("web", "v2", "Update a badge whose text is wrong, and return the error if that fails.")
 	})
 
@@ -71,15 +68,76 @@ func TestChapter6(t *testing.T) {
 		s.requireBadge("web", "v1", "For a deletion, enqueueOwner finds the owner in old, because current is nil.")
 	})
 
-	check(t, "ignores owners of other kinds", func(s *scenario) {
+	check(t, "keeps the badge's other metadata", func(s *scenario) {
+		_, badge := s.startWithBadge(nil)
+		s.changeConfigMap(badge.Name, "user: gives the badge a label and a second owner, and changes its text", func(c *corev1.ConfigMap) {
+			c.Labels, c.Data = map[string]string{"team": "a"}, nil
+			c.OwnerReferences = slices.Insert(c.OwnerReferences, 0, metav1.OwnerReference{APIVersion: "v1", Kind: "Service", Name: "web", UID: "1"})
+		})
+		s.settle()
+		badge = s.requireBadge("web", "v1", "Its controller need not be its first owner.")
+		s.requiref(badge.Labels["team"] == "a" && len(badge.OwnerReferences) == 2,
+			"your update removed a user's label or owner. An update replaces the whole object, so start from a DeepCopy of the cached one.")
+		s.deleteConfigMap(badge.Name)
+		s.settle()
+		s.requireBadge("web", "v1", "Its controller need not be its first owner. Use metav1.GetControllerOf.")
+	})
+
+	check(t, "enqueues the old and the new controller", func(s *scenario) {
+		s.createPod("job", "")
+		s.createPod("web", "")
+		s.startController(nil)
+		owner := func(name string) metav1.OwnerReference {
+			return metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: name, UID: s.pod(name).UID, Controller: new(true)}
+		}
+		s.requiref(s.reconciles("web", func() { s.createConfigMap("extra", "", owner("web")) }) > 0,
+			"a ConfigMap that web controls was created, and web was not reconciled. For a creation, old is nil.")
+		var current int
+		old := s.reconciles("web", func() {
+			current = s.reconciles("job", func() {
+				s.changeConfigMap("extra", "user: makes job the controller of extra", func(c *corev1.ConfigMap) { c.OwnerReferences[0] = owner("job") })
+			})
+		})
+		s.requiref(old > 0 && current > 0, "a ConfigMap moved from web to job, and one of them was not reconciled. Enqueue the owners of both old and current.")
+	})
+
+	check(t, "ignores other owners", func(s *scenario) {
 		s.startWithBadge(nil)
-		s.requiref(s.reconciles("web", func() {
-			s.Printf("user: creates a ConfigMap that the Deployment web controls")
-			owner := metav1.OwnerReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web", UID: "1", Controller: new(true)}
-			must(s.Server.Actor("user").Create("configmaps", &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "learn", Name: "settings", OwnerReferences: []metav1.OwnerReference{owner}},
-			}))
-		}) == 0, "the pod web was reconciled because of an owner that is a Deployment. Check the owner's kind.")
+		for n, other := range []struct {
+			apiVersion, kind string
+			controller       bool
+			advice           string
+		}{
+			{"apps/v1", "Deployment", true, "Check the owner's kind."},
+			{"v1", "ReplicationController", true, "Check the owner's kind."},
+			{"example.com/v1", "Pod", true, "Check the owner's APIVersion too, because another API group can have the same kind."},
+			{"v1", "Pod", false, "Follow only the reference that has Controller set to true."},
+		} {
+			owner := metav1.OwnerReference{APIVersion: other.apiVersion, Kind: other.kind, Name: "web", UID: "1", Controller: &other.controller}
+			s.requiref(s.reconciles("web", func() { s.createConfigMap(fmt.Sprint("settings-", n), "", owner) }) == 0,
+				"the pod web was reconciled because of a ConfigMap that it does not control. %s", other.advice)
+		}
+	})
+
+	check(t, "runs two workers", func(s *scenario) {
+		s.Printf("server: is slow to create ConfigMaps")
+		s.Hold("create configmaps")
+		for _, name := range []string{"web", "job", "db"} {
+			s.createPod(name, "")
+		}
+		s.startController(nil)
+		s.requiref(s.Count("controller: reconciles") == 2, "%d reconciles run at once. Run two workers, and do not hold a lock during a request.",
+			s.Count("controller: reconciles"))
+	})
+
+	check(t, "waits for the pod cache", func(s *scenario) {
+		s.Printf("server: is slow to list pods")
+		s.Hold("list pods")
+		s.startController(nil)
+		queue := testQueue{s, s.controller.Load().Queue}
+		queue.add("learn/web")
+		s.settle()
+		s.requiref(queue.get()() == "learn/web", "a worker took a key before the pod cache had synced, when every pod seems to be deleted. Wait for both informers.")
 	})
 
 	check(t, "waits for both caches, and then writes nothing", func(s *scenario) {
@@ -128,5 +186,44 @@ func TestChapter6(t *testing.T) {
 		s.deleteConfigMap(badge.Name)
 		s.wait(5 * time.Minute)
 		s.requireBadge("web", "v1", "The other ConfigMap had no owner, so its deletion enqueued nothing. Return an error while the name is taken.")
+	})
+
+	check(t, "leaves the badge of an earlier pod alone", func(s *scenario) {
+		running, badge := s.startWithBadge(nil)
+		s.stop(running, "Controller.Run")
+		s.changeConfigMap(badge.Name, "user: gives the badge another text, and the UID of an earlier pod named web", func(c *corev1.ConfigMap) {
+			c.OwnerReferences[0].UID, c.Data[program.TextKey] = "earlier", "precious"
+		})
+		s.startController(nil)
+		s.requiref(s.ConfigMaps()[0].Data[program.TextKey] == "precious",
+			"you took over a ConfigMap of an earlier pod, which the garbage collector will delete. Compare the owner's UID, not its name.")
+	})
+
+	check(t, "retries after AlreadyExists", func(s *scenario) {
+		_, badge := s.startWithBadge(nil)
+		accept := s.rejectWrites("configmaps")
+		s.deleteConfigMap(badge.Name)
+		s.settle()
+		deliver := s.holdEvents("configmaps")
+		s.createConfigMap(badge.Name, "precious")
+		accept()
+		deliver()
+		s.requiref(s.ConfigMaps()[0].Data[program.TextKey] == "precious",
+			"Create returned AlreadyExists for a user's ConfigMap, and you overwrote it. Return the error, and decide when the cache has the object.")
+		s.deleteConfigMap(badge.Name)
+		s.wait(5 * time.Minute)
+		s.requireBadge("web", "v1", "AlreadyExists does not mean that the ConfigMap is yours, or that its text is right. Return that error too.")
+	})
+
+	check(t, "creates one badge although a response is lost", func(s *scenario) {
+		accept := s.rejectWrites("configmaps")
+		s.createPod("web", "")
+		running := s.startController(nil)
+		s.holdEvents("configmaps")
+		s.Printf("network: loses the responses to writes")
+		s.lossy.Store(true)
+		accept()
+		s.stop(running, "Controller.Run")
+		s.requireBadge("web", "v1", "Return the error of Create, so that the pod is retried.")
 	})
 }

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-
 	program "millrace/examples/learn/exercises/program"
 )
 
@@ -65,29 +63,26 @@ func TestChapter7(t *testing.T) {
 	})
 
 	check(t, "retries a rejected write", func(s *scenario) {
-		s.Printf("server: rejects writes of pods")
-		s.Reject("update pods", always)
-		s.Reject("patch pods", always)
+		accept := s.rejectWrites("pods")
 		s.createPod("web", "")
 		s.startController(nil)
-		s.Printf("server: accepts writes again")
-		s.Reject("update pods", 0)
-		s.Reject("patch pods", 0)
-		s.wait(reconnectTime)
+		accept()
 		s.requiref(slices.Contains(s.pod("web").Finalizers, program.Finalizer), "adding the finalizer failed, and was not retried. Return the error.")
+		accept = s.rejectWrites("pods")
+		s.Delete("web")
+		s.settle()
+		accept()
+		s.requiref(s.pod("web") == nil, "removing the finalizer failed, and was not retried. Return the error.")
 	})
 
 	check(t, "keeps other finalizers although the cache is stale", func(s *scenario) {
 		s.startController(nil)
-		updates, patches := s.Hold("update pods"), s.Hold("patch pods")
-		s.Printf("network: delays writes of pods")
+		release := s.holdWrites("pods")
 		s.createPod("web", "")
 		s.settle()
 		deliver := s.holdEvents("pods")
-		s.changePod("web", "another controller: adds its finalizer to web", func(p *corev1.Pod) { p.Finalizers = append(p.Finalizers, otherFinalizer) })
-		updates()
-		patches()
-		s.settle()
+		s.setFinalizer("web", otherFinalizer, true)
+		release()
 		s.requiref(slices.Contains(s.pod("web").Finalizers, otherFinalizer),
 			"your write removed a finalizer that was added after you read the pod. Send the pod's resourceVersion, so that a stale write fails.")
 		deliver()
@@ -95,6 +90,37 @@ func TestChapter7(t *testing.T) {
 		s.settle()
 		s.requiref(s.pod("web") != nil, "you removed another controller's finalizer, so its cleanup will not run. Remove only your own.")
 		s.requiref(slices.Equal(s.pod("web").Finalizers, []string{otherFinalizer}), "web is being deleted, and still has your finalizer.")
+	})
+
+	check(t, "removes only its finalizer although the cache is stale", func(s *scenario) {
+		s.createPod("web", "", "example.com/first", program.Finalizer, otherFinalizer)
+		s.startController(nil)
+		release := s.holdWrites("pods")
+		s.annotate("web", "user: removes the annotation from web", nil)
+		deliver := s.holdEvents("pods")
+		s.setFinalizer("web", "example.com/first", false)
+		release()
+		deliver()
+		s.requiref(slices.Equal(s.pod("web").Finalizers, []string{otherFinalizer}), "web has the finalizers %q, but only %s must remain. "+
+			"Send the pod's resourceVersion when you remove your finalizer too.", s.pod("web").Finalizers, otherFinalizer)
+	})
+
+	check(t, "retries after a conflict", func(s *scenario) {
+		start(s)
+		release := s.holdWrites("pods")
+		s.Delete("web")
+		s.settle()
+		s.holdEvents("pods")
+		s.markReady("web")
+		retries := s.reconciles("web", release)
+		s.requiref(s.pod("web") == nil || retries > 0,
+			"removing the finalizer failed with a conflict, and was not retried. A predicate may drop the event of the other write, so return the error.")
+	})
+
+	check(t, "adds its finalizer beside others", func(s *scenario) {
+		s.createPod("web", "", otherFinalizer)
+		s.startController(nil)
+		s.requiref(len(s.pod("web").Finalizers) == 2, "web has the finalizers %q. It needs yours and %s.", s.pod("web").Finalizers, otherFinalizer)
 	})
 
 	check(t, "releases a pod that no longer wants a badge", func(s *scenario) {
@@ -106,7 +132,11 @@ func TestChapter7(t *testing.T) {
 
 	check(t, "does not touch other pods", func(s *scenario) {
 		s.Create("web")
-		s.startController(nil)
+		s.setFinalizer("web", otherFinalizer, true)
+		directory := &testDirectory{s: s}
+		s.startController(directory)
 		s.requiref(s.writes() == 0, "web never had the annotation, and you wrote to it. Return early if the pod does not have your finalizer.")
+		s.requiref(directory.removals.Load() == 0,
+			"web never had your finalizer, and you unregistered it. That is one call to the directory for every pod in the cluster.")
 	})
 }

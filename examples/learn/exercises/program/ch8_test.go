@@ -1,6 +1,8 @@
 package main_test
 
 import (
+	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -8,14 +10,41 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
 )
 
+func imageParts(pod program.Object) []string {
+	return strings.FieldsFunc(pod.(*corev1.Pod).Spec.Containers[0].Image, func(r rune) bool { return r == '+' })
+}
+
+// randomIndexUpdates compares an index with a scan of all objects.
+func randomIndexUpdates(s *scenario, random *rand.Rand) {
+	index, pods := program.NewIndex(imageParts), map[string]program.Object{}
+	s.Printf("the values of a pod are the parts of its image: web:a+b has the values a and b")
+	for range 200 {
+		var pod program.Object = newPod(pick(random, "web", "job", "other/web"), pick(random, "", "a", "b", "a+b", "b+a", "a+a", "a+b+c"))
+		key := program.Key(pod)
+		if pods[key] != nil && random.IntN(4) == 0 {
+			pod = nil
+		}
+		s.Printf("user: changes %s: Update(%s, %s)", key, describe(pods[key]), describe(pod))
+		index.Update(pods[key], pod)
+		pods[key] = pod
+		for _, value := range []string{"a", "b", "c"} {
+			want := slices.DeleteFunc(slices.Sorted(maps.Keys(pods)), func(key string) bool {
+				return pods[key] == nil || !slices.Contains(imageParts(pods[key]), value)
+			})
+			got := slices.Sorted(slices.Values(index.Keys(value)))
+			s.requiref(slices.Equal(got, want), "Keys(%q) returns %q instead of %q. Remove all entries of old, and then add each value of current once.",
+				value, got, want)
+		}
+	}
+}
+
 func TestChapter8(t *testing.T) {
 	check(t, "keeps an index up to date", func(s *scenario) {
-		index := program.NewIndex(func(pod program.Object) []string {
-			return strings.Split(pod.(*corev1.Pod).Spec.Containers[0].Image, "+")
-		})
+		index := program.NewIndex(imageParts)
 		s.Printf("the values of a pod are the parts of its image: web:a+b has the values a and b")
 		update := func(old, current program.Object) {
 			s.Printf("Update(%s, %s)", describe(old), describe(current))
@@ -39,6 +68,30 @@ func TestChapter8(t *testing.T) {
 		expect("a", "Remove the entries of a deleted object.")
 	})
 
+	checkRandom(t, randomIndexUpdates)
+
+	check(t, "is safe for concurrent use, and updates in one step", func(s *scenario) {
+		index, web, job, missed := program.NewIndex(imageParts), newPod("web", "a+b"), newPod("job", "a"), false
+		index.Update(nil, web)
+		users := []func(){
+			func() { index.Update(web, newPod("web", "b+c")); index.Update(newPod("web", "b+c"), web) },
+			func() { index.Update(nil, job); index.Update(job, nil) },
+			func() { missed = missed || len(index.Keys("b")) == 0 },
+		}
+		s.concurrently(users...)
+		defer checked.Shuffle(1)()
+		s.concurrently(users...)
+		s.requiref(!missed, "web has the value b before and after an update, but Keys missed it in between. Remove and add entries under one lock.")
+	})
+
+	check(t, "forgets unused values", func(s *scenario) {
+		index := program.NewIndex(imageParts)
+		s.requiref(!leaks(func(value string) {
+			index.Update(nil, newPod("web", value))
+			index.Update(newPod("web", value), nil)
+		}), "your index keeps a value in memory after its last key is gone, so it grows forever. Delete the empty set.")
+	})
+
 	check(t, "fills in the template", func(s *scenario) {
 		s.setTemplate("style", "{image} is {image}")
 		s.createPod("web", "style")
@@ -47,6 +100,9 @@ func TestChapter8(t *testing.T) {
 		s.requireBadge("web", "v1 is v1", `Replace every "{image}" in the text of the template that the annotation names.`)
 		s.requireBadge("job", "v1", "An empty annotation means that there is no template.")
 		s.requiref(s.Count("program: gets configmaps/style") == 0, "you read the template from the server on a reconcile. It is in c.ConfigMaps.Cache.")
+		s.changeConfigMap("style", "user: removes all data from the template", func(c *corev1.ConfigMap) { c.Data = nil })
+		s.settle()
+		s.requireBadge("web", "", "A template without text exists, and gives an empty badge.")
 	})
 
 	check(t, "follows the template, and enqueues only its users", func(s *scenario) {

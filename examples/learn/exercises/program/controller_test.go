@@ -19,9 +19,9 @@ import (
 
 // A testDirectory is a fake of the external Directory service. It keeps its entries when a check restarts the controller.
 type testDirectory struct {
-	s       *scenario
-	entries sync.Map
-	down    atomic.Bool
+	s        *scenario
+	entries  sync.Map
+	down     atomic.Bool
 	removals atomic.Int32 // calls of Unregister
 }
 
@@ -173,6 +173,34 @@ func (s *scenario) annotate(name, event string, annotations map[string]string) {
 	reconciles := s.reconciles(name, func() { s.changePod(name, event, func(p *corev1.Pod) { p.Annotations = annotations }) })
 	s.requiref(reconciles > 0,
 		"needsReconcile, in chapter 9, dropped a change of the annotation. A change of the metadata does not increase the generation.")
+}
+
+// setFinalizer adds or removes another controller's finalizer.
+func (s *scenario) setFinalizer(name, finalizer string, present bool) {
+	event := map[bool]string{true: "another controller: adds %s to %s", false: "another controller: removes %s from %s"}[present]
+	s.changePod(name, fmt.Sprintf(event, finalizer, name), func(p *corev1.Pod) {
+		if p.Finalizers = slices.DeleteFunc(p.Finalizers, func(other string) bool { return other == finalizer }); present {
+			p.Finalizers = append(p.Finalizers, finalizer)
+		}
+	})
+}
+
+func (s *scenario) deletePod(name string) {
+	s.Printf("user: deletes %s", name)
+	must(s.Server.Actor("user").Delete("pods", keyOf(name), metav1.DeleteOptions{GracePeriodSeconds: new(int64)}))
+}
+
+func (s *scenario) changeStatus(name, event string, change func(*corev1.PodStatus)) {
+	s.Printf("%s", event)
+	must(apiserver.Change(s.Server.Actor("kubelet"), "pods", "status", keyOf(name), func(p *corev1.Pod) { change(&p.Status) }))
+}
+
+// markReady puts the kubelet's Ready condition before the pod's other conditions.
+func (s *scenario) markReady(name string) {
+	s.changeStatus(name, "kubelet: sets the phase and the Ready condition of "+name, func(status *corev1.PodStatus) {
+		others := slices.DeleteFunc(status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
+		status.Phase, status.Conditions = corev1.PodRunning, slices.Insert(others, 0, corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue})
+	})
 }
 
 func (s *scenario) pod(name string) *corev1.Pod {

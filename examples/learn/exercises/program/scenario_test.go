@@ -32,7 +32,7 @@ import (
 const reconnectTime = 2 * time.Minute
 
 // longestCheck is more time on the fake clock than any check needs.
-const longestCheck = 12 * time.Hour
+const longestCheck = 24 * time.Hour
 
 // A scenario is one check's API server and event log. Its methods take names such as "web" or "other/web".
 type scenario struct {
@@ -41,17 +41,18 @@ type scenario struct {
 	t          *testing.T
 	ctx        context.Context //nolint:containedctx // it ends with the scenario
 	start      time.Time
-	client     typedv1.CoreV1Interface // the program's client
+	client     typedv1.CoreV1Interface            // the program's client
 	controller atomic.Pointer[program.Controller] // the one that started last
-	lossy atomic.Bool // if true, the server executes writes, but their responses are lost
-	emptyWatch atomic.Bool             // if true, every watch closes immediately, with no events
-	expired    atomic.Pointer[string]  // the version for which Source.Watch returns 410 Gone
+	lossy      atomic.Bool                        // if true, the server executes writes, but their responses are lost
+	emptyWatch atomic.Bool                        // if true, every watch closes immediately, with no events
+	expired    atomic.Pointer[string]             // the version for which Source.Watch returns 410 Gone
+	watches    atomic.Int32                       // how many watches the program has neither stopped nor cancelled
 	over       atomic.Bool
 
 	mu      sync.Mutex
 	instant time.Time
-	calls   int // at that instant
-	cached map[program.Object]runtime.Object // the server's copy of each object that has been seen in the controller's caches
+	calls   int                               // at that instant
+	cached  map[program.Object]runtime.Object // the server's copy of each object that has been seen in the controller's caches
 }
 
 // check runs one scenario.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	checked "millrace/examples/learn/exercises/_sync"
 )
 
 var patience = flag.Duration("patience", 0, "report a busy loop if a check uses this much CPU time (0: never)")
@@ -28,7 +30,7 @@ func startWatchdog() (stop func()) {
 			busy, blocked, _ := inspectBubble()
 			switch {
 			case busy == "" && blocked != "" && blocked == previous:
-				exitWith("a goroutine waits forever%s. Do not block inside a sync.Once, and create channels in constructors, not in package variables.", blocked)
+				exitWith("a goroutine waits forever%s. Create channels in constructors, not in package variables.", blocked)
 			case *patience > 0 && cpuTime()-start > *patience:
 				exitWith("your code is in a busy loop%s. Block on a channel or a sync.Cond instead. A closed channel never blocks.", busy)
 			}
@@ -47,6 +49,9 @@ func cpuTime() time.Duration {
 
 // mutexAdvice returns two sentences about a goroutine that waits for one of the learner's mutexes, or "" if none does.
 func mutexAdvice() string {
+	if !checked.Contended() {
+		return ""
+	}
 	if _, _, locked := inspectBubble(); locked != "" {
 		return " A goroutine is waiting for a mutex" + strings.TrimRight(locked, " ") + ". Unlock it on every path, and do not lock it twice."
 	}
