@@ -81,6 +81,9 @@ learn-solution: ### learn solution: print a solution to the current chapter (or 
 learn-cluster: ### learn cluster: test your finished program in NAMESPACE of the cluster in KUBECONFIG
 	@$(EXERCISES) cluster
 
+learn-mutants: ### learn mutants: test the course's checks with automatic and hand-written mistakes; needs gcc for the race detector
+	$(GO) test ./examples/learn/exercises -count=1 -timeout=1h -v -thorough | grep -Ev '^ *(=== |--- PASS)'
+
 learn-demos: ### learn demos: watch the failures of chapters 1 to 7 and their fixes (CHAPTER=n: one chapter)
 	@$(GO) run ./examples/learn $(CHAPTER)
 

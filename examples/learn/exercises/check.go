@@ -221,6 +221,9 @@ func describeCrash(output []string, exit error) string {
 			lines = append(lines, place)
 		}
 	}
+	if strings.Contains(output[0], "index out of range") && strings.Contains(strings.Join(lines, ""), "ch4_") {
+		lines = append(lines, "If the queue was empty after cond.Wait, another worker took the key first. Call cond.Wait in a for loop, not in an if.")
+	}
 	if strings.Contains(output[0], "concurrent map") {
 		lines = append(lines, "Two goroutines used a map at once. Guard it with a mutex.")
 	}

@@ -90,7 +90,7 @@ func TestChaptersPassWithLaterStubsAndEachStubFails(t *testing.T) {
 func TestCheckShowsProgressAndExplainsTheFirstFailure(t *testing.T) {
 	m := newModule(t, 1)
 	file := filepath.Join(m.dir, "ch2_cache.go")
-	learn(t, m, nil, "check", "[done] 1. List and watch (10 checks)\n[ >> ] 2. Relist and tombstones\n[    ] 3. The DeltaFIFO\n", "write "+file)
+	learn(t, m, nil, "check", "[done] 1. List and watch (14 checks)\n[ >> ] 2. Relist and tombstones\n[    ] 3. The DeltaFIFO\n", "write "+file)
 	learn(t, m, nil, "hint", "Hints for chapter 2", "needs a tombstone")
 	learn(t, m, nil, "solution", "// A solution to chapter 2", "func Diff(")
 	learn(t, m, nil, "-chapter 9 hint", "UpdateStatus")
@@ -125,6 +125,28 @@ func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T
 	}
 	t.Setenv("CC", "no-such-cc")
 	learn(t, m, nil, "check", "[done] 9. ", "[skip] Race detector: it needs cgo, and the C compiler no-such-cc is not installed\n", "You have built")
+}
+
+// A module from an earlier release has other comments in its stubs, and may have files that the learner added.
+func TestCheckKeepsAnExistingModule(t *testing.T) {
+	m := newModule(t, 1)
+	stub := filepath.Join(m.dir, "ch2_cache.go")
+	require.WriteFile(t, stub, strings.ReplaceAll(require.ReadFile(t, stub), "// ", "// Earlier: "))
+	require.WriteFile(t, filepath.Join(m.dir, "own.go"), "package main\n\nimport locks \"sync\"\n\nvar own locks.Mutex\n")
+	require.WriteFile(t, filepath.Join(m.dir, "own_test.go"), "not Go yet")
+	require.WriteFile(t, filepath.Join(m.dir, currentChapterFile), "2")
+	files := func() map[string]string {
+		entries, err := os.ReadDir(m.dir)
+		require.NoError(t, err)
+		all := map[string]string{}
+		for _, entry := range entries {
+			all[entry.Name()] = require.ReadFile(t, filepath.Join(m.dir, entry.Name()))
+		}
+		return all
+	}
+	before := files()
+	learn(t, m, nil, "check", "[done] 1. ", "Read chapter 2 of")
+	require.Equal(t, files(), before)
 }
 
 func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {

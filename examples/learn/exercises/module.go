@@ -82,11 +82,13 @@ func requirements(ctx context.Context) ([]byte, error) {
 	return fmt.Appendf(nil, "module informer\n\n%s\nrequire (\n%s)\n", lines[last], strings.Join(lines[:last], "")), nil
 }
 
-// started reports whether the learner has edited a chapter's file.
+// started reports whether the learner has edited a chapter's code. It ignores comments, which differ in the stubs of earlier releases.
 func (m module) started(c chapter) bool {
-	stub, _ := os.ReadFile(filepath.Join(home, "_stubs", c.file))
-	own, _ := os.ReadFile(filepath.Join(m.dir, c.file))
-	return !bytes.Equal(stub, own)
+	code := func(dir string) []string {
+		text, _ := os.ReadFile(filepath.Join(dir, c.file))
+		return strings.Fields(regexp.MustCompile(`//.*`).ReplaceAllString(string(text), ""))
+	}
+	return !slices.Equal(code(filepath.Join(home, "_stubs")), code(m.dir))
 }
 
 // writeOverlay writes a build overlay that replaces the solution's files with copies of the learner's files. The copies import _sync instead of sync.

@@ -62,7 +62,7 @@ var variants = []variant{
 	{3, "has a bounded queue", "f.push(d)", "for len(f.pending) > 1000 { time.Sleep(time.Second) }; f.push(d)",
 		"stopped reading while the handler was blocked"},
 	{3, "holds the lock during the handler", "i.process(d)", "i.fifo.mu.Lock(); i.process(d); i.fifo.mu.Unlock()",
-		"waits forever for a mutex at ch3_informer.go"},
+		"is waiting for a mutex at ch3_informer.go"},
 	{3, "forgets queued objects", "f.known.Apply(d)", "if !f.listed || d.Deleted { f.known.Apply(d) }", "Its creation was still queued"},
 	{3, "is synced before the list is processed", "for _, d := range Diff(", "if !f.listed { f.listed = true; f.push(Delta{}) }; for _, d := range Diff(",
 		"synced while the first list is still queued"},
@@ -110,8 +110,6 @@ var variants = []variant{
 	{6, "cannot stop while it waits", "case <-ctx.Done():\n\t\t\treturn", "", "must also end on ctx.Done()"},
 	{6, "overwrites another ConfigMap", "!metav1.IsControlledBy(badge, pod)", "false", "you overwrote it"},
 	{6, "names the badge after the pod", `"badge-" + string(pod.UID)`, `pod.Name + "-badge"`, ""},
-	{6, "ignores AlreadyExists", "_, err := api.Create(ctx, badge, metav1.CreateOptions{})",
-		"_, err := api.Create(ctx, badge, metav1.CreateOptions{}); if apierrors.IsAlreadyExists(err) { err = nil }", ""},
 
 	{7, "registers first", "var err error", "err := c.Directory.Register(ctx, Key(pod))", "registered while it had no finalizer"},
 	{7, "registers only with the finalizer", "return nil, err\n\t\t}\n\t}\n\treturn pod, c.Directory.Register(ctx, Key(pod))",
@@ -155,11 +153,8 @@ var variants = []variant{
 func (v variant) id() string { return fmt.Sprint(v.chapter, " ", v.name) }
 
 func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
-	m, selected := newModule(t, len(chapters())), variants
+	m, selected := newModule(t, len(chapters())), slices.Concat(variants, subtleVariants)
 	spins := variant{chapter: 4, name: "spins", old: "q.cond.Wait()", new: "q.cond.L.Unlock(); q.cond.L.Lock()"}
-	if *thorough {
-		selected = slices.Concat(variants, slowVariants)
-	}
 	writeVariants(t, m, append(slices.Clone(selected), spins))
 	binary, raceBinary := build(t, m), buildWithRace(t, m)
 
@@ -168,10 +163,17 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 			t.Setenv("VARIANT", v.id())
 			switch {
 			case v.problem == "":
-				if problem := firstProblem(t, binary, raceBinary, chapters()[v.chapter-1:]...); problem != "" {
+				affected := chapters()[v.chapter-1:]
+				if !*thorough {
+					affected = affected[:1]
+				}
+				if problem := firstProblem(t, binary, raceBinary, affected...); problem != "" {
 					t.Errorf("a correct solution is rejected: %s", problem)
 				}
 			case v.problem == dataRace:
+				if !*thorough {
+					t.Skip("needs the race detector; run make learn WHAT=mutants")
+				}
 				if r := mustRun(t, raceBinary, chapters()[v.chapter-1], 0); !strings.Contains(r.problem, dataRace) {
 					t.Errorf("got %q, want a data race", r.problem)
 				}
@@ -221,7 +223,7 @@ func writeVariants(t *testing.T, m module, variants []variant) {
 		for i, function := range slices.Backward(all) {
 			source = source[:function.Body.Lbrace] + copies[i] + source[function.Body.Lbrace:]
 		}
-		for name, path := range map[string]string{"time": "time", "errors": "errors", "apierrors": "k8s.io/apimachinery/pkg/api/errors"} {
+		for name, path := range map[string]string{"time": "time", "slices": "slices", "errors": "errors", "apierrors": "k8s.io/apimachinery/pkg/api/errors"} {
 			if regexp.MustCompile(`\b`+name+`\.[A-Z]`).MatchString(source) && !strings.Contains(source, `"`+path+`"`) {
 				source = strings.Replace(source, "package main\n", fmt.Sprintf("package main\nimport %s %q\n", name, path), 1)
 			}

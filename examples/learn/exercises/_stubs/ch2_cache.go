@@ -29,7 +29,7 @@ func (c *Cache) Snapshot() map[string]Object {
 //
 //   - An object that no longer exists gets a tombstone: a deletion that holds its last known state.
 //   - An object that was deleted and recreated has a new UID. It gets a tombstone, and then a delta for the new object.
-//   - You may omit an object that has not changed.
+//   - You may omit an object whose resourceVersion has not changed.
 func Diff(known map[string]Object, listed []Object) []Delta {
 	return nil
 }

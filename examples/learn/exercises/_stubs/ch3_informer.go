@@ -19,6 +19,7 @@ type Informer struct {
 //   - Call handler after a change is in the cache. old is what the cache held before. For a new object, old is nil.
 //     For a deletion, current is nil. They are never both nil.
 //   - Make one call of handler at a time, and keep each object's changes in order.
+//   - You may merge queued updates of an object, but a recreated object is a deletion and then a creation.
 func NewInformer(source Source, transform func(Object), handler func(old, current Object)) *Informer {
 	return &Informer{Cache: NewCache()}
 }

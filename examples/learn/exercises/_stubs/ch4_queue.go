@@ -20,7 +20,8 @@ func (q *WorkQueue) Get() (key string, ok bool) {
 	return "", false
 }
 
-// Done releases key. If the key was added while a worker held it, Done queues it again.
+// Done releases key. If the key was added while a worker held it, Done queues it again, behind the other keys.
+// Otherwise the queue keeps nothing about the key.
 func (q *WorkQueue) Done(key string) {
 }
 

@@ -15,7 +15,7 @@ import (
 func (c *Controller) Run(ctx context.Context) {
 }
 
-// enqueueOwner is an informer handler for ConfigMaps. Either old or current may be nil. If a pod controls the ConfigMap, add that
+// enqueueOwner is an informer handler for ConfigMaps. Either old or current may be nil. If a pod controls either of them, add that
 // pod's key to c.Queue.
 func (c *Controller) enqueueOwner(old, current Object) {
 }
@@ -24,7 +24,8 @@ func (c *Controller) enqueueOwner(old, current Object) {
 //
 //   - You choose the badge's name. Give the badge an owner reference that names the pod as its controller.
 //   - Read from c.ConfigMaps.Cache, which holds *corev1.ConfigMap values, and write with c.Client.
-//   - Write only if something must change, and return any error, so that the pod is retried.
+//   - Write only if something must change, and return any error, even AlreadyExists, so that the pod is retried.
+//   - Keep the labels and other metadata that users add to the badge.
 //   - If a ConfigMap with the badge's name exists and the pod does not control it, leave it alone and return an error.
 func (c *Controller) syncBadge(ctx context.Context, pod *corev1.Pod, text string) error {
 	return nil

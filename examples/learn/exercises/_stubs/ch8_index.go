@@ -13,6 +13,7 @@ func NewIndex(valuesOf func(Object) []string) *Index {
 }
 
 // Update updates the index after an object has changed. As in an informer's handler, old or current may be nil.
+// A concurrent call of Keys sees all of the update or none of it. The index keeps nothing about a value without keys.
 func (x *Index) Update(old, current Object) {
 }
 

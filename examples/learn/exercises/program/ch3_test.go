@@ -131,26 +131,6 @@ func TestChapter3(t *testing.T) {
 		s.requiref(i.Cache.Get("learn/web") == nil, "web was deleted, and your cache still has it.")
 	})
 
-	check(t, "keeps watching while the handler is blocked", func(s *scenario) {
-		i := s.newInformer()
-		s.run(i.Run)
-		unblock := i.block()
-		s.Create("web")
-		s.settle()
-		const updates = 1200
-		s.Printf("user: updates web %d times", updates)
-		for n := range updates {
-			must(apiserver.Change(s.Server.Actor("user"), "pods", "", keyOf("web"), func(p *corev1.Pod) { p.Spec.Containers[0].Image = fmt.Sprint(n + 1) }))
-		}
-		s.disconnect()()
-		s.requiref(s.Count("program: watches") > 1,
-			"your reflector stopped reading while the handler was blocked, so its version would expire. Queue the deltas, without a limit on their number.")
-		unblock()
-		s.requiref(describe(i.Cache.Get("learn/web")) == fmt.Sprint("web:", updates),
-			"your cache has %s after the handler continued, but the server has web:%d. Keep every object's last delta, and keep its deltas in order.",
-			describe(i.Cache.Get("learn/web")), updates)
-	})
-
 	check(t, "finds the deletion of an object that is still queued", func(s *scenario) {
 		s.Create("old")
 		i := s.newInformer()
@@ -248,6 +228,26 @@ func TestChapter3(t *testing.T) {
 		watches := s.Count("program: watches")
 		s.disconnect()()
 		s.requiref(s.Count("program: watches") == watches, "Informer.Run returned, but its reflector is still running. Pass ctx to it.")
+	})
+
+	check(t, "keeps watching while the handler is blocked", func(s *scenario) {
+		i := s.newInformer()
+		s.run(i.Run)
+		unblock := i.block()
+		s.Create("web")
+		s.settle()
+		const updates = 1200
+		s.Printf("user: updates web %d times", updates)
+		for n := range updates {
+			must(apiserver.Change(s.Server.Actor("user"), "pods", "", keyOf("web"), func(p *corev1.Pod) { p.Spec.Containers[0].Image = fmt.Sprint(n + 1) }))
+		}
+		s.disconnect()()
+		s.requiref(s.Count("program: watches") > 1,
+			"your reflector stopped reading while the handler was blocked, so its version would expire. Queue the deltas, without a limit on their number.")
+		unblock()
+		s.requiref(describe(i.Cache.Get("learn/web")) == fmt.Sprint("web:", updates),
+			"your cache has %s after the handler continued, but the server has web:%d. Keep every object's last delta, and keep its deltas in order.",
+			describe(i.Cache.Get("learn/web")), updates)
 	})
 
 	checkRandom(t, randomEvents)

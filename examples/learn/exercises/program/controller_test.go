@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	program "millrace/examples/learn/exercises/program"
+	"millrace/examples/learn/lab"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -127,8 +128,10 @@ func (s *scenario) holdEvents(resource string) (release func()) {
 // rejectWrites makes the server reject the writes of a resource, such as "pods/status". The function accept ends that, and waits for retries.
 func (s *scenario) rejectWrites(resource string) (accept func()) {
 	reject := func(n int) {
-		for _, verb := range []string{"create ", "update ", "patch "} {
-			s.Reject(verb+resource, n)
+		s.Reject("update "+resource, n)
+		s.Reject("patch "+resource, n)
+		if resource != "pods" { // only the check creates pods
+			s.Reject("create "+resource, n)
 		}
 	}
 	s.Printf("server: rejects writes of %s", resource)
@@ -159,7 +162,8 @@ func (s *scenario) createPod(name, template string, finalizers ...string) {
 	pod.Annotations = map[string]string{program.BadgeAnnotation: template}
 	pod.Finalizers = finalizers
 	pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "sidecar", Image: "sidecar"})
-	must(s.Server.Actor("user").Create("pods", pod))
+	_, err := s.Client.Pods(pod.Namespace).Create(s.ctx, pod, metav1.CreateOptions{})
+	lab.Check(err)
 }
 
 // changePod changes a pod's spec or metadata.

@@ -90,7 +90,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 
 // Write prints one line of the scenario's event log, prefixed with the time since the scenario started.
 func (s *scenario) Write(line []byte) (int, error) {
-	if text := strings.TrimSpace(string(line)); text != "" && !s.over.Load() {
+	if text := strings.ReplaceAll(strings.TrimSpace(string(line)), "\n", "; "); text != "" && !s.over.Load() {
 		_, _ = fmt.Fprintf(s.t.Output(), "event: %s %s\n", time.Since(s.start).Round(time.Millisecond), text)
 	}
 	return len(line), nil
