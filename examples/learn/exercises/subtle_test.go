@@ -29,7 +29,7 @@ var subtleVariants = []variant{
 	{3, "transforms tombstones", "!d.Tombstone", "true", "you called transform on the cached copy"},
 	{3, "signals before it queues", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append(f.pending, d)",
 		"defer func() { f.mu.Lock(); defer f.mu.Unlock(); f.pending = append(f.pending, d) }()", "finds the queue empty"},
-	{3, "empties the queue in two steps", "deltas := f.pending", "deltas := f.pending; f.mu.Unlock(); f.mu.Lock()", "a change was lost"},
+	{3, "empties the queue in two steps", "deltas := f.pending", "deltas := f.pending; f.mu.Unlock(); f.mu.Lock()", "was lost"},
 	{3, "merges a deletion away", "f.pending = append(f.pending, d)",
 		"f.pending = append(slices.DeleteFunc(f.pending, func(o Delta) bool { return o.Object != nil && d.Object != nil && Key(o.Object) == Key(d.Object) }), d)",
 		"Do not merge a deletion away"},

@@ -3,6 +3,8 @@
 const scenes = document.getElementById("scenes");
 const stages = document.getElementById("stages");
 const livePage = document.querySelector("iframe");
+const ahead = document.getElementById("ahead");
+const back = document.getElementById("back");
 const next = document.getElementById("next");
 const progress = document.getElementById("progress");
 
@@ -41,15 +43,22 @@ function showStage(names, current) {
   scrollLivePage();
 }
 
-function render(state) {
-  const played = state.played || [];
-  showStage(state.stages, played.at(-1)?.stage);
-  for (const scene of played.slice(scenes.children.length)) scenes.append(renderScene(scene));
-  progress.textContent = `scene ${played.length} of ${state.of}`;
-  next.disabled = played.length === state.of;
-  if (next.disabled) next.textContent = "The end";
+// state is the server's last response. The page shows the first `shown` of its scenes.
+let state = { stages: [], of: 0, played: [] }, shown = 0;
+
+// show displays the first count scenes. Going back does not rewind the pipeline, so the live page stays at the last scene that was played.
+function show(count) {
+  shown = count;
+  showStage(state.stages, state.played[shown - 1]?.stage);
+  while (scenes.children.length > shown) scenes.lastElementChild.remove();
+  for (const scene of state.played.slice(scenes.children.length, shown)) scenes.append(renderScene(scene));
+  progress.textContent = `scene ${shown} of ${state.of}`;
+  ahead.textContent = shown < state.played.length ? `(still at scene ${state.played.length})` : "";
+  back.disabled = shown <= 1;
+  next.disabled = shown === state.of;
+  next.firstChild.textContent = next.disabled ? "The end " : "Next ";
   // Show the last scene from its start.
-  if (played.length > 0) scenes.scrollTop = scenes.lastElementChild.offsetTop;
+  if (shown > 0) scenes.scrollTop = scenes.lastElementChild.offsetTop;
 }
 
 // request fetches and renders the played scenes, or shows the error.
@@ -57,7 +66,9 @@ async function request(path, options) {
   try {
     const response = await fetch(path, options);
     if (!response.ok) throw new Error(await response.text());
-    render(await response.json());
+    state = await response.json();
+    state.played ??= [];
+    show(state.played.length);
   } catch (error) {
     progress.textContent = `Request failed: ${error.message}`;
   }
@@ -66,18 +77,26 @@ async function request(path, options) {
 let busy = false;
 async function playNext() {
   if (busy || next.disabled) return;
+  if (shown < state.played.length) return show(shown + 1);
   busy = true;
   progress.textContent = "running…";
   await request("next", { method: "POST" });
   busy = false;
 }
 
+function goBack() {
+  if (!busy && !back.disabled) show(shown - 1);
+}
+
+back.addEventListener("click", goBack);
 next.addEventListener("click", playNext);
 document.addEventListener("keydown", (event) => {
-  if (event.target === next || event.repeat) return; // the button handles its own keys
-  if (event.key === "Enter" || event.key === "ArrowRight") {
+  if (event.repeat || event.altKey || event.metaKey) return; // with a modifier, an arrow key navigates the browser's history
+  if (event.key === "Enter" && (event.target === next || event.target === back)) return; // a focused button handles Enter itself
+  const action = { Enter: playNext, ArrowRight: playNext, ArrowLeft: goBack }[event.key];
+  if (action) {
     event.preventDefault();
-    playNext();
+    action();
   }
 });
 addEventListener("load", () => {

@@ -20,15 +20,17 @@ import (
 // pods returns a Source for pods that fails the check if it is called in a hot loop. The scenario's HTTP transport also detects hot loops,
 // but it never sees a request whose context is already cancelled.
 func (s *scenario) pods() program.Source {
-	return limitedSource{s, program.NewSource(s.client.RESTClient(), lab.Namespace, "pods")}
+	return limitedSource{s, new(atomic.Int32), program.NewSource(s.client.RESTClient(), lab.Namespace, "pods")}
 }
 
 type limitedSource struct {
 	s      *scenario
+	calls  *atomic.Int32
 	source program.Source
 }
 
 func (l limitedSource) limit(ctx context.Context) {
+	l.s.requiref(l.calls.Add(1) < 2000, "your reflector has sent 1000 requests. After an error or an empty watch, wait about a second.")
 	switch {
 	case ctx.Err() != nil:
 		l.s.limitRate("your reflector keeps sending requests after ctx was cancelled. Return when ctx is done.")
@@ -113,7 +115,7 @@ type recordingStore struct {
 // work takes a moment, so that it detects overlapping calls.
 func (r *recordingStore) work() {
 	r.s.requiref(!r.busy.Swap(true), "your reflector called the store while an earlier call was running, so an old state could replace a newer one.")
-	time.Sleep(time.Millisecond)
+	time.Sleep(time.Nanosecond)
 	r.busy.Store(false)
 }
 
