@@ -110,6 +110,15 @@ func TestChapter4(t *testing.T) {
 		s.requiref(q.get()() == waiting, "Done queued web, and Add queued it a second time. A key that Done queues is still dirty.")
 	})
 
+	checkQueue("shuts down", func(s *scenario, q testQueue) {
+		first, second := q.get(), q.get()
+		s.Printf("controller: ShutDown()")
+		q.queue.ShutDown()
+		s.requiref(first() == shutDown && second() == shutDown, "a worker is still waiting after ShutDown. Wake all of them, and return false.")
+		s.requiref(q.get()() == shutDown, "a Get after ShutDown must return false too.")
+		q.add("web") // a retry timer can still fire
+	})
+
 	checkQueue("holds any number of keys", func(s *scenario, q testQueue) {
 		var added atomic.Int32
 		go func() {
@@ -143,15 +152,6 @@ func TestChapter4(t *testing.T) {
 		}
 		time.AfterFunc(time.Second, q.queue.ShutDown)
 		s.concurrently(func() { q.queue.Add("web") }, func() { q.queue.Add("job") }, work, work)
-	})
-
-	checkQueue("shuts down", func(s *scenario, q testQueue) {
-		first, second := q.get(), q.get()
-		s.Printf("controller: ShutDown()")
-		q.queue.ShutDown()
-		s.requiref(first() == shutDown && second() == shutDown, "a worker is still waiting after ShutDown. Wake all of them, and return false.")
-		s.requiref(q.get()() == shutDown, "a Get after ShutDown must return false too.")
-		q.add("web") // a retry timer can still fire
 	})
 
 	checkQueue("accepts Done after ShutDown", func(s *scenario, q testQueue) {

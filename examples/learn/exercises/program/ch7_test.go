@@ -92,6 +92,13 @@ func TestChapter7(t *testing.T) {
 		s.requiref(slices.Equal(s.pod("web").Finalizers, []string{otherFinalizer}), "web is being deleted, and still has your finalizer.")
 	})
 
+	check(t, "releases a pod that no longer wants a badge", func(s *scenario) {
+		_, directory := start(s)
+		s.annotate("web", "user: removes the annotation from web", nil)
+		s.requiref(!directory.has("web") && len(s.pod("web").Finalizers) == 0,
+			"web lost its annotation, but was not released. Clean up whenever the pod has your finalizer, even without a deletionTimestamp.")
+	})
+
 	check(t, "removes only its finalizer although the cache is stale", func(s *scenario) {
 		s.createPod("web", "", "example.com/first", program.Finalizer, otherFinalizer)
 		s.startController(nil)
@@ -121,13 +128,6 @@ func TestChapter7(t *testing.T) {
 		s.createPod("web", "", otherFinalizer)
 		s.startController(nil)
 		s.requiref(len(s.pod("web").Finalizers) == 2, "web has the finalizers %q. It needs yours and %s.", s.pod("web").Finalizers, otherFinalizer)
-	})
-
-	check(t, "releases a pod that no longer wants a badge", func(s *scenario) {
-		_, directory := start(s)
-		s.annotate("web", "user: removes the annotation from web", nil)
-		s.requiref(!directory.has("web") && len(s.pod("web").Finalizers) == 0,
-			"web lost its annotation, but was not released. Clean up whenever the pod has your finalizer, even without a deletionTimestamp.")
 	})
 
 	check(t, "does not touch other pods", func(s *scenario) {

@@ -100,9 +100,6 @@ func TestChapter8(t *testing.T) {
 		s.requireBadge("web", "v1 is v1", `Replace every "{image}" in the text of the template that the annotation names.`)
 		s.requireBadge("job", "v1", "An empty annotation means that there is no template.")
 		s.requiref(s.Count("program: gets configmaps/style") == 0, "you read the template from the server on a reconcile. It is in c.ConfigMaps.Cache.")
-		s.changeConfigMap("style", "user: removes all data from the template", func(c *corev1.ConfigMap) { c.Data = nil })
-		s.settle()
-		s.requireBadge("web", "", "A template without text exists, and gives an empty badge.")
 	})
 
 	check(t, "follows the template, and enqueues only its users", func(s *scenario) {
@@ -143,5 +140,8 @@ func TestChapter8(t *testing.T) {
 		s.annotate("web", "user: changes the template of web to plain", map[string]string{program.BadgeAnnotation: "plain"})
 		s.requireBadge("web", "second v1", "Use the template that the annotation names now.")
 		s.requiref(s.reconciles("web", func() { s.setTemplate("style", "") }) == 0, "web was reconciled because of a template that it no longer uses.")
+		s.changeConfigMap("plain", "user: removes all data from the template", func(c *corev1.ConfigMap) { c.Data = nil })
+		s.settle()
+		s.requireBadge("web", "", "A template without text exists, and gives an empty badge.")
 	})
 }
