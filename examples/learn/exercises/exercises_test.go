@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -157,6 +158,20 @@ func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {
 	}
 	if goMod := require.ReadFile(t, filepath.Join(m.dir, "go.mod")); strings.Contains(goMod, "millrace") {
 		t.Errorf("go.mod mentions Millrace:\n%s", goMod)
+	}
+}
+
+// A learner may use any name that the standard packages export.
+func TestSubstitutePackagesHaveEveryStandardName(t *testing.T) {
+	for _, name := range []string{"sync", "maps"} {
+		standard, err := goCommand(t.Context(), ".", "doc", "-short", name)
+		require.NoError(t, err)
+		source := require.ReadFile(t, filepath.Join("_"+name, name+".go"))
+		for _, declared := range regexp.MustCompile(`(?m)^ *(?:func|type) (\w+)`).FindAllStringSubmatch(standard, -1) {
+			if !regexp.MustCompile(`(?m)^(func |type |\t)` + declared[1] + `\b`).MatchString(source) {
+				t.Errorf("_%s lacks %s", name, declared[1])
+			}
+		}
 	}
 }
 

@@ -1,7 +1,7 @@
 // Exercises is the program behind make learn. It creates the learner's module, and checks it.
 //
 // The folder program holds the finished program and the checks, _stubs the chapters as the learner gets them, hints
-// the hints, and _sync the mutexes that the checks substitute. It must run in the repository's root.
+// the hints, and _sync and _maps the packages that the checks substitute. It must run in the repository's root.
 package main
 
 import (

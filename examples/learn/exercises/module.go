@@ -23,7 +23,8 @@ const currentChapterFile = ".chapter"
 
 const (
 	overlayFile = "overlay.json"
-	checkedSync = "millrace/" + home + "/_sync"
+	// substitutePrefix turns the import paths sync and maps into those of the packages that replace them.
+	substitutePrefix = "millrace/" + home + "/_"
 )
 
 // A module is the learner's Go module.
@@ -91,7 +92,7 @@ func (m module) started(c chapter) bool {
 	return !slices.Equal(code(filepath.Join(home, "_stubs")), code(m.dir))
 }
 
-// writeOverlay writes a build overlay that replaces the solution's files with copies of the learner's files. The copies import _sync instead of sync.
+// writeOverlay writes a build overlay that replaces the solution's files with copies of the learner's files. The copies import _sync and _maps.
 func (m module) writeOverlay(temp string) error {
 	program, overlay := filepath.Join(home, "program"), map[string]string{}
 	for _, dir := range []string{program, m.dir} {
@@ -107,7 +108,7 @@ func (m module) writeOverlay(temp string) error {
 			overlay[filepath.Join(program, name)] = "" // hides the file
 			if dir == m.dir {
 				overlay[filepath.Join(program, name)] = filepath.Join(temp, name)
-				if err := copyWithCheckedSync(filepath.Join(dir, name), filepath.Join(temp, name)); err != nil {
+				if err := copyWithSubstitutes(filepath.Join(dir, name), filepath.Join(temp, name)); err != nil {
 					return err
 				}
 			}
@@ -120,15 +121,15 @@ func (m module) writeOverlay(temp string) error {
 	return os.WriteFile(filepath.Join(temp, overlayFile), text, 0o644)
 }
 
-func copyWithCheckedSync(from, to string) error {
+func copyWithSubstitutes(from, to string) error {
 	text, err := os.ReadFile(from)
 	if err != nil {
 		return err
 	}
 	file, _ := parser.ParseFile(token.NewFileSet(), from, text, parser.ImportsOnly) // the compiler reports syntax errors
 	for _, spec := range slices.Backward(file.Imports) {
-		if spec.Path.Value == `"sync"` {
-			text = slices.Concat(text[:spec.Path.Pos()-1], []byte(`"`+checkedSync+`"`), text[spec.Path.End()-1:])
+		if spec.Path.Value == `"sync"` || spec.Path.Value == `"maps"` {
+			text = slices.Insert(text, int(spec.Path.Pos()), []byte(substitutePrefix)...) // positions start at 1, so this is after the quote
 		}
 	}
 	return os.WriteFile(to, text, 0o644)
@@ -148,7 +149,7 @@ func (m module) buildChecks(ctx context.Context, temp string) (binary string, er
 		out = regexp.MustCompile(`(?m)^(#|FAIL).*\n`).ReplaceAllString(out, "")
 		// The go command prints the path of a copy as relative or absolute, whichever is shorter.
 		out = regexp.MustCompile(`\S*/`+regexp.QuoteMeta(filepath.Base(temp))+`/`).ReplaceAllLiteralString(out, m.dir+"/")
-		m.printf("Your module does not compile:\n\n%s", m.localize(strings.ReplaceAll(out, checkedSync, "sync")))
+		m.printf("Your module does not compile:\n\n%s", m.localize(strings.ReplaceAll(out, substitutePrefix, "")))
 		if strings.Contains(out, "_test.go") {
 			m.printf("\nThe checks use the names and signatures in the stubs, so keep those.\n")
 		}

@@ -221,7 +221,7 @@ func (m *mutator) block(statements []ast.Stmt) {
 			if s.End() == m.function.Body.List[len(m.function.Body.List)-1].End() {
 				continue
 			}
-		case *ast.DeclStmt, *ast.IfStmt:
+		case *ast.DeclStmt, *ast.IfStmt, *ast.CaseClause, *ast.CommClause:
 			continue
 		}
 		m.replace(statement, "removed", "if false { "+text+" }")

@@ -25,6 +25,7 @@ var subtleVariants = []variant{
 	{2, "finds one deletion", "Tombstone: true})", "Tombstone: true}); break", "Diff returned no tombstone"},
 	{2, "applies in two steps", "old := c.objects[key]", "old := c.objects[key]; c.mu.Unlock(); c.mu.Lock()", "under one lock"},
 	{2, "reads without the lock", "c.mu.RLock()\n\tdefer c.mu.RUnlock()\n\treturn c.objects[key]", "return c.objects[key]", dataRace},
+	{2, "clones without the lock", "c.mu.RLock()\n\tdefer c.mu.RUnlock()\n\treturn maps", "return maps", dataRace},
 
 	{3, "transforms tombstones", "!d.Tombstone", "true", "you called transform on the cached copy"},
 	{3, "signals before it queues", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append(f.pending, d)",
