@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -28,10 +29,16 @@ func newModule(t *testing.T, solved int) module {
 	}
 	require.NoError(t, m.create(t.Context()))
 	firstGoMod = require.ReadFile(t, filepath.Join(m.dir, "go.mod"))
-	for _, c := range chapters()[:solved] {
-		require.WriteFile(t, filepath.Join(m.dir, c.file), require.ReadFile(t, filepath.Join(home, "program", c.file)))
-	}
+	install(t, m, "program", chapters()[:solved])
 	return m
+}
+
+// install copies chapters from a folder of solutions into the module.
+func install(t *testing.T, m module, folder string, selected []chapter) {
+	t.Helper()
+	for _, c := range selected {
+		require.WriteFile(t, filepath.Join(m.dir, c.file), require.ReadFile(t, filepath.Join(home, folder, c.file)))
+	}
 }
 
 func build(t *testing.T, m module) (binary string) {
@@ -113,9 +120,7 @@ func TestCheckShowsProgressAndExplainsTheFirstFailure(t *testing.T) {
 // the handler with a second mutex.
 func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T) {
 	m := newModule(t, 0)
-	for _, c := range chapters() {
-		require.WriteFile(t, filepath.Join(m.dir, c.file), require.ReadFile(t, filepath.Join(home, "testdata/other", c.file)))
-	}
+	install(t, m, "testdata/other", chapters())
 	if *thorough {
 		learn(t, m, nil, "check", "[done] 9. ", "[done] Race detector\n")
 		file := filepath.Join(m.dir, "ch8_index.go")
@@ -126,6 +131,19 @@ func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T
 	}
 	t.Setenv("CC", "no-such-cc")
 	learn(t, m, nil, "check", "[done] 9. ", "[skip] Race detector: it needs cgo, and the C compiler no-such-cc is not installed\n", "You have built")
+}
+
+func TestCorrectProgramsPassManyRandomRuns(t *testing.T) {
+	if !*thorough {
+		t.Skip("takes a minute; run make learn WHAT=mutants")
+	}
+	m := newModule(t, 0)
+	for _, folder := range []string{"program", "testdata/other"} {
+		install(t, m, folder, chapters())
+		if out, err := exec.CommandContext(t.Context(), build(t, m), "-test.run=/random_run", "-test.failfast", "-seeds=20").CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", folder, err, out)
+		}
+	}
 }
 
 // A module from an earlier release has other comments in its stubs, and may have files that the learner added.

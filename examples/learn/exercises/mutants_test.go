@@ -53,7 +53,6 @@ func TestChecksRejectEachMutantThatIsNotExplained(t *testing.T) {
 				t.Errorf("%s lists this mutant as %s, but it fails: %s", survivorsFile, kind, problem)
 			case problem != "":
 				kind = "rejected"
-				t.Log(v.id(), "=>", problem) //DEBUG
 			case kind == "":
 				kind = "unexplained"
 				t.Errorf("add a check, or explain in %s why this mutant passes:\n\t%s", survivorsFile, v.id())

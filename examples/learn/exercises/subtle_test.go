@@ -12,6 +12,7 @@ var subtleVariants = []variant{
 	{1, "stores on a goroutine", "r.Store.Add(Delta{", "go r.Store.Add(Delta{", "while an earlier call was running"},
 	{1, "waits only after a failed list", "for err == nil {\n\t\t\tversion, err = r.watch(ctx, version)\n\t\t}",
 		"if err == nil { for err == nil { version, err = r.watch(ctx, version) }; continue }", "Wait after an error"},
+	{1, "sleeps without ctx", "case <-ctx.Done():", "", "delays a shutdown"},
 	{1, "skips an empty list", "if err == nil {\n\t\t\tr.Store", "if len(objects) > 0 {\n\t\t\tr.Store", "even an empty one"},
 
 	{2, "skips an equal generation", "deltas = append(deltas, Delta{Object: object})",
@@ -73,6 +74,7 @@ var subtleVariants = []variant{
 	{6, "waits only for ConfigMaps", "[]*Informer{c.Pods, c.ConfigMaps}", "[]*Informer{c.ConfigMaps}", "before the pod cache had synced"},
 
 	{7, "adds to the cached pod", "var err error", "var err error; pod.Finalizers = append(pod.Finalizers, Finalizer)", "you modified the cached copy"},
+	{7, "appends to the cached slice", "append(slices.Clone(pod.Finalizers),", "append(pod.Finalizers,", "spare capacity"},
 	{7, "deletes from the cached slice", "slices.DeleteFunc(slices.Clone(pod.Finalizers)", "slices.DeleteFunc((pod.Finalizers)", "you modified the cached copy"},
 	{7, "swallows a conflict", "_, err := c.setFinalizers(ctx, pod, others)", "_, err := c.setFinalizers(ctx, pod, others); if apierrors.IsConflict(err) { err = nil }",
 		"failed with a conflict"},

@@ -16,7 +16,7 @@ type Reflector struct {
 //   - When a watch closes, resume from the version of its last event, without a new list.
 //   - If Watch returns an error or sends a watch.Error event, such as 410 Gone, list again. That event carries a
 //     *metav1.Status instead of an Object. Call Stop on a watch that you abandon.
-//   - After an error, and after a watch that closed without any event, wait about a second.
+//   - After an error, and after a watch that closed without any event, wait about a second, or until ctx is done.
 func (r Reflector) Run(ctx context.Context) {
 	// Write your code here. The event types are in k8s.io/apimachinery/pkg/watch.
 }

@@ -181,6 +181,7 @@ func TestChapter1(t *testing.T) {
 		s.settle()
 		store.expect("The server first marks a pod for deletion, and then removes it. Set Delta.Deleted for a watch.Deleted event.",
 			"Add(job:v2)", "Add(deleted job:v2)")
+		s.requiref(s.Count("program: watches") == 1, "your reflector started another watch although the first was open. Read a watch until it closes.")
 	})
 
 	check(t, "resumes a closed watch", func(s *scenario) {
@@ -290,11 +291,14 @@ func TestChapter1(t *testing.T) {
 		s.stop(running, "Reflector.Run")
 	})
 
-	check(t, "stops while the server is down", func(s *scenario) {
+	check(t, "stops while it waits", func(s *scenario) {
 		_, running := s.startReflector()
 		s.Printf("server: goes down")
 		s.Server.Down()
-		s.wait(time.Minute)
-		s.stop(running, "Reflector.Run")
+		s.wait(time.Minute + 150*time.Millisecond)
+		s.Printf("ctx is cancelled")
+		running.cancel()
+		s.wait(10 * time.Millisecond)
+		s.requiref(running.returned.Load(), "Reflector.Run keeps waiting after ctx was cancelled, which delays a shutdown. Select on a timer and ctx.Done().")
 	})
 }

@@ -93,7 +93,9 @@ type fixedWatch struct {
 	events watch.Interface
 }
 
-func (f fixedWatch) Watch(context.Context, string) (watch.Interface, error) { return f.events, nil }
+func (f fixedWatch) Watch(ctx context.Context, _ string) (watch.Interface, error) {
+	return f.events, ctx.Err()
+}
 
 func TestChapter3(t *testing.T) {
 	check(t, "calls the handler after each change", func(s *scenario) {

@@ -125,9 +125,14 @@ func TestChapter7(t *testing.T) {
 	})
 
 	check(t, "adds its finalizer beside others", func(s *scenario) {
-		s.createPod("web", "", otherFinalizer)
+		release := s.holdWrites("pods")
+		s.createPod("web", "", "example.com/first", "example.com/second", otherFinalizer) // three, so that the decoded slice has spare capacity
 		s.startController(nil)
-		s.requiref(len(s.pod("web").Finalizers) == 2, "web has the finalizers %q. It needs yours and %s.", s.pod("web").Finalizers, otherFinalizer)
+		cached := s.controller.Load().Pods.Cache.Get("learn/web").GetFinalizers()
+		s.requiref(!slices.Contains(cached[:cap(cached)], program.Finalizer),
+			"you appended to the finalizers of the cached pod. That writes to the slice's spare capacity, which every reader shares. Clone the slice first.")
+		release()
+		s.requiref(len(s.pod("web").Finalizers) == 4, "web has the finalizers %q. It needs yours and the three others.", s.pod("web").Finalizers)
 	})
 
 	check(t, "does not touch other pods", func(s *scenario) {

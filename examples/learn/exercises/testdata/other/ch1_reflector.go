@@ -24,7 +24,9 @@ func (r Reflector) Run(ctx context.Context) {
 		if version != "" {
 			version = r.watch(ctx, version)
 		}
-		time.Sleep(800 * time.Millisecond)
+		waiting, cancel := context.WithTimeout(ctx, 800*time.Millisecond)
+		<-waiting.Done()
+		cancel()
 	}
 }
 
