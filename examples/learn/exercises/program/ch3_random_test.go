@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
 	"millrace/test/simulation/apiserver"
 )
@@ -86,5 +87,29 @@ func randomEvents(s *scenario, random *rand.Rand) {
 		handled := versions(model.objects)
 		model.mu.Unlock()
 		s.requiref(maps.Equal(handled, want), "the handler last saw the versions %v, but the server has %v. Call it for every change.", handled, want)
+	}
+}
+
+// relistWhileDequeuing lets a list arrive just as the informer moves a delta from its queue to its cache. The list lacks that delta's object.
+func relistWhileDequeuing(s *scenario) {
+	defer checked.Shuffle(1)()
+	i := s.newInformer()
+	s.Create("web")
+	s.run(i.Run)
+	for round := range 40 {
+		unblock := i.block()
+		s.SetImage("web", fmt.Sprint("v", round+2))
+		s.Create("job")
+		s.settle()
+		release := s.Hold("list pods")
+		s.Printf("server: ends the watch with 410 Gone, and is slow to list")
+		s.Server.EndWatches(apiserver.Expire)
+		s.wait(40 * time.Second)
+		s.Delete("job")
+		time.AfterFunc(time.Duration(round)*200, release)
+		unblock()
+		s.wait(reconnectTime)
+		s.requiref(i.Cache.Get("learn/job") == nil, "job was deleted, and your cache still has it. The list arrived when job had left the queue, "+
+			"but was not yet in the cache, so Replace found it in neither. Record an object as known when you queue it.")
 	}
 }

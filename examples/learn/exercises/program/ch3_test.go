@@ -252,5 +252,7 @@ func TestChapter3(t *testing.T) {
 			describe(i.Cache.Get("learn/web")), updates)
 	})
 
+	check(t, "finds the deletion of an object that is leaving the queue", relistWhileDequeuing)
+
 	checkRandom(t, randomEvents)
 }

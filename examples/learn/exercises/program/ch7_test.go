@@ -107,9 +107,11 @@ func TestChapter7(t *testing.T) {
 		deliver := s.holdEvents("pods")
 		s.setFinalizer("web", "example.com/first", false)
 		release()
+		s.requiref(slices.Contains(s.pod("web").Finalizers, otherFinalizer) && !slices.Contains(s.pod("web").Finalizers, "example.com/first"),
+			"your write changed the other finalizers to %q. Send the pod's resourceVersion when you remove your finalizer too.", s.pod("web").Finalizers)
 		deliver()
-		s.requiref(slices.Equal(s.pod("web").Finalizers, []string{otherFinalizer}), "web has the finalizers %q, but only %s must remain. "+
-			"Send the pod's resourceVersion when you remove your finalizer too.", s.pod("web").Finalizers, otherFinalizer)
+		s.requiref(slices.Equal(s.pod("web").Finalizers, []string{otherFinalizer}), "web has the finalizers %q, but only %s must remain.",
+			s.pod("web").Finalizers, otherFinalizer)
 	})
 
 	check(t, "retries after a conflict", func(s *scenario) {
