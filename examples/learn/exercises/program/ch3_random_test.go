@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
 
 	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
@@ -81,8 +82,7 @@ func randomEvents(s *scenario, random *rand.Rand) {
 			want[pod.Key().String()] = pod.GetResourceVersion()
 		}
 		cached := versions(informer.Cache.Snapshot())
-		s.requiref(maps.Equal(cached, want), "your cache has the versions %v, but the server has %v. A delta was lost, or is still queued. "+
-			"Check what happens if a delta arrives just after your goroutine finds the queue empty or takes deltas from it.", cached, want)
+		s.requiref(maps.Equal(cached, want), "your cache has the versions %v, but the server has %v. A delta was lost or applied out of order.", cached, want)
 		model.mu.Lock()
 		handled := versions(model.objects)
 		model.mu.Unlock()
@@ -111,5 +111,29 @@ func relistWhileDequeuing(s *scenario) {
 		s.wait(reconnectTime)
 		s.requiref(i.Cache.Get("learn/job") == nil, "job was deleted, and your cache still has it. The list arrived when job had left the queue, "+
 			"but was not yet in the cache, so Replace found it in neither. Record an object as known when you queue it.")
+	}
+}
+
+// closeEvents sends events within microseconds of each other, so that one arrives at each point of the informer's loop.
+func closeEvents(s *scenario) {
+	defer checked.Shuffle(1)()
+	random, events := rand.New(rand.NewPCG(1, 0)), watch.NewRaceFreeFake()
+	defer events.Stop()
+	informer := program.NewInformer(fixedWatch{s.pods(), events}, func(program.Object) {}, func(_, _ program.Object) {})
+	s.run(informer.Run)
+	for round := range 500 {
+		names, image := []string{"web", "job", "db"}, fmt.Sprint("v", round)
+		s.Printf("user: updates %s to %s", names, image)
+		for _, name := range names {
+			pod := newPod(name, image)
+			pod.ResourceVersion = fmt.Sprint(round + 2000)
+			events.Modify(pod)
+			time.Sleep(microseconds(random))
+		}
+		time.Sleep(time.Second / 2)
+		for _, name := range names {
+			s.requiref(describe(informer.Cache.Get("learn/"+name)) == name+":"+image, "the update of %s was lost, or is still queued. "+
+				"Check what happens if a delta arrives just after your goroutine finds the queue empty or takes deltas from it.", name)
+		}
 	}
 }

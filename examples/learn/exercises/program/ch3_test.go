@@ -202,7 +202,8 @@ func TestChapter3(t *testing.T) {
 		i := s.newInformer()
 		synced, unblock := i.Synced(), i.block()
 		s.run(i.Run)
-		s.requiref(!i.synced(), "your informer is synced while the handler still processes the first list. An index that the handler fills would be incomplete.")
+		s.requiref(!i.synced(),
+			"your informer is synced while the handler still processes the first list. An index that the handler fills would be incomplete.")
 		s.Create("job")
 		s.settle()
 		s.Printf("handler: will block again for job")
@@ -231,6 +232,8 @@ func TestChapter3(t *testing.T) {
 		s.disconnect()()
 		s.requiref(s.Count("program: watches") == watches, "Informer.Run returned, but its reflector is still running. Pass ctx to it.")
 	})
+
+	check(t, "loses no delta that arrives while it takes others", closeEvents)
 
 	check(t, "keeps watching while the handler is blocked", func(s *scenario) {
 		i := s.newInformer()

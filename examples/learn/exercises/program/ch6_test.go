@@ -137,7 +137,8 @@ func TestChapter6(t *testing.T) {
 		queue := testQueue{s, s.controller.Load().Queue}
 		queue.add("learn/web")
 		s.settle()
-		s.requiref(queue.get()() == "learn/web", "a worker took a key before the pod cache had synced, when every pod seems to be deleted. Wait for both informers.")
+		s.requiref(queue.get()() == "learn/web",
+			"a worker took a key before the pod cache had synced, when every pod seems to be deleted. Wait for both informers.")
 	})
 
 	check(t, "waits for both caches, and then writes nothing", func(s *scenario) {

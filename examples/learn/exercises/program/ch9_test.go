@@ -71,7 +71,8 @@ func TestChapter9(t *testing.T) {
 		s.setTemplate("style", "is {image}")
 		s.settle()
 		second := s.requireCondition("web", corev1.ConditionFalse, "The server rejects its badge.")
-		s.requiref(strings.Contains(second.Message, "exceeded quota"), "the failure changed, but the message is still %q. Compare the message too.", second.Message)
+		s.requiref(strings.Contains(second.Message, "exceeded quota"), "the failure changed, but the message is still %q. Compare the message too.",
+			second.Message)
 		s.requiref(second.LastTransitionTime.Equal(&first.LastTransitionTime), "lastTransitionTime changed, although the status stayed False.")
 		accept()
 	})
@@ -133,7 +134,8 @@ func TestChapter9(t *testing.T) {
 
 	check(t, "ignores the kubelet's updates", func(s *scenario) {
 		s.startWithBadge(nil)
-		s.requiref(s.reconciles("web", func() { s.markReady("web") }) == 0, "the kubelet changed nothing that Reconcile reads, but needsReconcile passed the update.")
+		s.requiref(s.reconciles("web", func() { s.markReady("web") }) == 0,
+			"the kubelet changed nothing that Reconcile reads, but needsReconcile passed the update.")
 	})
 
 	check(t, "passes every update that matters", func(s *scenario) {
