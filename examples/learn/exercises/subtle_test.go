@@ -34,8 +34,8 @@ var subtleVariants = []variant{
 		"defer func() { f.mu.Lock(); defer f.mu.Unlock(); f.pending = append(f.pending, d) }()", "finds the queue empty"},
 	{3, "empties the queue in two steps", "deltas := f.pending", "deltas := f.pending; f.mu.Unlock(); f.mu.Lock()", "was lost"},
 	{3, "merges a deletion away", "f.pending = append(f.pending, d)",
-		"f.pending = append(slices.DeleteFunc(f.pending, func(o Delta) bool { return o.Object != nil && d.Object != nil && Key(o.Object) == Key(d.Object) }),
-			d)",
+		"f.pending = append(slices.DeleteFunc(f.pending, func(o Delta) bool { " +
+			"return o.Object != nil && d.Object != nil && Key(o.Object) == Key(d.Object) }), d)",
 		"Do not merge a deletion away"},
 	{3, "is synced when the queue is empty", "close(i.synced)",
 		"i.fifo.mu.Lock(); busy := len(i.fifo.pending) > 0; i.fifo.mu.Unlock(); if busy { i.fifo.push(d) } else { close(i.synced) }", "may never be empty"},
@@ -64,8 +64,8 @@ var subtleVariants = []variant{
 	{6, "swallows AlreadyExists", "_, err := api.Create(ctx, badge, metav1.CreateOptions{})",
 		"_, err := api.Create(ctx, badge, metav1.CreateOptions{}); if apierrors.IsAlreadyExists(err) { err = nil }", "AlreadyExists does not mean"},
 	{6, "updates after AlreadyExists", "_, err := api.Create(ctx, badge, metav1.CreateOptions{})",
-		"_, err := api.Create(ctx, badge, metav1.CreateOptions{}); if apierrors.IsAlreadyExists(err) { _, err = api.Update(ctx, badge,
-			metav1.UpdateOptions{}) }",
+		"_, err := api.Create(ctx, badge, metav1.CreateOptions{}); if apierrors.IsAlreadyExists(err) " +
+			"{ _, err = api.Update(ctx, badge, metav1.UpdateOptions{}) }",
 		"you overwrote it"},
 	{6, "shares the cached map", "badge = badge.DeepCopy()\n\tbadge.Data = map[string]string{TextKey: text}",
 		"badge = new(*badge); if badge.Data == nil { badge.Data = map[string]string{} }; badge.Data[TextKey] = text", "A plain copy shares"},
@@ -85,8 +85,8 @@ var subtleVariants = []variant{
 		"_, err := c.setFinalizers(ctx, pod, others); if apierrors.IsConflict(err) { err = nil }",
 		"failed with a conflict"},
 	{7, "removes without a version", "_, err := c.setFinalizers(ctx, pod, others)",
-		`pod = pod.DeepCopy(); pod.ResourceVersion, pod.Finalizers = "", others; _, err := c.Client.Pods(pod.Namespace).Update(ctx, pod,
-			metav1.UpdateOptions{})`,
+		`pod = pod.DeepCopy(); pod.ResourceVersion, pod.Finalizers = "", others; ` +
+			"_, err := c.Client.Pods(pod.Namespace).Update(ctx, pod, metav1.UpdateOptions{})",
 		"when you remove your finalizer too"},
 	{7, "takes any finalizer for its own", "if !slices.Contains(pod.Finalizers, Finalizer) {\n\t\tvar", "if len(pod.Finalizers) == 0 {\n\t\tvar",
 		"registered while it had no finalizer"},
@@ -97,7 +97,7 @@ var subtleVariants = []variant{
 		"old.GetGeneration() == current.GetGeneration() { return }; if old != nil {", "a template that it no longer uses"},
 	{8, "fills in the cached template", `return strings.ReplaceAll(template.Data[TextKey], "{image}", image), nil`,
 		`template.Data[TextKey] = strings.ReplaceAll(template.Data[TextKey], "{image}", image); return template.Data[TextKey], nil`,
-			"you modified the cached copy"},
+		"you modified the cached copy"},
 	{8, "rejects an empty template", "if !exists {", `if !exists || template.Data[TextKey] == "" {`, "gives an empty badge"},
 	{8, "reads without the lock", "x.mu.Lock()\n\tdefer x.mu.Unlock()\n\treturn", "return", dataRace},
 
