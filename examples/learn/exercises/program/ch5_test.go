@@ -113,8 +113,10 @@ func TestChapter5(t *testing.T) {
 		s.requiref(delays[1] <= time.Second, "the first retry came after %s. Most errors are brief, so start with 5 ms.", delays[1])
 		s.requiref(delays[8] >= max(4*delays[1], 300*time.Millisecond), "the delay does not grow enough: %v. Double it after each failure.", delays[1:])
 		for n, delay := range delays[1:] {
+			const polling = 250 * time.Millisecond // chapter 4 accepts a Get that polls
 			want := 5 * time.Millisecond << n
-			s.requiref(want/2 <= delay && delay <= 2*want, "retry %d came after %s instead of about %s. Start with 5 ms, and double it.", n+1, delay, want)
+			s.requiref(want/2 <= delay && delay <= 2*want+polling,
+				"retry %d came after %s instead of about %s. Start with 5 ms, and double it.", n+1, delay, want)
 		}
 	})
 
