@@ -115,7 +115,7 @@ func dropUncompilable(t *testing.T, m module, mutants []variant) []variant {
 			above = above[max(strings.LastIndex(above, variantSwitch), 0):]
 			mutants = slices.DeleteFunc(mutants, func(v variant) bool { return strings.HasPrefix(above, variantSwitch+strconv.Quote(v.id())) })
 		}
-		if len(mutants) == before {
+		if len(mutants) == before || strings.Contains(out, "syntax error") { // a syntax error can be reported in a later mutant
 			t.Fatal(err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
 )
 
@@ -161,7 +162,12 @@ func TestChapter6(t *testing.T) {
 	check(t, "stops while it waits for the caches", func(s *scenario) {
 		s.Hold("list configmaps")
 		s.Printf("server: is slow to list ConfigMaps")
-		s.stop(s.startController(nil), "Controller.Run")
+		s.createPod("web", "")
+		defer checked.Shuffle(1)()
+		for range 20 { // a worker that starts after the cancellation takes a key only if it runs before ShutDown
+			s.stop(s.startController(nil), "Controller.Run")
+		}
+		s.requiref(s.Count("controller: reconciles") == 0, "web was reconciled although a cache never synced. If ctx is done first, return without workers.")
 	})
 
 	check(t, "does not overwrite what the cache has not seen", func(s *scenario) {
