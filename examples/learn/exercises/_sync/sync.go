@@ -2,17 +2,17 @@
 //
 //   - They wait on a Cond. The fake clock of a synctest bubble stops while a goroutine waits for a standard mutex, so a
 //     check could not block a handler that runs under one.
-//   - After a call of Shuffle, they pause for a few microseconds on the fake clock before each Lock and after each Unlock.
+//   - After a call of lab.Shuffle, they pause for a few microseconds on the fake clock before each Lock and after each Unlock.
 //     Other goroutines then run between two critical sections, in an order that depends on the seed.
 //
 // Each mutex wraps a standard one, so the race detector sees the usual synchronization.
 package sync
 
 import (
-	"math/rand/v2"
 	"sync"
 	"sync/atomic"
-	"time"
+
+	"millrace/examples/learn/lab"
 )
 
 // These types are unchanged.
@@ -36,8 +36,8 @@ type Mutex struct {
 }
 
 func (m *Mutex) TryLock() bool { return m.inner.TryLock() }
-func (m *Mutex) Lock()         { pause(); m.waiters.await(m.TryLock) }
-func (m *Mutex) Unlock()       { m.inner.Unlock(); m.waiters.wake(); pause() }
+func (m *Mutex) Lock()         { lab.Pause(); m.waiters.await(m.TryLock) }
+func (m *Mutex) Unlock()       { m.inner.Unlock(); m.waiters.wake(); lab.Pause() }
 
 // A Once performs one action. It uses this package's Mutex, because the action may pause.
 type Once struct {
@@ -63,13 +63,13 @@ type RWMutex struct {
 
 func (m *RWMutex) TryLock() bool   { return m.inner.TryLock() }
 func (m *RWMutex) TryRLock() bool  { return m.writers.Load() == 0 && m.inner.TryRLock() }
-func (m *RWMutex) RLock()          { pause(); m.waiters.await(m.TryRLock) }
-func (m *RWMutex) Unlock()         { m.inner.Unlock(); m.waiters.wake(); pause() }
-func (m *RWMutex) RUnlock()        { m.inner.RUnlock(); m.waiters.wake(); pause() }
+func (m *RWMutex) RLock()          { lab.Pause(); m.waiters.await(m.TryRLock) }
+func (m *RWMutex) Unlock()         { m.inner.Unlock(); m.waiters.wake(); lab.Pause() }
+func (m *RWMutex) RUnlock()        { m.inner.RUnlock(); m.waiters.wake(); lab.Pause() }
 func (m *RWMutex) RLocker() Locker { return reader{m} }
 
 func (m *RWMutex) Lock() {
-	if pause(); !m.TryLock() {
+	if lab.Pause(); !m.TryLock() {
 		m.writers.Add(1)
 		m.waiters.await(m.TryLock)
 		m.writers.Add(-1)
@@ -94,8 +94,7 @@ func (w *waiters) await(try func() bool) {
 	}
 	w.count.Add(1)
 	defer w.count.Add(-1)
-	waiting.Add(1)
-	defer waiting.Add(-1)
+	defer lab.Contend()()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.cond.L == nil {
@@ -111,27 +110,5 @@ func (w *waiters) wake() {
 		w.mu.Lock()
 		w.cond.Broadcast()
 		w.mu.Unlock()
-	}
-}
-
-var (
-	waiting atomic.Int32
-	state   atomic.Uint64 // selects the next pause; zero for none
-)
-
-// Contended reports whether any goroutine is waiting for a mutex.
-func Contended() bool { return waiting.Load() > 0 }
-
-// Shuffle makes all mutexes pause until stop is called.
-func Shuffle(seed uint64) (stop func()) {
-	state.Store(seed<<32 + 1)
-	return func() { state.Store(0) }
-}
-
-func pause() {
-	if n := state.Load(); n != 0 {
-		state.CompareAndSwap(n, n+1)
-		random := rand.New(rand.NewPCG(n, n))
-		time.Sleep(time.Duration(1 + random.IntN(16<<random.IntN(12)))) // mostly short, so that one goroutine sometimes falls far behind
 	}
 }

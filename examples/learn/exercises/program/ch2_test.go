@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
+	"millrace/examples/learn/lab"
 )
 
 // A cacheStore connects a Reflector directly to a Cache.
@@ -108,7 +108,7 @@ func TestChapter2(t *testing.T) {
 	})
 
 	check(t, "applies a delta in one step", func(s *scenario) {
-		defer checked.Shuffle(1)()
+		defer lab.Shuffle(1)()
 		cache := program.NewCache()
 		var returned sync.Map
 		var repeated atomic.Bool

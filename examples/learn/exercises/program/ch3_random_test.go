@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
-	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
+	"millrace/examples/learn/lab"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -92,7 +92,7 @@ func randomEvents(s *scenario, random *rand.Rand) {
 
 // relistWhileDequeuing lets a list arrive just as the informer moves a delta from its queue to its cache. The list lacks that delta's object.
 func relistWhileDequeuing(s *scenario) {
-	defer checked.Shuffle(1)()
+	defer lab.Shuffle(1)()
 	i := s.newInformer()
 	s.Create("web")
 	s.run(i.Run)
@@ -116,7 +116,7 @@ func relistWhileDequeuing(s *scenario) {
 
 // closeEvents sends events within microseconds of each other, so that one arrives at each point of the informer's loop.
 func closeEvents(s *scenario) {
-	defer checked.Shuffle(1)()
+	defer lab.Shuffle(1)()
 	random, events := rand.New(rand.NewPCG(1, 0)), watch.NewRaceFreeFake()
 	defer events.Stop()
 	informer := program.NewInformer(fixedWatch{s.pods(), events}, func(program.Object) {}, func(_, _ program.Object) {})

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
+	"millrace/examples/learn/lab"
 )
 
 // startWithBadge creates the pod "web", starts a controller, and checks that the pod gets its badge. The controller keeps running.
@@ -163,7 +163,7 @@ func TestChapter6(t *testing.T) {
 		s.Hold("list configmaps")
 		s.Printf("server: is slow to list ConfigMaps")
 		s.createPod("web", "")
-		defer checked.Shuffle(1)()
+		defer lab.Shuffle(1)()
 		for range 20 { // a worker that starts after the cancellation takes a key only if it runs before ShutDown
 			s.stop(s.startController(nil), "Controller.Run")
 		}

@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	checked "millrace/examples/learn/exercises/_sync"
 	program "millrace/examples/learn/exercises/program"
+	"millrace/examples/learn/lab"
 )
 
 func imageParts(pod program.Object) []string {
@@ -79,7 +79,7 @@ func TestChapter8(t *testing.T) {
 			func() { missed = missed || len(index.Keys("b")) == 0 },
 		}
 		s.concurrently(users...)
-		defer checked.Shuffle(1)()
+		defer lab.Shuffle(1)()
 		s.concurrently(users...)
 		s.requiref(!missed, "web has the value b before and after an update, but Keys missed it in between. Remove and add entries under one lock.")
 	})

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	checked "millrace/examples/learn/exercises/_sync"
+	"millrace/examples/learn/lab"
 )
 
 var seeds = flag.Uint64("seeds", 2, "how many random runs each chapter has")
@@ -20,7 +20,7 @@ func checkRandom(t *testing.T, run func(*scenario, *rand.Rand)) {
 	t.Helper()
 	for seed := range *seeds {
 		check(t, fmt.Sprint("matches a model in random run ", seed+1), func(s *scenario) {
-			defer checked.Shuffle(seed)()
+			defer lab.Shuffle(seed)()
 			run(s, rand.New(rand.NewPCG(seed, 0)))
 		})
 	}

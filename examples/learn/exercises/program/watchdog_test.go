@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	checked "millrace/examples/learn/exercises/_sync"
+	"millrace/examples/learn/lab"
 )
 
 var patience = flag.Duration("patience", 0, "report a busy loop if a check uses this much CPU time (0: never)")
@@ -49,7 +49,7 @@ func cpuTime() time.Duration {
 
 // mutexAdvice returns two sentences about a goroutine that waits for one of the learner's mutexes, or "" if none does.
 func mutexAdvice() string {
-	if !checked.Contended() {
+	if !lab.Contended() {
 		return ""
 	}
 	if _, _, locked := inspectBubble(); locked != "" {
