@@ -161,8 +161,8 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 	for _, v := range selected {
 		t.Run(v.id(), func(t *testing.T) {
 			t.Setenv("VARIANT", v.id())
-			switch {
-			case v.problem == "":
+			switch v.problem {
+			case "":
 				affected := chapters()[v.chapter-1:]
 				if !*thorough {
 					affected = affected[:1]
@@ -170,7 +170,7 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 				if problem := firstProblem(t, binary, raceBinary, affected...); problem != "" {
 					t.Errorf("a correct solution is rejected: %s", problem)
 				}
-			case v.problem == dataRace:
+			case dataRace:
 				if !*thorough {
 					t.Skip("needs the race detector; run make learn WHAT=mutants")
 				}

@@ -23,7 +23,8 @@ func Pause() {
 	if n := nextPause.Load(); n != 0 {
 		nextPause.CompareAndSwap(n, n+1)
 		random := rand.New(rand.NewPCG(n, n))
-		time.Sleep(time.Duration(1 + random.IntN(16<<random.IntN(12)))) // mostly short, so that one goroutine sometimes falls far behind
+		length := time.Duration(1 + random.IntN(16<<random.IntN(12))) // mostly short, so that one goroutine sometimes falls far behind
+		time.Sleep(length)                                            //nolint:forbidigo // a mutex has no ctx, and the clock is fake
 	}
 }
 
