@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -78,6 +79,7 @@ func (m *clusterModel) faults() []func() (end func()) {
 }
 
 func (m *clusterModel) change(name string) {
+	synctest.Wait() // otherwise the controller could finish a pod's deletion between this read and this write
 	m.lastChange++
 	pod, template := m.pod(name), pick(m.random, "", "style", "plain")
 	if pod == nil {
