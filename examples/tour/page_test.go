@@ -3,14 +3,12 @@ package main
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"net"
 	"net/http"
 	"os/exec"
 	"strings"
 	"testing"
 
-	"millrace/internal/controller/inspect"
 	"millrace/test/util/require"
 )
 
@@ -42,7 +40,7 @@ ArrowRight: 2 shown, 3 played, back,next (still at scene 3)
 }
 
 // Scene 8 makes the key dirty, scene 9 shows that no worker can take it, and scene 10 makes it ready.
-func TestSnapshotDoesNotCountADirtyKeyAsReady(t *testing.T) {
+func TestLivePageDoesNotCountADirtyKeyAsReady(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "localhost:0")
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
@@ -67,12 +65,8 @@ func TestSnapshotDoesNotCountADirtyKeyAsReady(t *testing.T) {
 	for range 7 {
 		firstLine("POST", "/next", "{")
 	}
-	for _, want := range []struct{ ready, dirty int }{{0, 1}, {0, 1}, {1, 0}} {
+	for _, want := range []string{"0 ready, 1 dirty\n", "0 ready, 1 dirty\n", "1 ready\n"} {
 		firstLine("POST", "/next", "{")
-		var snapshot inspect.Snapshot
-		data := firstLine("GET", "/debug/events", "data: ")
-		require.NoError(t, json.Unmarshal([]byte(data), &snapshot))
-		require.Equal(t, snapshot.Controllers[0].Ready, want.ready)
-		require.Equal(t, snapshot.Controllers[0].Dirty, want.dirty)
+		require.Equal(t, node(t, "testdata/queue.js", firstLine("GET", "/debug/events", "data: ")), want)
 	}
 }

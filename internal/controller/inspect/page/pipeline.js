@@ -156,10 +156,12 @@ function controllerView(c) {
   const enqueueRate = counterRate(c, previous, (x) => sum(x.asked)), dropped = counterRate(c, previous, (x) => sum(x.dropped)),
     runs = counterRate(c, previous, "runs"), failed = counterRate(c, previous, "failed");
   const allBusy = c.workers > 0 && c.busy === c.workers, mergedPercent = sum(c.asked) ? 100 * c.shared / sum(c.asked) : 0;
+  // A dirty key is not ready: no worker can take it until its reconcile ends.
+  const ready = `${formatCount(c.ready)} ready` + (c.dirty ? `, ${formatCount(c.dirty)} dirty` : "");
   const boxes = [
     { title: "HANDLERS", lines: [[`enqueues ${formatRate(enqueueRate)}`], [`merged ${mergedPercent.toFixed(0)} %`, "faint"],
       [`dropped ${formatRate(dropped)}`, "faint"]] },
-    { title: "QUEUE", tone: c.ready + c.dirty > 1000 ? "care" : "", lines: [[`${formatCount(c.ready + c.dirty)} ready`, c.ready ? "strong" : ""],
+    { title: "QUEUE", tone: c.ready + c.dirty > 1000 ? "care" : "", lines: [[ready, c.ready ? "strong" : ""],
       [`${formatCount(c.waiting)} waiting`], [`${formatCount(c.backingOff)} backing off`, c.backingOff ? "care" : "faint"]],
       bar: [["busy", c.ready + c.dirty], ["packed", c.waiting], ["care", c.backingOff]] },
     { title: `WORKERS ${c.busy}/${c.workers}`, tone: allBusy ? "care" : "", dots: { n: c.workers, busy: c.busy },
@@ -169,7 +171,7 @@ function controllerView(c) {
       lines: [[`reconciles ${formatRate(runs)}`], [`failed ${formatRate(failed)}`, failed > 0 ? "care" : "faint"],
       [c.panicked ? `${formatCount(c.panicked)} panics` : `${formatCount(c.runs)} in all`, c.panicked ? "bad" : "faint"]] },
   ];
-  const label = `${c.name}: ${c.ready + c.dirty} ready, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; ` +
+  const label = `${c.name}: ${ready}, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; ` +
     `reconciles ${formatRate(runs)}, failed ${formatRate(failed)}`;
   return { label, boxes, flows: [enqueueRate, runs, runs], side: `history of ${formatCount(c.memory.keys)} keys in ${formatBytes(c.memory.bytes)}`, note: "" };
 }
