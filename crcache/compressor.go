@@ -19,7 +19,8 @@ type compressor struct {
 }
 
 func newCompressor(store *indexer.Indexer, period time.Duration, decoded *decodedCache) *compressor {
-	config := indexer.PackConfig{After: period, Every: period, KeepLabels: true, Trace: indexer.PackTrace{Swept: func(indexer.Sweep) { decoded.age() }}}
+	config := indexer.PackConfig{After: period, Every: period, KeepLabels: true, Quick: true}
+	config.Trace.Swept = func(indexer.Sweep) { decoded.age() }
 	return &compressor{packer: indexer.NewPacker(store, config), period: period, due: make(chan struct{}, 1)}
 }
 

@@ -34,6 +34,9 @@ type PackConfig struct {
 	// KeepLabels also stores the labels of a compressed object uncompressed, so that Glance.Label is fast.
 	KeepLabels bool
 
+	// Quick uses the fast compressor for every object, instead of only for the initial list. That trades memory for CPU time.
+	Quick bool
+
 	Trace PackTrace
 }
 
@@ -183,7 +186,7 @@ func (p *Packer) shouldCompress(ref objectRef) bool {
 // compressIdle compresses the idle objects. Objects from the initial list use the fast compressor,
 // because there may be many and startup needs the CPU. The rest use the stronger compressor.
 func (p *Packer) compressIdle(ctx context.Context, idle []objectRef, s *Sweep) (totals sizeTotals, err error) {
-	i := moveMatchesToFront(idle, func(ref objectRef) bool { return ref.lastAccess.Load() < firstTick })
+	i := moveMatchesToFront(idle, func(ref objectRef) bool { return p.cfg.Quick || ref.lastAccess.Load() < firstTick })
 	for _, part := range []struct {
 		packer func() (*wire.Packer, error)
 		refs   []objectRef
