@@ -70,6 +70,8 @@ var subtleVariants = []variant{
 	{6, "shares the cached map", "badge = badge.DeepCopy()\n\tbadge.Data = map[string]string{TextKey: text}",
 		"badge = new(*badge); if badge.Data == nil { badge.Data = map[string]string{} }; badge.Data[TextKey] = text", "A plain copy shares"},
 	{6, "drops labels", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Labels = nil", "removed a user's label"},
+	{6, "drops annotations", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Annotations = nil", "removed a user's label"},
+	{6, "drops finalizers", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Finalizers = nil", "removed a user's label"},
 	{6, "compares the owner's name", "!metav1.IsControlledBy(badge, pod)",
 		"metav1.GetControllerOf(badge) == nil || metav1.GetControllerOf(badge).Name != pod.Name",
 		"Compare the owner's UID"},

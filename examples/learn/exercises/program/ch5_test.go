@@ -107,7 +107,8 @@ func TestChapter5(t *testing.T) {
 
 	check(t, "retries with a growing delay", func(s *scenario) {
 		delays := s.startWorkers(1).add("web", 8, 5*time.Minute)
-		s.requiref(len(delays) > 1, "web failed and was never retried. No event may follow, so add the key again. Call Done after a failure too.")
+		s.requiref(len(delays) > 1, "web failed and was never retried. No event may follow, so add the key again, even after a context error. "+
+			"Call Done after a failure too.")
 		s.requiref(len(delays) == 9, "web fails 8 times and then succeeds, but it was reconciled %d times. Retry after every kind of error.", len(delays))
 		s.requiref(delays[1] > 0, "web was retried at once. If the error lasts, that is a hot loop against the API server. Delay the retry.")
 		s.requiref(delays[1] <= time.Second, "the first retry came after %s. Most errors are brief, so start with 5 ms.", delays[1])

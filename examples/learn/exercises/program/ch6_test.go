@@ -71,14 +71,17 @@ func TestChapter6(t *testing.T) {
 
 	check(t, "keeps the badge's other metadata", func(s *scenario) {
 		_, badge := s.startWithBadge(nil)
-		s.changeConfigMap(badge.Name, "user: gives the badge a label and a second owner, and changes its text", func(c *corev1.ConfigMap) {
-			c.Labels, c.Data = map[string]string{"team": "a"}, nil
+		s.changeConfigMap(badge.Name, "user: gives the badge more metadata, and changes its text", func(c *corev1.ConfigMap) {
+			c.Labels, c.Annotations, c.Data = map[string]string{"team": "a"}, map[string]string{"note": "b"}, nil
+			c.Finalizers = []string{"example.com/backup"}
 			c.OwnerReferences = slices.Insert(c.OwnerReferences, 0, metav1.OwnerReference{APIVersion: "v1", Kind: "Service", Name: "web", UID: "1"})
 		})
 		s.settle()
 		badge = s.requireBadge("web", "v1", "Its controller need not be its first owner.")
-		s.requiref(badge.Labels["team"] == "a" && len(badge.OwnerReferences) == 2,
-			"your update removed a user's label or owner. An update replaces the whole object, so start from a DeepCopy of the cached one.")
+		s.requiref(badge.Labels["team"] == "a" && badge.Annotations["note"] == "b" && len(badge.Finalizers) == 1 && len(badge.OwnerReferences) == 2,
+			"your update removed a user's label, annotation, finalizer or owner. "+
+				"An update replaces the whole object, so start from a DeepCopy of the cached one.")
+		s.changeConfigMap(badge.Name, "user: removes the finalizer", func(c *corev1.ConfigMap) { c.Finalizers = nil })
 		s.deleteConfigMap(badge.Name)
 		s.settle()
 		s.requireBadge("web", "v1", "Its controller need not be its first owner. Use metav1.GetControllerOf.")

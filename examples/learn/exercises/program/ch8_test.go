@@ -97,7 +97,7 @@ func TestChapter8(t *testing.T) {
 		s.createPod("web", "style")
 		s.createPod("job", "")
 		s.startController(nil)
-		s.requireBadge("web", "v1 is v1", `Replace every "{image}" in the text of the template that the annotation names.`)
+		s.requireBadge("web", "v1 is v1", `In the template that the annotation names, replace every "{image}" with the first container's image.`)
 		s.requireBadge("job", "v1", "An empty annotation means that there is no template.")
 		s.requiref(s.Count("program: gets configmaps/style") == 0, "you read the template from the server on a reconcile. It is in c.ConfigMaps.Cache.")
 	})

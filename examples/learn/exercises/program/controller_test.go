@@ -176,7 +176,8 @@ func (s *scenario) changePod(name, event string, change func(*corev1.Pod)) {
 func (s *scenario) annotate(name, event string, annotations map[string]string) {
 	reconciles := s.reconciles(name, func() { s.changePod(name, event, func(p *corev1.Pod) { p.Annotations = annotations }) })
 	s.requiref(reconciles > 0,
-		"needsReconcile, in chapter 9, dropped a change of the annotation. A change of the metadata does not increase the generation.")
+		"needsReconcile, in chapter 9, dropped a change of the annotation. A change of the metadata does not increase the generation. "+
+			"An empty annotation differs from an absent one.")
 }
 
 // setFinalizer adds or removes another controller's finalizer.
