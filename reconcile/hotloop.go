@@ -15,7 +15,7 @@ import (
 )
 
 // A key is in a hot loop if its reconciles keep triggering each other, through RequeueAfter or
-// their own writes. They succeed, so the failure backoff does not slow them down. After
+// their own writes. They are not retries, so no backoff slows them down. After
 // hotLoopThreshold such reconciles, less than hotLoopInterval apart on average, the pool delays the
 // key exponentially. hotLoopMaxDelay is short because real changes to the object wait for the delay
 // too.
@@ -204,7 +204,7 @@ func (p *Pool) throttleHotLoop(log klog.Logger, done Reconciled, selfTriggered b
 	switch {
 	case errors.As(done.Err, &panicErr): // retryAfterError applies a separate backoff to panics.
 		return false
-	case done.Outcome == RequeuedAfter, done.Outcome == Succeeded && p.cfg.Gate.hasRecentWrites(done.Key):
+	case done.Outcome == RequeuedAfter, (done.Outcome == Succeeded || done.Outcome == FailedForGood) && p.cfg.Gate.hasRecentWrites(done.Key):
 	default:
 		p.hotLoopDetector.forget(done.Key)
 		return false

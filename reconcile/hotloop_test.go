@@ -70,6 +70,12 @@ func (stubCache) Rewinds() int                          { return 0 }
 // Guarantee 9: hot loops and repeated panics are throttled.
 // Each reconcile updates its own object, and the resulting watch event triggers the next reconcile.
 func TestReconcileThatKeepsTriggeringItselfByWritingIsThrottled(t *testing.T) {
+	t.Run("success", func(t *testing.T) { testWriteLoopIsThrottled(t, nil) })
+	t.Run("terminal error", func(t *testing.T) { testWriteLoopIsThrottled(t, reconcile.Terminal(errors.New("invalid spec"))) })
+}
+
+func testWriteLoopIsThrottled(t *testing.T, result error) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		gate, runs := reconcile.NewGate(), 0
 		var r *fixture
@@ -80,7 +86,7 @@ func TestReconcileThatKeepsTriggeringItselfByWritingIsThrottled(t *testing.T) {
 			time.AfterFunc(time.Millisecond, func() {
 				r.q.Add(k, workqueue.Cause{Source: "taskruns", Event: "update", OldRV: was, NewRV: is, Count: 1})
 			})
-			return reconcile.Result{}, nil
+			return reconcile.Result{}, result
 		}, reconcile.PoolConfig{Gate: gate})
 		r.q.Add(keyA, because("create"))
 		time.Sleep(10 * time.Minute)
