@@ -50,12 +50,25 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 			setFeatureFlags(t, client, p.FeatureFlags())
 			for _, copies := range groupByContent(t, byProfile[p]) {
 				t.Run(copies[0], func(t *testing.T) {
-					t.Parallel()
+					if !racesATimeout(t, copies[0], expected[copies[0]]) {
+						t.Parallel()
+					}
 					checkOutcome(t, client, copies, expected, promises)
 				})
 			}
 		})
 	}
+}
+
+var tightTimeout = regexp.MustCompile(`\b(timeout|pipeline|tasks|finally): *["']?([1-9]\d?s|1m)\b`)
+
+// racesATimeout reports whether a file's first run must succeed in under 100 s. Such a file runs alone, because its
+// pods would otherwise spend that time waiting for the kubelet to start those of the other files.
+func racesATimeout(t *testing.T, file string, want map[string]any) bool {
+	t.Helper()
+	text, err := os.ReadFile(fromRoot(file))
+	check(t, err)
+	return tightTimeout.Match(text) && want["run0 succeeded"] == "True"
 }
 
 // checkOutcome takes a group of identical YAML files and runs only the first. It compares the outcome with the expected outcome of every file in the group.
