@@ -126,7 +126,7 @@ func (s *source) Begin() {
 	}
 }
 
-// Item implements reflector.Sink. Until the source has synced, nobody reads the objects, so they are stored and compressed at once.
+// Item implements reflector.Sink. Reads wait for the first sync, so the initial list is stored and compressed as it arrives.
 func (s *source) Item(o *wire.Object) error {
 	i, key := s.informer, o.Key()
 	delete(s.unlisted, key)
