@@ -18,7 +18,8 @@ var (
 // whose comment starts with "Guarantee N:".
 func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 	code := sources(t, ".go")
-	for _, stage := range []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard", "informer", "crcache"} {
+	stages := []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard", "informer", "crcache"}
+	for _, stage := range stages {
 		doc := code[stage+"/doc.go"]
 		documented, tested := map[string]bool{}, map[string]bool{}
 		for _, match := range guaranteeInDoc.FindAllStringSubmatch(doc, -1) {
