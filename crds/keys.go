@@ -74,6 +74,14 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Retries (docs/use/retries.md)
 	AnnotationRetryBackoff = "millrace.dev/retry-backoff"
+	// AnnotationRetryMemory gives a step more memory in the next retry, after it was killed for exceeding its memory
+	// limit. Millrace multiplies the step's memory request and limit by `factor`, until the limit reaches `max`.
+	//   - Value: `max`, and optionally a `factor` above 1, such as `max=4Gi` or `"max=4Gi, factor=1.5"`. The factor
+	//     defaults to 2.
+	//   - Default: every attempt gets the same memory
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: More memory on retry (docs/use/retry-memory.md)
+	AnnotationRetryMemory = "millrace.dev/retry-memory"
 )
 
 // Users write these annotations on a PipelineRun. It can inherit the first from its Pipeline.
@@ -220,6 +228,9 @@ const (
 	StatusWorkspaceClaims = "millrace.dev/workspace-claims"
 	// StatusFailedAttempt holds a failed attempt's condition, as JSON, while the TaskRun waits to retry. Package retrywait writes and reads it.
 	StatusFailedAttempt = "millrace.dev/failed-attempt"
+	// StatusStepMemory holds the memory of an attempt's steps, as JSON, if the TaskRun has AnnotationRetryMemory. Package taskrun
+	// writes and reads it, and "millrace describe" reads it.
+	StatusStepMemory = "millrace.dev/step-memory"
 )
 
 // Package pipelinerun writes and reads these status annotations. A key that ends with a dot is completed by a task's or workspace's name.
@@ -269,5 +280,5 @@ const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 // AppliesToNestedRuns reports whether a user's annotation on a PipelineRun also takes effect in its
 // nested runs, where it overrides the nested Pipeline's value.
 func AppliesToNestedRuns(key string) bool {
-	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff
+	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff || key == AnnotationRetryMemory
 }

@@ -102,6 +102,9 @@ func (r *validationReport) validateAnnotations(kind string, annotations map[stri
 		case r.IgnoreInvalidAnnotations:
 		case slices.Contains(controls(), name):
 			r.validateControl(kind, name, annotations[name], fldPath)
+			if name == crds.AnnotationRetryMemory {
+				r.warnRetryMemoryExcluded(annotations, fldPath)
+			}
 		default:
 			r.validateAnnotation(kind, name, annotations[name], fldPath)
 		}

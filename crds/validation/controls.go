@@ -9,13 +9,16 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/fields"
+	"millrace/internal/retrymemory"
 )
 
 func pipelineControls() []string {
 	return []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
 }
 
-func retryControls() []string { return []string{crds.AnnotationRetryOn, crds.AnnotationRetryBackoff} }
+func retryControls() []string {
+	return []string{crds.AnnotationRetryOn, crds.AnnotationRetryBackoff, crds.AnnotationRetryMemory}
+}
 
 func controls() []string { return slices.Concat(pipelineControls(), retryControls()) }
 
@@ -27,7 +30,7 @@ func resemblesControl(annotation string) bool {
 	if !ours && prefix != crds.Group {
 		return false
 	}
-	controlWords := []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff"}
+	controlWords := []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff", "memory"}
 	if prefix == "millrace.dev" && slices.ContainsFunc(controlWords, func(word string) bool { return strings.Contains(name, word) }) {
 		return true
 	}
@@ -49,6 +52,8 @@ func (r *validationReport) validateControl(kind, name, value string, fldPath *fi
 		_, err = crds.ParseRetryOn(value)
 	case crds.AnnotationRetryBackoff:
 		_, err = crds.ParseRetryBackoff(value)
+	case crds.AnnotationRetryMemory:
+		_, err = retrymemory.Parse(value)
 	}
 	if slices.Contains(pipelineControls(), name) && kind != crds.KindPipeline && kind != crds.KindPipelineRun {
 		r.addForbiddenf(fldPath, "the annotation applies to a whole pipeline; move it to the Pipeline or PipelineRun")

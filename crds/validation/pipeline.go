@@ -14,6 +14,7 @@ func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r.validateMetadata(&pipeline.ObjectMeta)
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
 	r.validateMatrixLimits(pipeline.Annotations, &pipeline.Spec)
+	r.warnRetryMemoryWithoutRetries(pipeline.Annotations, &pipeline.Spec)
 	fldPath := field.NewPath("spec")
 	r.validatePipelineSpec(&pipeline.Spec, fldPath)
 	r.validatePipelineVariables(&pipeline.Spec, fldPath)

@@ -40,6 +40,9 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
 	if spec.PipelineSpec != nil {
 		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
+		if len(run.OwnerReferences) == 0 { // a nested run inherits its parent's annotation
+			r.warnRetryMemoryWithoutRetries(run.Annotations, spec.PipelineSpec)
+		}
 	}
 	r.validatePipelineRefOrSpec(spec, fldPath)
 	r.rejectDisabledInlineSpec(spec.PipelineSpec != nil, "pipelinerun", fldPath, "pipeline")

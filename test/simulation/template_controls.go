@@ -8,6 +8,9 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"millrace/crds"
 )
 
@@ -137,6 +140,8 @@ func (p *controlledPipeline) addRetried() {
 	policy := drawRetryPolicy(p.dice)
 	words, fails := flakyWords(p.dice, policy, 0)
 	t := pipelineTask(retriedTask, words...).withRetries(flakyRetries)
+	t.TaskSpec.Steps[0].ComputeResources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("64Mi")}
+	p.controls[crds.AnnotationRetryMemory] = "max=192Mi"
 	switch p.below(3, "place of the policy") {
 	case 0:
 		maps.Copy(p.controls, policy.annotations())

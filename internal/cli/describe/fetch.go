@@ -64,7 +64,7 @@ func (c *client) summary(ctx context.Context, target Target, now func() time.Tim
 	s := summarize(snap, now())
 	c.addLogs(ctx, s)
 	c.addPausedSteps(ctx, s)
-	s.Hints = lostLogHints(s, snap)
+	s.Hints = append(memoryHints(s.Task), lostLogHints(s, snap)...)
 	return s, nil
 }
 

@@ -74,6 +74,10 @@ type Task struct {
 	// TransferSeconds is the time that the last attempt spent pulling and pushing workspace files. The Seconds field includes this time.
 	TransferSeconds float64 `json:"transferSeconds,omitempty"`
 
+	// Memory lists the steps that ran out of memory, if the task has the annotation millrace.dev/retry-memory.
+	Memory       []StepMemory `json:"memory,omitempty"`
+	memoryAdvice []string
+
 	Steps []*Step `json:"steps,omitempty"`
 	Tasks []*Task `json:"tasks,omitempty"`
 

@@ -81,6 +81,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 		previous, _ := tr.Status.RetriesStatus[t.Retries-1].Conditions.Get(crds.ConditionSucceeded)
 		t.Detail = joinNonEmpty("; ", fmt.Sprintf("attempt %d of %d, after %s", t.Retries+1, max(tr.Spec.Retries, t.Retries)+1, causeOf(previous)), t.Detail)
 	}
+	t.addMemory(tr)
 	return t
 }
 

@@ -31,7 +31,7 @@ crds/expression: [test/util/cputime]
 crds/fields: []
 crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
-crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, test/util/cputime]
+crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/retrymemory, test/util/cputime]
 entrypoint: [test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
@@ -46,6 +46,7 @@ webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, 
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers. walls_test.go has further rules for them.
+internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, reconcile, reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
@@ -96,13 +97,13 @@ reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/ne
   test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
-reconcile/taskrun/internal/plan: [crds, internal/base/pure, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
+reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
   reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
   reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, reconcile/internal/registryworkspaces/transfer, reconcile/resolution,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  reconcile/variables, test/util/cputime, test/util/fixture]
+  internal/retrymemory, reconcile/variables, test/util/cputime, test/util/fixture]
 reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, test/util/fixture]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
@@ -151,7 +152,7 @@ internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/co
   test/simulation/apiserver, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
-  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/retrymemory, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/gitdir: [test/util/require]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   reconcile/variables, test/util/cputime, test/util/require, webhook]

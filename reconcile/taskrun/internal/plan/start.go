@@ -7,6 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/retrymemory"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
@@ -107,8 +108,9 @@ func (pl planner) startedStatus(runStatus crds.TaskRunStatus) crds.TaskRunStatus
 
 // createPod plans the preceding actions, the status write, the PVCs and the pod, in that order.
 func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskRunStatus) Plan {
+	runStatus = withRaisedMemory(&pl.Observation, runStatus)
 	if pl.CreateErr != nil {
-		return pl.handlePodRejection(runStatus)
+		return fitMemoryOrHandleRejection(pl, runStatus)
 	}
 	if pl.LostClaim != "" {
 		return pl.failWithoutRetry(claimLostError(pl.Run, pl.LostClaim))
@@ -124,10 +126,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 		p.Actions, p.Requeue = append(preceding, p.Actions...), pl.clock.retryDelay() // poll, because a waiting pod's events do not enqueue the run
 		return p
 	}
-	in := pod.Input{
-		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
-		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
-	}
+	in := podInput(&pl, runStatus)
 	built, err := pod.Build(in)
 	if err != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, err)
@@ -141,6 +140,13 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	p.Actions = append(p.Actions, podActions(&pl, in, built)...)
 	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), firstPodEventTimeout)
 	return p
+}
+
+func podInput(pl *planner, runStatus crds.TaskRunStatus) pod.Input {
+	return pod.Input{
+		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume, Memory: retrymemory.Of(runStatus),
+		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
+	}
 }
 
 // firstPodEventTimeout is the requeue delay after a pod is created. The requeue is needed because a

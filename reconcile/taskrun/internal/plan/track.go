@@ -104,7 +104,7 @@ func (pl planner) statusForPod() crds.TaskRunStatus {
 			runStatus = withTaskAndTimeout(pl.Run, pl.config, runStatus, spec)
 		}
 	}
-	return withPullReport(pl, runStatus, pl.Pod)
+	return withPullReport(pl, withPodMemory(&pl.Observation, runStatus), pl.Pod)
 }
 
 func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
@@ -112,6 +112,7 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 		return Plan{Why: "the results are in a log", ReadLog: true}
 	}
 	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)
+	runStatus, condition = withKilledSteps(&pl.Observation, runStatus, condition)
 	if p, ok := saveFilesFirst(pl, runStatus, condition); ok {
 		return p
 	}

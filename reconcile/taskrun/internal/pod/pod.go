@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/retrymemory"
 	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
@@ -58,6 +59,7 @@ type Input struct {
 	Images      map[string]ImageLookup
 	Credentials []Credential
 	LimitRanges []corev1.LimitRange
+	Memory      retrymemory.Steps // the memory that retries have raised
 	Config      Config
 }
 

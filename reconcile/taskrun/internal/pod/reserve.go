@@ -16,6 +16,7 @@ import (
 func assignRequests(in Input, inputs resolvedPodInputs) {
 	specified := slices.Clone(inputs.steps)
 	splitDefaultRequests(inputs.steps, in.LimitRanges)
+	raiseMemory(in, inputs.steps, specified)
 	if reservesLargestStep(in) {
 		reserveLargestStep(in, inputs, specified, corev1.ResourceMemory)
 		reserveLargestStep(in, inputs, specified, corev1.ResourceCPU)
