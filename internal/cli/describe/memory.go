@@ -54,7 +54,9 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 
 // limitSource names the field that decides a step's memory limit.
 func limitSource(tr *crds.TaskRun, step string) string {
-	overrides := func(s crds.TaskRunStepSpec) bool { return s.Name == step && !s.ComputeResources.Limits.Memory().IsZero() }
+	overrides := func(s crds.TaskRunStepSpec) bool {
+		return s.Name == step && !s.ComputeResources.Limits.Memory().IsZero()
+	}
 	switch total := tr.Spec.ComputeResources; {
 	case total != nil && len(total.Requests)+len(total.Limits)+len(total.Claims) > 0:
 		return "the run's computeResources for the task"

@@ -39,7 +39,9 @@ func TestMemoryOfEachAttemptIsShownAndTheLimitThatWorkedIsSuggested(t *testing.T
 	}}
 	const advice = ", step a succeeded with 128Mi of memory. To avoid the retries, set limits.memory to 128Mi in the "
 	require.Equal(t, memoryHints(root), []string{
-		"In x, y" + advice + "step's computeResources.", "In override" + advice + "run's stepSpecs.", "In total" + advice + "run's computeResources for the task.",
+		"In x, y" + advice + "step's computeResources.",
+		"In override" + advice + "run's stepSpecs.",
+		"In total" + advice + "run's computeResources for the task.",
 	})
 	require.Equal(t, root.Tasks[0].Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi → 128Mi")
 

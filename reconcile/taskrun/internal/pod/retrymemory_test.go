@@ -23,19 +23,21 @@ func TestRaisedStepGetsItsLimitAndAProportionalRequest(t *testing.T) {
 		reserve                         bool
 		want                            string // the request and limit of a and b; "-" is left to the API server
 	}{
-		"step":                    {a: both, b: both, want: "128Mi/256Mi 32Mi/64Mi"},
-		"only a limit":            {a: limit, want: "-/256Mi -/-"},
-		"a request of 0":          {a: "computeResources: {requests: {memory: 0}, limits: {memory: 64Mi}},", want: "0/256Mi -/-"},
-		"stepTemplate":            {inTask: "stepTemplate: {" + both + "},", want: "128Mi/256Mi 32Mi/64Mi"},
-		"stepSpecs":               {a: large, inRun: "stepSpecs: [{name: a, " + both + "}],", want: "128Mi/256Mi -/-"},
-		"task-level":              {inRun: both, want: "112Mi/256Mi 16Mi/64Mi"},
-		"task-level limit":        {inRun: limit, reserve: true, want: "224Mi/256Mi 32Mi/64Mi"},
-		"LimitRange defaults":     {limitRange: "{" + defaults + "}", want: "64Mi/256Mi 16Mi/-"},
-		"defaults with a ratio":   {limitRange: "{" + defaults + ", maxLimitRequestRatio: {memory: 2}}", want: "128Mi/256Mi -/-"},
-		"ratio for pods":          {a: both, b: large, limitRange: "{type: Pod, maxLimitRequestRatio: {memory: 1.5}}", want: "160Mi/256Mi 100Mi/-"},
-		"becomes the largest":     {a: both, b: large, reserve: true, want: "128Mi/256Mi 0/-"},
-		"is not the largest":      {a: both, b: "computeResources: {requests: {memory: 1Gi}},", reserve: true, want: "0/256Mi 1Gi/-"},
-		"reserving, with a ratio": {a: both, b: both, reserve: true, limitRange: "{type: Container, maxLimitRequestRatio: {memory: 4}}", want: "112Mi/256Mi 16Mi/64Mi"},
+		"step":                  {a: both, b: both, want: "128Mi/256Mi 32Mi/64Mi"},
+		"only a limit":          {a: limit, want: "-/256Mi -/-"},
+		"a request of 0":        {a: "computeResources: {requests: {memory: 0}, limits: {memory: 64Mi}},", want: "0/256Mi -/-"},
+		"stepTemplate":          {inTask: "stepTemplate: {" + both + "},", want: "128Mi/256Mi 32Mi/64Mi"},
+		"stepSpecs":             {a: large, inRun: "stepSpecs: [{name: a, " + both + "}],", want: "128Mi/256Mi -/-"},
+		"task-level":            {inRun: both, want: "112Mi/256Mi 16Mi/64Mi"},
+		"task-level limit":      {inRun: limit, reserve: true, want: "224Mi/256Mi 32Mi/64Mi"},
+		"LimitRange defaults":   {limitRange: "{" + defaults + "}", want: "64Mi/256Mi 16Mi/-"},
+		"defaults with a ratio": {limitRange: "{" + defaults + ", maxLimitRequestRatio: {memory: 2}}", want: "128Mi/256Mi -/-"},
+		"ratio for pods":        {a: both, b: large, limitRange: "{type: Pod, maxLimitRequestRatio: {memory: 1.5}}", want: "160Mi/256Mi 100Mi/-"},
+		"becomes the largest":   {a: both, b: large, reserve: true, want: "128Mi/256Mi 0/-"},
+		"is not the largest":    {a: both, b: "computeResources: {requests: {memory: 1Gi}},", reserve: true, want: "0/256Mi 1Gi/-"},
+		"reserving, with a ratio": {
+			a: both, b: both, reserve: true, limitRange: "{type: Container, maxLimitRequestRatio: {memory: 4}}", want: "112Mi/256Mi 16Mi/64Mi",
+		},
 	} {
 		run := fixture.TaskRun(t, fmt.Sprintf("{%s taskSpec: {%s steps: [{%s name: a, image: i, command: [c]}, {%s name: b, image: i, command: [c]}]}}",
 			test.inRun, test.inTask, test.a, test.b))
