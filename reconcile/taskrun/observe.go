@@ -69,7 +69,8 @@ func (r *Reconciler) readClusterState(ctx context.Context, key types.NamespacedN
 	if err := r.observePod(ctx, bypassCache, o); err != nil {
 		return nil, err
 	}
-	if state := r.runStates.getActiveState(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) {
+	if state := r.runStates.getActiveState(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) &&
+		state.retryCreateAt.After(time.Now()) {
 		o.NotBefore = state.retryCreateAt
 	}
 	if !bypassCache && o.inCreateBackoff(time.Now()) {

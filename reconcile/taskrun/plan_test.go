@@ -71,6 +71,19 @@ func TestQueueingInAConcurrencyGroupDoesNotShortenTheRetryBackoff(t *testing.T) 
 	})
 }
 
+// During the backoff, observe reads no LimitRanges or credentials. A pod that was built from that observation would lack them.
+func TestNoPodIsCreatedIfTheCreateBackoffEndsBetweenObserveAndPlan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorldWithRun(t, "metadata: {name: run}\nspec: {"+inlineTask+"}")
+		w.Do("fail next create pod error=quota")
+		w.Do("reconcile once")
+		o := fixture.Must(w.reconciler().observe(t.Context(), runKey(w.run())))
+		if p := makePlan(*o, o.NotBefore, o.config); o.NotBefore.IsZero() || len(p.Actions) > 0 || p.Requeue != time.Millisecond {
+			t.Errorf("got the plan %q at %v, want only a requeue after 1ms", p, o.NotBefore)
+		}
+	})
+}
+
 // FuzzNames checks that any valid run name gives a valid pod name, and that pod and container names fit in 63 characters.
 func FuzzNames(f *testing.F) {
 	for _, seed := range []string{"run", strings.Repeat("x", 63), strings.Repeat("a.b-", 63), "-", "a.", strings.Repeat("-", 60), "é"} {

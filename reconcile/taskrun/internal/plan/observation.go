@@ -30,7 +30,7 @@ type Observation struct {
 	LimitRanges []corev1.LimitRange
 	Credentials []pod.Credential
 	SecretErr   error     // set if the controller lacks RBAC permission to read the ServiceAccount's Secrets
-	NotBefore   time.Time // the earliest time to retry a rejected pod creation
+	NotBefore   time.Time // the earliest time to retry a rejected pod creation; zero if it had passed when the run was observed
 
 	Pod           *corev1.Pod // the pod that has the attempt's pod name; it may belong to another owner
 	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist

@@ -115,7 +115,8 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	if pl.LostClaim != "" {
 		return pl.failWithoutRetry(claimLostError(pl.Run, pl.LostClaim))
 	}
-	if wait := pl.NotBefore.Sub(pl.clock.now); wait > 0 {
+	if !pl.NotBefore.IsZero() { // even if the backoff has just ended, because the observation lacks the pod's inputs
+		wait := max(pl.NotBefore.Sub(pl.clock.now), time.Millisecond)
 		return Plan{Why: "pod creation is in backoff after a rejection", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
 	}
 	if pl.SecretErr != nil {
