@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -48,8 +49,13 @@ func identityIDMap(mapFile string, ownID int) []syscall.SysProcIDMap {
 	}
 	var ranges []syscall.SysProcIDMap
 	for line := range strings.Lines(string(raw)) {
-		var first, outside, size int
-		if _, err := fmt.Sscan(line, &first, &outside, &size); err != nil {
+		fields := strings.Fields(line) // the first ID inside, the first ID outside and the size; fmt.Sscan would add 30 KB to the binary
+		if len(fields) != 3 {
+			return singleIDMap(ownID)
+		}
+		first, firstErr := strconv.Atoi(fields[0])
+		size, sizeErr := strconv.Atoi(fields[2])
+		if firstErr != nil || sizeErr != nil {
 			return singleIDMap(ownID)
 		}
 		ranges = append(ranges, syscall.SysProcIDMap{ContainerID: first, HostID: first, Size: size})
