@@ -320,12 +320,12 @@ parity-recorded: ### parity recorded: compare with the committed outcomes, or th
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh
 
-differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha or mounts, RELEASE=1, PRESTART=1, CLI=1, SHRINK=0)
-	@[ -n '$(REFERENCE)$(PRESTART)$(CLI)$(REPOSITORY)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton or an earlier release"; exit 1; }
+differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha or mounts, RELEASE=1, PRESTART=1, ANNOTATE=key=value, CLI=1, SHRINK=0)
+	@[ -n '$(REFERENCE)$(PRESTART)$(ANNOTATE)$(CLI)$(REPOSITORY)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton or an earlier release"; exit 1; }
 	@$(if $(CLI),$(GO) build -o $(BUILD)/differential/millrace .)
 	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel $(if $(CLI),2,4) -v ./test/parity -run '^TestDifferential$$' -run-timeout 3m -out $(CURDIR)/$(BUILD)/differential \
 		-reference '$(abspath $(or $(REFERENCE),$(KUBECONFIG)))' -profile $(or $(PROFILE),default) -from $(FROM) -seeds $(SEEDS) \
-		-shrink=$(or $(SHRINK),1) $(if $(RELEASE),-only-promises) $(if $(PRESTART),-prestart) -repository '$(REPOSITORY)' \
+		-shrink=$(or $(SHRINK),1) $(if $(RELEASE),-only-promises) $(if $(PRESTART),-prestart) -repository '$(REPOSITORY)' -annotate '$(ANNOTATE)' \
 		$(if $(CLI),-cli $(CURDIR)/$(BUILD)/differential/millrace) | grep -vE '^ *(=== [RPC]|--- PASS)'
 
 bench: ## run a benchmark; the first variant needs no cluster

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -27,7 +28,8 @@ import (
 )
 
 var (
-	timeout = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
+	timeout  = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
+	annotate = flag.String("annotate", "", "KEY=VALUE pairs, separated by spaces, to put on every run on the cluster under test")
 
 	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
 	defaultNamespace = regexp.MustCompile(`namespace:\s*(default\b|"default"|'default')`)
@@ -40,6 +42,7 @@ type cluster struct {
 	*testcluster.Cluster
 
 	prestart        bool          // annotate every PipelineRun to create its pods early (prestart)
+	annotations     []string      // KEY=VALUE pairs to put on every run
 	cli             string        // path of the millrace CLI; if set, the test creates the Tekton objects through "millrace run"
 	customRuns      bool          // include CustomRuns when listing runs; optional because the recorded outcomes omit them
 	firstPoll       time.Duration // the initial polling interval when waiting for runs
@@ -50,7 +53,7 @@ type cluster struct {
 func newClient(t *testing.T) cluster {
 	t.Helper()
 	c := connect(t, testcluster.FromEnv(t).Kubeconfig)
-	c.prestart = *prestart
+	c.prestart, c.annotations = *prestart, strings.Fields(*annotate)
 	return c
 }
 
@@ -97,7 +100,11 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	t.Helper()
 	e := &execution{client: client, lax: isLax(text)}
 	if client.prestart {
-		text = withPrestart(t, text)
+		text = withAnnotation(t, text, crds.AnnotationPrestart, "true", crds.KindPipelineRun)
+	}
+	for _, annotation := range client.annotations {
+		key, value, _ := strings.Cut(annotation, "=")
+		text = withAnnotation(t, text, key, value, crds.KindPipelineRun, crds.KindTaskRun)
 	}
 	// The expected outcomes were recorded with an 11-character namespace name. Another length would truncate derived names differently.
 	namespace, err := client.CreateNamespace(t.Context(), metav1.ObjectMeta{GenerateName: "parity", Labels: client.namespaceLabels})

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"flag"
+	"slices"
 	"testing"
 	"time"
 
@@ -20,26 +21,25 @@ import (
 
 var prestart = flag.Bool("prestart", false, "turn prestart on in every PipelineRun, and skip the files that have none")
 
-// withPrestart adds the prestart annotation to each PipelineRun in a file. It skips the test if
-// there is none.
-func withPrestart(t *testing.T, text []byte) []byte {
+// withAnnotation adds an annotation to each object of the given kinds in a file. It skips the test if there is none.
+func withAnnotation(t *testing.T, text []byte, key, value string, kinds ...string) []byte {
 	t.Helper()
 	var documents [][]byte
 	found := false
 	for _, document := range documentSeparator.Split(string(text), -1) {
 		raw, err := yaml.YAMLToJSON([]byte(document))
 		var object unstructured.Unstructured
-		if err != nil || object.UnmarshalJSON(raw) != nil || object.GetKind() != crds.KindPipelineRun {
+		if err != nil || object.UnmarshalJSON(raw) != nil || !slices.Contains(kinds, object.GetKind()) {
 			documents = append(documents, []byte(document))
 			continue
 		}
-		check(t, unstructured.SetNestedField(object.Object, "true", "metadata", "annotations", crds.AnnotationPrestart))
+		check(t, unstructured.SetNestedField(object.Object, value, "metadata", "annotations", key))
 		raw, err = yaml.Marshal(object.Object)
 		check(t, err)
 		documents, found = append(documents, raw), true
 	}
 	if !found {
-		t.Skip("no PipelineRun")
+		t.Skipf("no object of the kinds %v", kinds)
 	}
 	return bytes.Join(documents, []byte("\n---\n"))
 }
