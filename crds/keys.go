@@ -126,6 +126,12 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Pod scheduling (docs/use/scheduling.md)
 	AnnotationReserveLargestStep = "millrace.dev/reserve-largest-step"
+	// AnnotationMaskSecrets makes the steps' logs show `***` in place of the secrets that the steps were given.
+	//   - Value: `"true"` or `"false"`
+	//   - Default: `mask-secrets` in the ConfigMap `feature-flags`. If that is unset, the default is `"false"`.
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Mask secrets (docs/use/mask-secrets.md)
+	AnnotationMaskSecrets = "millrace.dev/mask-secrets" //nolint:gosec // a key, not a credential
 )
 
 // These keys pass a workspace's files through a registry. Packages pipelinerun and taskrun and "millrace run" write and read them.
@@ -280,5 +286,6 @@ const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 // AppliesToNestedRuns reports whether a user's annotation on a PipelineRun also takes effect in its
 // nested runs, where it overrides the nested Pipeline's value.
 func AppliesToNestedRuns(key string) bool {
-	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff || key == AnnotationRetryMemory
+	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff ||
+		key == AnnotationRetryMemory || key == AnnotationMaskSecrets
 }

@@ -54,6 +54,8 @@ type stepRunner struct {
 	pauseBeforeStep  bool
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
+	maskArgs []string // the arguments of the log filter; nil turns masking off
+
 	credentials           credentialConfig
 	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
 	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
@@ -111,6 +113,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.StringVar(&s.pauseDir, "pause_dir", "", "after a failure, wait for the file resume or resume.err in this `directory`")
+	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
 	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "minimum time that the entrypoint keeps running, even if the command exits sooner")
 	c := &s.credentials

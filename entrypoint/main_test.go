@@ -39,12 +39,12 @@ func buildAndRun(m *testing.M) int {
 		return 1
 	}
 	program = filepath.Join(dir, "entrypoint")
-	args := []string{"build", "-o", program}
+	args := []string{"build", "-o", dir}
 	if race.Enabled {
 		args = append(args, "-race") // The test binary's race detector does not cover subprocesses.
 		_ = os.Setenv("GORACE", "atexit_sleep_ms=0")
 	}
-	build := exec.Command("go", append(args, ".")...)
+	build := exec.Command("go", append(args, ".", "./mask")...)
 	build.Stderr = os.Stderr
 	if err := build.Run(); err != nil {
 		fmt.Fprintln(os.Stderr, "building the program:", err)
@@ -55,7 +55,7 @@ func buildAndRun(m *testing.M) int {
 
 // sources embeds the Go files so that any source change invalidates the `go test` result cache.
 //
-//go:embed *.go
+//go:embed *.go mask/*.go
 var sources embed.FS
 
 // program is the path of the built program, set once by TestMain.

@@ -39,13 +39,21 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
 	s.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
+	filter, err := s.startLogFilter(signals)
+	if err != nil {
+		logf("not starting the step: %v", err) // the command may contain a secret
+		if err = errors.Join(err, s.markContainerStarted()); !errors.As(err, new(waitInterruptedError)) {
+			err = errors.Join(err, s.waitUntilRunnable(signals)) // fail only after the earlier steps
+		}
+		return s.recordExit(exitForWaitError(err))
+	}
 	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
-		return s.recordExit(exitForWaitError(err))
+		return s.recordExit(s.stopLogFilter(filter, exitForWaitError(err)))
 	}
 	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
-	exit := s.runWithBreakpoints(signals)
+	exit := s.stopLogFilter(filter, s.runWithBreakpoints(signals))
 	status := s.recordExit(exit)
 	switch {
 	case s.keepAliveAfterSuccess && status == 0:

@@ -70,7 +70,7 @@ func InFlight(object metav1.Object) bool {
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
 		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart,
-		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep)
+		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets)
 }
 
 // writtenByController reports whether name is an annotation that the controller or the CLI puts on runs. Validation does not warn
@@ -170,7 +170,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationWorkspaceExclude:
 		r.validateExcludedPaths(fldPath, value)
-	case crds.AnnotationReserveLargestStep:
+	case crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets:
 		if known := []string{"true", "false"}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}

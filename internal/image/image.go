@@ -42,6 +42,7 @@ func imageLayers(caBundle []byte) []layerSpec {
 		}},
 		{name: "entrypoint", binaries: map[string]string{
 			"entrypoint": "./entrypoint", "cel": "./entrypoint/cel", "local": "./entrypoint/local", "transfer": "./entrypoint/transfer",
+			"mask": "./entrypoint/mask",
 		}},
 		{name: "millrace", binaries: map[string]string{"millrace": "."}},
 	}

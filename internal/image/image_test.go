@@ -34,6 +34,7 @@ func stubModule(t *testing.T) string {
 	write(t, filepath.Join(dir, "main.go"), "package main\n\nvar version string\n\nfunc main() { println(version) }\n")
 	write(t, filepath.Join(dir, "entrypoint", "cel", "main.go"), "package main\n\nfunc main() {}\n")
 	write(t, filepath.Join(dir, "entrypoint", "local", "main.go"), "package main\n\nfunc main() {}\n")
+	write(t, filepath.Join(dir, "entrypoint", "mask", "main.go"), "package main\n\nfunc main() {}\n")
 	write(t, filepath.Join(dir, "entrypoint", "transfer", "main.go"), "package main\n\nfunc main() {}\n")
 	write(t, filepath.Join(dir, "entrypoint", "main.go"), "package main\n\nfunc main() {}\n")
 	return dir
@@ -149,7 +150,7 @@ func checkFiles(t *testing.T, image v1.Image, machine elf.Machine) {
 	t.Helper()
 	modes := map[string]int64{
 		"etc": 0o755, "etc/group": 0o444, "etc/passwd": 0o444, "etc/ssl": 0o755, "etc/ssl/certs": 0o755,
-		"etc/ssl/certs/ca-certificates.crt": 0o444, "entrypoint": 0o555, "cel": 0o555, "local": 0o555, "transfer": 0o555, "millrace": 0o555,
+		"etc/ssl/certs/ca-certificates.crt": 0o444, "entrypoint": 0o555, "cel": 0o555, "local": 0o555, "mask": 0o555, "transfer": 0o555, "millrace": 0o555,
 	}
 	content := mutate.Extract(image)
 	defer content.Close()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -84,7 +85,9 @@ func validateAsStored(definition any, rules validation.Options) (field.ErrorList
 
 // warnAboutInvalidAnnotations warns about the definition's invalid annotations, which the run does not inherit (see [Inherited]).
 func (s *Scope) warnAboutInvalidAnnotations(kind string, definition any) {
-	if errs := validation.Annotations(kind, metadataOf(definition).GetAnnotations()); len(errs) > 0 && kind != crds.KindStepAction {
+	annotations := maps.Clone(metadataOf(definition).GetAnnotations())
+	delete(annotations, crds.AnnotationMaskSecrets) // never ignored
+	if errs := validation.Annotations(kind, annotations); len(errs) > 0 && kind != crds.KindStepAction {
 		s.warn(kind, definition, []string{"the run ignores " + summarize(errs)})
 	}
 }

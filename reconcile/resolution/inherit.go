@@ -12,7 +12,7 @@ import (
 
 // Inherited returns the labels and annotations that a run takes from its definition and
 // does not have yet. The run's own values take precedence. It leaves out invalid annotations, which
-// a release that did not know them may have stored.
+// a release that did not know them may have stored. An invalid value of crds.AnnotationMaskSecrets turns masking on instead.
 func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
 	for name, value := range definition.GetLabels() {
@@ -27,6 +27,11 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 	for name, value := range validation.ValidAnnotations(kind, definition.GetAnnotations()) {
 		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) {
 			annotations[name] = value
+		}
+	}
+	if value, ok := definition.GetAnnotations()[crds.AnnotationMaskSecrets]; ok && value != "false" {
+		if _, exists := run.GetAnnotations()[crds.AnnotationMaskSecrets]; !exists {
+			annotations[crds.AnnotationMaskSecrets] = "true"
 		}
 	}
 	return labels, annotations

@@ -100,6 +100,8 @@ type Config struct {
 	OpenShift bool
 	// ReserveLargestStep makes a pod request the CPU and memory of its largest step. crds.AnnotationReserveLargestStep on a run overrides it.
 	ReserveLargestStep bool
+	// MaskSecrets makes the steps' logs show *** in place of their secrets. crds.AnnotationMaskSecrets on a run overrides it.
+	MaskSecrets bool
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
 	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "auto".
@@ -187,7 +189,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 			SkipSidecarReadiness: c.SkipSidecarReadiness, NoInjectedSidecars: c.NoInjectedSidecars,
 			NativeSidecars: c.NativeSidecars, CannotMarkPodReady: c.cannotMarkPodReady,
 			DisableCredentials: c.DisableCredentials, RequireKnownHosts: c.RequireKnownHosts,
-			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext, ReserveLargestStep: c.ReserveLargestStep,
+			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext, ReserveLargestStep: c.ReserveLargestStep, MaskSecrets: c.MaskSecrets,
 			RegistryCertificates: c.RegistryCertificates, WorkspacePlainHTTP: c.WorkspacePlainHTTP, OpenShift: c.OpenShift,
 		},
 		GracePeriods:        status.GracePeriods{ImagePull: c.ImagePullBackOffTimeout, CreateContainer: c.CreateContainerErrorTimeout},

@@ -43,6 +43,7 @@ type Values struct {
 	SurfacePodEvents   bool
 	ImmutableLabels    bool
 	ReserveLargestStep bool
+	MaskSecrets        bool
 
 	recordKeepDescriptions bool // whether a run's status.provenance lists keep-status-spec-descriptions; see descriptionsOption
 
@@ -93,6 +94,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.SetSecurityContext = v.SetSecurityContext
 	c.SurfacePodEvents = v.SurfacePodEvents
 	c.ReserveLargestStep = v.ReserveLargestStep
+	c.MaskSecrets = v.MaskSecrets
 	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL

@@ -35,6 +35,7 @@ crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/grap
 entrypoint: [test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
+entrypoint/mask: [test/util/require]
 entrypoint/transfer: [internal/files/layers, internal/network/logins, internal/network/plainhttp]
 internal/files/archive: [test/util/filetest]
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
@@ -103,7 +104,7 @@ reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/retrymemory
   reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, reconcile/internal/registryworkspaces/transfer, reconcile/resolution,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  internal/retrymemory, reconcile/variables, test/util/cputime, test/util/fixture]
+  internal/retrymemory, reconcile/variables, test/util/cputime, test/util/fixture, test/util/require]
 reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, test/util/fixture]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,

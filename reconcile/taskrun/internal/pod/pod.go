@@ -43,7 +43,7 @@ type Config struct {
 	SkipSidecarReadiness, NoInjectedSidecars, NativeSidecars bool
 	CannotMarkPodReady                                       bool // the controller cannot set the ready annotation
 
-	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
+	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext, MaskSecrets bool
 
 	ReserveLargestStep, OpenShift bool
 
@@ -198,6 +198,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
 	b.addLocalAccess(&pod.Spec)
+	b.addMasking(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
 	b.adaptToOpenShift(&pod.Spec)
 	if name := findDuplicateVolumeName(pod.Spec.Volumes); name != "" {
@@ -257,6 +258,9 @@ func (b podBuilder) initContainer(inputs resolvedPodInputs) []corev1.Container {
 	}
 	if needsLocalHelper(b.Run, b.Spec) {
 		command = append(command, localHelperPathInImage, crds.PathLocalHelper)
+	}
+	if b.masksSecrets() {
+		command = append(command, maskProgramPathInImage, crds.PathBin+maskProgramPathInImage)
 	}
 	return []corev1.Container{{
 		Name:            "prepare",

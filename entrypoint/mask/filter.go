@@ -1,0 +1,139 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// releaseDelay is how long a stream must be silent before it shows the few bytes that may start a secret.
+	releaseDelay = 250 * time.Millisecond
+	// refreshInterval limits how long a silent step goes without a look at its volumes. A value that is
+	// replaced again before the step prints it must still be seen.
+	refreshInterval = time.Second
+
+	readSize    = 256 << 10 // and the size of the pipes; the default of 64 KiB makes the command wait for each scan
+	maxPipeSize = 1 << 20   // the default fs.pipe-max-size
+)
+
+// An output is the command's stdout or stderr.
+type output struct {
+	stream
+	fd       int // -1 after EOF
+	log      *os.File
+	lastRead time.Time
+}
+
+// filterOutput copies the command's output to the log until the entrypoint sends the results.
+func filterOutput(known *secrets) error {
+	// If both pipes have data, stderr goes first, because `set -x` prints a command there before it runs.
+	outputs := []*output{{fd: commandStderrFD, log: os.Stderr}, {fd: commandStdoutFD, log: os.Stdout}}
+	for _, o := range outputs {
+		if err := unix.SetNonblock(o.fd, true); err != nil {
+			return err
+		}
+		_, _ = unix.FcntlInt(uintptr(o.fd), unix.F_SETPIPE_SZ, readSize) // a failure only costs speed
+	}
+	buffer := make([]byte, readSize)
+	for {
+		timeout := refreshInterval
+		if outputs[0].canRelease() || outputs[1].canRelease() {
+			timeout = releaseDelay
+		}
+		ready := []unix.PollFd{readable(outputs[0].fd), readable(outputs[1].fd), readable(unix.Stdin)}
+		n, err := unix.Poll(ready, int(timeout.Milliseconds()))
+		switch {
+		case errors.Is(err, unix.EINTR):
+			continue
+		case err != nil:
+			return os.NewSyscallError("poll", err)
+		case ready[2].Revents != 0:
+			return finish(outputs, buffer, known)
+		case n == 0:
+			err = known.refresh()
+		}
+		for i, o := range outputs {
+			if ready[i].Revents != 0 && err == nil {
+				_, err = o.copy(buffer, known)
+			} else if o.canRelease() && time.Since(o.lastRead) >= releaseDelay {
+				o.print(o.release())
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func readable(fd int) unix.PollFd { return unix.PollFd{Fd: int32(fd), Events: unix.POLLIN} }
+
+// copy masks what one read returns. It reports 0 bytes if the pipe is empty or closed.
+func (o *output) copy(buffer []byte, known *secrets) (int, error) {
+	if o.fd < 0 {
+		return 0, nil
+	}
+	n, err := unix.Read(o.fd, buffer)
+	switch {
+	case errors.Is(err, unix.EAGAIN):
+		return 0, nil
+	case err != nil:
+		return 0, os.NewSyscallError("read", err)
+	case n == 0:
+		o.fd = -1
+		return 0, nil
+	}
+	if err := known.refresh(); err != nil {
+		return 0, err
+	}
+	o.print(o.mask(known.matcher(), buffer[:n], false))
+	o.lastRead = time.Now()
+	return n, nil
+}
+
+// print ignores errors, because a closed log must not fail the step.
+func (o *output) print(text []byte) {
+	if len(text) > 0 {
+		_, _ = o.log.Write(text)
+	}
+}
+
+// finish copies the output that is left in the pipes, and warns about results that contain a secret.
+func finish(outputs []*output, buffer []byte, known *secrets) error {
+	var results []struct {
+		Key   string `json:"key"`
+		Value string `json:"value"`
+	}
+	if err := json.NewDecoder(os.Stdin).Decode(&results); err != nil {
+		return fmt.Errorf("reading the step's results: %w", err)
+	}
+	if err := known.refresh(); err != nil {
+		return err
+	}
+	for _, o := range outputs {
+		for left := maxPipeSize; left > 0; { // a background process could refill the pipe forever
+			n, err := o.copy(buffer, known)
+			if err != nil {
+				return err
+			}
+			if n == 0 {
+				break
+			}
+			left -= n
+		}
+		if len(o.held) > 0 {
+			o.print(o.mask(known.matcher(), nil, true))
+		}
+	}
+	for _, result := range results {
+		for range known.matcher().matches([]byte(result.Value)) {
+			logf("warning: result %s contains a secret; results are not masked, so anyone who can read the run can read it", result.Key)
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+// Mask replaces secrets with *** in a step's log. It is separate from the entrypoint so that other
+// steps do not load it, and so that the step's processes cannot read the secrets that it holds.
+//
+//	command ──stdout, stderr──▶ mask filter ──▶ the container's log
+//
+// The entrypoint starts the first form. A step runs the second, to register a value:
+//
+//	mask filter [-last] [-public PATH=COPY]... [PATH]...
+//	mask < VALUE
+//
+// # Protocol
+//
+//  1. The secrets are the files at or below each PATH, the variables whose names start with
+//     MILLRACE_SECRET_N_, and the registered values. With -public, a file that has the same content
+//     at or below COPY is no secret.
+//  2. The filters of a pod start in the order of their steps, before any command runs. Each takes the
+//     earlier steps' secrets from the state directory and leaves them, with its own, for the next
+//     filter. With -last, it leaves nothing.
+//  3. The filter copies descriptor 3 to its standard output, and 4 to its standard error. After each
+//     read it looks for changed secrets, so a value is known before any output that contains it is
+//     copied. It never forgets a value.
+//  4. Standard input receives the step's results, as a termination message. At its end, the filter
+//     copies the remaining output without waiting for background processes.
+//  5. The filter writes one byte to descriptor 5 when it is ready, and another when it has copied all
+//     output. After an error it copies nothing more.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// The descriptors that the entrypoint passes to the filter.
+const (
+	commandStdoutFD = 3
+	commandStderrFD = 4
+	progressFD      = 5
+)
+
+func main() {
+	if err := run(os.Args[1:]); err != nil {
+		logf("%v", err)
+		os.Exit(1)
+	}
+}
+
+func run(args []string) error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	stateDir := filepath.Join(program, "../../mask") // /tekton/mask, for /tekton/bin/mask
+	switch {
+	case len(args) == 0:
+		return register(stateDir, os.Stdin, os.Stdout)
+	case args[0] == "filter":
+		return runFilter(stateDir, args[1:])
+	default:
+		return errors.New(`$MILLRACE_MASK takes no arguments; pass the value on standard input, as in: token=$(get-token | "$MILLRACE_MASK")`)
+	}
+}
+
+func runFilter(stateDir string, args []string) error {
+	// A step may signal every process in its container, and the log may be closed.
+	signal.Ignore(syscall.SIGTERM, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGPIPE)
+	// This process holds secrets that its own step was not given. Reading its memory now needs CAP_SYS_PTRACE.
+	if err := unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0); err != nil {
+		return os.NewSyscallError("prctl", err)
+	}
+	flags := flag.NewFlagSet("filter", flag.ContinueOnError)
+	last := flags.Bool("last", false, "this is the pod's last step")
+	publicCopies := map[string]string{}
+	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
+		i := strings.LastIndexByte(value, '=')
+		if i < 0 {
+			return errors.New("want PATH=COPY")
+		}
+		publicCopies[value[:i]] = value[i+1:]
+		return nil
+	})
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	known := newSecrets(stateDir)
+	for _, path := range flags.Args() {
+		known.volumes = append(known.volumes, &volume{path: path, publicCopy: publicCopies[path]})
+	}
+	if err := known.load(os.Environ(), *last); err != nil {
+		return err
+	}
+	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
+		return err
+	}
+	if err := filterOutput(known); err != nil {
+		return err
+	}
+	_, err := unix.Write(progressFD, []byte{0})
+	return err
+}
+
+// logf writes to the step's log, with the entrypoint's prefix.
+func logf(format string, args ...any) {
+	fmt.Fprintf(os.Stderr, "entrypoint: "+format+"\n", args...)
+}

@@ -1,0 +1,178 @@
+package main
+
+import (
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// maxShortValueBytes separates passwords and tokens from keys and files. A longer value gets fewer patterns for each byte, to save memory.
+const maxShortValueBytes = 512
+
+// whitespace is ignored at both ends of a value and of a line.
+const whitespace = " \t\r\n"
+
+// isMaskable reports whether text is rare enough to be replaced. docs/use/mask-secrets.md lists the words.
+func isMaskable(text string) bool {
+	switch strings.ToLower(text) {
+	case "default", "latest", "master", "enabled", "disabled", "production", "staging", "development", "localhost", "127.0.0.1",
+		"secret", "password", "username", "tekton", "docker", "github", "gitlab", "docker.io", "github.com", "oauth2", "workspace":
+		return false
+	case "entrypoint", "paused", "debugging": // the CLI looks for these in the log
+		return false
+	}
+	return len(text) >= minPatternBytes && strings.Trim(text, "-=#*_. \t\r\n") != ""
+}
+
+// patternsOf returns the texts that reveal value, which may repeat. It returns none if the value is too short or too common.
+func patternsOf(value string) []string {
+	trimmed := strings.Trim(value, whitespace)
+	if !isMaskable(trimmed) {
+		return nil
+	}
+	var texts, patterns []string
+	for line := range strings.FieldsFuncSeq(trimmed, func(r rune) bool { return r == '\n' || r == '\r' }) {
+		if line = strings.Trim(line, whitespace); isMaskable(line) {
+			texts = append(texts, line)
+		}
+	}
+	if len(texts) == 0 || texts[0] != trimmed && len(trimmed) <= maxShortValueBytes {
+		texts = append(texts, trimmed) // this also hides the short lines
+	}
+	for _, text := range texts {
+		forms := []string{text}
+		if len(value) <= maxShortValueBytes || utf8.ValidString(value) { // nobody escapes a large binary file
+			forms = escapedForms(text)
+		}
+		for _, form := range forms {
+			patterns = appendWindows(patterns, form, 0, maxPatternBytes, maxPatternBytes)
+		}
+	}
+	if rest := strings.TrimLeft(value, whitespace); rest != value {
+		patterns = appendBase64(patterns, rest)
+	}
+	return appendBase64(patterns, value)
+}
+
+// appendWindows appends pieces of text, each of size bytes, that together cover it. One starts every step bytes from first.
+func appendWindows(patterns []string, text string, first, size, step int) []string {
+	if len(text) <= size {
+		return append(patterns, text)
+	}
+	for at := first; at+size <= len(text); at += step {
+		patterns = append(patterns, text[at:at+size])
+	}
+	return append(patterns, text[:size], text[len(text)-size:])
+}
+
+// base64Window is the shortest part of a value's base64 form that is masked by itself: 9 bytes of the value.
+const base64Window = 12
+
+// appendBase64 appends the patterns for the base64 forms of value. The value may be part of a longer
+// input, such as user:password, and the output may be wrapped.
+func appendBase64(patterns []string, value string) []string {
+	data := strings.TrimRight(value, whitespace)
+	for before := range 3 { // the number of other bytes in the value's first group
+		input := strings.Repeat("\x00", before) + data
+		start, end := (before*8+5)/6, len(input)*8/6 // these characters do not depend on the bytes around the value
+		text := base64.StdEncoding.EncodeToString([]byte(input))[start:end]
+		var found []string
+		for _, text := range slices.Compact([]string{text, strings.ReplaceAll(strings.ReplaceAll(text, "+", "-"), "/", "_")}) {
+			if len(value) <= maxShortValueBytes {
+				found = appendWindows(found, text, (4-start)%4, base64Window, 4) // a line can end after any group
+				continue
+			}
+			found = appendWindows(found, text, 0, 64, 64) // the lines of openssl
+			if before == 0 {
+				found = appendWindows(found, text, 0, 76, 76) // the lines of base64(1)
+				found = append(found, text[min(len(text)/64*64, len(text)-base64Window):], text[min(len(text)/76*76, len(text)-base64Window):])
+			}
+		}
+		from := max(0, len(input)/3*3-base64Window)
+		for _, ending := range []string{"", "\n", value[len(data):]} { // include the padding if nothing else follows the value
+			tail := base64.StdEncoding.EncodeToString([]byte(input[from:] + ending[:min(len(ending), 2)]))
+			found = append(found, tail[max(start-from/3*4, len(tail)-base64Window, 0):])
+		}
+		patterns = append(patterns, found...)
+	}
+	return patterns
+}
+
+// escapedForms returns text, and the different ways in which common tools write it in a URL, in JSON and in a shell trace.
+func escapedForms(text string) []string {
+	forms := []string{text}
+	if strings.IndexFunc(text, func(r rune) bool { return !isAlphanumeric(r) }) < 0 {
+		return forms
+	}
+	// Encoders differ in the punctuation that they keep. In order: RFC 3986, Python's quote, JavaScript's
+	// encodeURIComponent, Java's URLEncoder, and Go's URL password and path segment.
+	for _, kept := range []string{"-._~", "-._~/", "-._~!*'()", "-._*", "-._~$&+,;=", "-._~$&+=:@"} {
+		for _, digits := range []string{"0123456789ABCDEF", "0123456789abcdef"} {
+			encoded := percentEncode(text, kept, digits)
+			forms = append(forms, encoded, strings.ReplaceAll(encoded, "%20", "+"))
+		}
+	}
+	plain := escapeJSON(text, func(rune) bool { return false })
+	ascii := escapeJSON(text, func(r rune) bool { return r > '~' })                                   // Python and jq -a
+	html := escapeJSON(text, func(r rune) bool { return strings.ContainsRune("<>&\u2028\u2029", r) }) // Go and kubectl
+	forms = append(forms, plain, ascii, html, strings.ReplaceAll(ascii, "/", `\/`))
+	exported := text // as export -p prints it in bash
+	for _, special := range []string{`\`, `"`, "$", "`"} {
+		exported = strings.ReplaceAll(exported, special, `\`+special)
+	}
+	// set -x has two ways to quote in bash, and another in BusyBox.
+	forms = append(forms, exported, strings.ReplaceAll(text, `'`, `'\''`), escapeANSIC(text), strings.ReplaceAll(text, `'`, `'"'"'`))
+	slices.Sort(forms)
+	return slices.Compact(forms)
+}
+
+func isAlphanumeric(r rune) bool {
+	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+}
+
+func percentEncode(text, kept, digits string) string {
+	out := make([]byte, 0, len(text))
+	for _, c := range []byte(text) {
+		if isAlphanumeric(rune(c)) || strings.IndexByte(kept, c) >= 0 {
+			out = append(out, c)
+		} else {
+			out = append(out, '%', digits[c>>4], digits[c&15])
+		}
+	}
+	return string(out)
+}
+
+// escapeJSON returns the inside of a JSON string, with a \u escape also for each rune that alsoEscape selects.
+func escapeJSON(text string, alsoEscape func(rune) bool) string {
+	var out []byte
+	for _, r := range text {
+		if i := strings.IndexRune("\"\\\b\f\n\r\t", r); i >= 0 {
+			out = append(out, '\\', `"\bfnrt`[i])
+		} else if r >= ' ' && !alsoEscape(r) {
+			out = utf8.AppendRune(out, r)
+		} else {
+			for _, unit := range utf16.AppendRune(nil, r) {
+				out = fmt.Appendf(out, `\u%04x`, unit)
+			}
+		}
+	}
+	return string(out)
+}
+
+// escapeANSIC returns the inside of $'…', which bash prints for a word with bytes that its locale cannot show.
+func escapeANSIC(text string) string {
+	var out []byte
+	for _, c := range []byte(text) {
+		if i := strings.IndexByte("'\\\a\b\x1b\f\n\r\t\v", c); i >= 0 {
+			out = append(out, '\\', `'\abEfnrtv`[i])
+		} else if c < ' ' || c > '~' {
+			out = fmt.Appendf(out, `\%03o`, c)
+		} else {
+			out = append(out, c)
+		}
+	}
+	return string(out)
+}

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"encoding/base64"
+	"math/rand/v2"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"millrace/test/util/require"
+)
+
+func TestOutputOfRealToolsIsMasked(t *testing.T) {
+	const password = `it's "a" $ecret\<&é>/+ !`
+	token := randomText(rand.New(rand.NewPCG(1, 1)), "abcdefghijklmnopqrstuvwxyz0123456789", 93)
+	key := "-----BEGIN KEY-----\n" + strings.Repeat(token[:64]+"\n", 11) + "-----END KEY-----\n"
+	for _, c := range []struct{ value, script, want string }{
+		{password, `set -x; : "$V"`, "+ : '***'\n"},
+		{password, `LC_ALL=C; set -x; : "$V"`, "+ : '***'\n"},
+		{"control\x01", `set -x; : "$V"`, "+ : $'***'\n"},
+		{`"double" $dollar`, `declare -p V`, `declare -x V="***"` + "\n"},
+		{password, `printf %s "$V" | base64`, "***\n"},
+		{password, `echo "$V" | base64`, "***\n"},
+		{"six666", `echo "$V" | base64`, "***\n"},
+		{token, `printf %s "$V" | base64`, "***\n***\n"},
+		{token, `printf %s "user:$V" | base64`, "dXNlcjo***\n***\n"},
+		{token + "\n", `printf %s "$V" | base64 -w0`, "***"},
+		{token + "\n", `echo $V`, "***\n"},
+		{key, `printf %s "$V"`, strings.Repeat("***\n", 13)},
+		{key, `echo $V`, strings.Repeat("*** ", 12) + "***\n"},
+		{key, `printf %s "$V" | base64`, strings.Repeat("***\n", 14)},
+		{key, `printf %s "$V" | base64 -w64`, strings.Repeat("***\n", 16)},
+		{key, `printf %s "x$V" | base64 -w0`, "eC***"},
+		{"ab\ncd\nef", `echo "$V"`, "***\n"},
+		{"first line\r\nsecond line\r\n", `echo "$V" | tac`, "\n***\r\n***\r\n"},
+	} {
+		cmd := exec.Command("bash", "-c", c.script)
+		cmd.Env = []string{"V=" + c.value, "PATH=/usr/bin:/bin", "LC_ALL=C.UTF-8"}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err)
+		if got := maskWhole(matcherFor(c.value), string(out)); got != c.want {
+			t.Errorf("%s printed %q, which became %q, want %q", c.script, out, got, c.want)
+		}
+	}
+}
+
+func TestEncodingsOfOtherLanguagesAreMasked(t *testing.T) {
+	m := matcherFor("p@ss w/rd*~é'")
+	for tool, text := range map[string]string{
+		"Python's quote":       "p%40ss%20w/rd%2A~%C3%A9%27",
+		"Python's quote_plus":  "p%40ss+w%2Frd%2A~%C3%A9%27",
+		"encodeURIComponent":   "p%40ss%20w%2Frd*~%C3%A9'",
+		"URLSearchParams":      "p%40ss+w%2Frd*%7E%C3%A9%27",
+		"lower-case digits":    "p%40ss%20w%2frd%2a~%c3%a9%27",
+		"Python's json.dumps":  `p@ss w/rd*~\u00e9'`,
+		"JSON with an escaped": `p@ss w\/rd*~\u00e9'`,
+		"BusyBox":              `p@ss w/rd*~é'"'"'`,
+	} {
+		if got := maskWhole(m, "<"+text+">"); got != "<***>" {
+			t.Errorf("%s: got %s", tool, got)
+		}
+	}
+}
+
+func TestCredentialsInsideAValueAreMasked(t *testing.T) {
+	auth := base64.StdEncoding.EncodeToString([]byte("robot:pass:word"))
+	for value, want := range map[string][]string{
+		`{"auths": {"registry.example.com": {"auth": "` + auth + `", "email": "ci@example.com"}}}`: {auth, "pass:word"},
+		`{"project_id": "shop", "private_key": "line one\nline two\n"}`:                            {"line one\nline two\n"},
+		"REGION=eu-west-1\nexport API_TOKEN='abc def'\naws_secret_access_key = abc==\n":            {"abc def", "abc=="},
+		"users:\n- name: admin\n  user:\n    token: abcdef\n":                                      {"abcdef"},
+		"https://ci:p%40ssword@git.example.com/a@b\nhttps://git.example.com:8443/\n":               {"p%40ssword", "p@ssword"},
+	} {
+		if got := credentialsIn(value); !slices.Equal(slices.Sorted(slices.Values(got)), want) {
+			t.Errorf("%s: got %q, want %q", value, got, want)
+		}
+	}
+}
+
+func TestShortAndCommonValuesAreLeftOutByName(t *testing.T) {
+	known := newSecrets("")
+	for _, pair := range [][2]string{
+		{"$PORT", "5432"}, {"$ENV", "Production\n"}, {"$RULE", "--------"}, {"$EMPTY", " \n"}, {"$PIN", "123456"}, {"/config", `{"password": "abc"}`},
+	} {
+		known.add(pair[0], pair[1])
+	}
+	require.Equal(t, strings.Join(known.leftOut, ", "), "$PORT, $ENV, $RULE, a field of /config")
+	require.Equal(t, maskWhole(known.matcher(), "5432 Production -------- abc 123456"), "5432 Production -------- abc ***")
+}

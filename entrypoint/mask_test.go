@@ -1,0 +1,215 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// maskedPod is a fake pod whose steps mask their secrets.
+type maskedPod struct {
+	*pod
+	names []string
+}
+
+func newMaskedPod(tb testing.TB, steps int) maskedPod {
+	tb.Helper()
+	p := maskedPod{pod: newPod(tb)}
+	p.must(os.Mkdir(p.path("bin"), 0o755))
+	for _, name := range []string{"entrypoint", "mask"} {
+		p.must(os.Link(filepath.Join(filepath.Dir(program), name), p.path("bin", name)))
+	}
+	p.must(os.Mkdir(p.path("mask"), 0o777))
+	p.must(os.Chmod(p.path("mask"), 0o777|os.ModeSticky)) // as the kubelet creates an emptyDir in memory
+	for i := range steps {
+		p.names = append(p.names, fmt.Sprintf("step-%d", i))
+	}
+	return p
+}
+
+// masked adds a step whose secrets are the given NAME=value variables and the volume "secret".
+func (p maskedPod) masked(script string, variables []string, flags ...string) *container {
+	p.t.Helper()
+	flags = append(flags, "-run_dir", p.path("run"), "-steps", strings.Join(p.names, ","), "-mask", "filter",
+		"-mask", "-public="+p.path("secret")+"="+p.path("public"))
+	if len(p.steps) == len(p.names)-1 {
+		flags = append(flags, "-mask", "-last")
+	}
+	c := p.sh(script, append(flags, "-mask", p.path("secret"))...)
+	c.Path, c.Args[0] = p.path("bin", "entrypoint"), p.path("bin", "entrypoint")
+	c.Env = []string{"PATH=/usr/bin:/bin", "POD=" + p.dir, "GORACE=" + os.Getenv("GORACE")}
+	for _, variable := range variables {
+		c.Env = append(c.Env, variable, "MILLRACE_SECRET_1_"+variable)
+	}
+	return c
+}
+
+// project replaces the files of a volume as the kubelet does. pairs alternates names and contents.
+func (p maskedPod) project(volume string, pairs ...string) {
+	p.t.Helper()
+	p.must(os.MkdirAll(p.path(volume), 0o755))
+	dir, err := os.MkdirTemp(p.path(volume), "..")
+	p.must(err)
+	p.must(os.Chmod(dir, 0o755))
+	for i := 0; i < len(pairs); i += 2 {
+		p.must(os.WriteFile(filepath.Join(dir, pairs[i]), []byte(pairs[i+1]), 0o644))
+		_ = os.Symlink("..data/"+pairs[i], p.path(volume, pairs[i])) // may exist
+	}
+	p.must(os.Symlink(filepath.Base(dir), p.path(volume, "..data_tmp")))
+	p.must(os.Rename(p.path(volume, "..data_tmp"), p.path(volume, "..data")))
+}
+
+func (c *container) wantLog(stdout, stderr string) {
+	c.pod.t.Helper()
+	equal(c.pod.t, c.name+" stdout", c.stdout.String(), stdout)
+	equal(c.pod.t, c.name+" stderr", c.stderr.String(), stderr)
+}
+
+// logToFile makes the step's stdout readable while the step runs.
+func (c *container) logToFile() *container {
+	c.pod.t.Helper()
+	file, err := os.Create(c.pod.path("log"))
+	c.pod.must(err)
+	c.pod.t.Cleanup(func() { _ = file.Close() })
+	c.Stdout = file
+	return c
+}
+
+// filterPID is shell code for the process ID of the log filter, which is the entrypoint's other child.
+const filterPID = `$(cat /proc/$PPID/task/*/children | tr " " "\n" | grep -vx $$)`
+
+var token = []string{"TOKEN=hunter2-token"}
+
+func TestMaskingHidesVariablesAndFilesButNotPublicFiles(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	p.project("secret", "password", "from-a-file\n", "port", "5432", "motd", "from a ConfigMap\n")
+	p.project("public", "motd", "from a ConfigMap\n")
+	p.masked(`cat $POD/secret/password $POD/secret/motd; env | grep ^MILLRACE_; set -x; : $TOKEN; exit 7`, append(token, "USER=git")).
+		wantExit(7).wantLog("***\nfrom a ConfigMap\nMILLRACE_MASK="+p.path("bin", "mask")+"\n",
+		"entrypoint: not masked, because the value is too short or too common: $USER, "+p.path("secret", "port")+"\n+ : ***\n+ exit 7\n")
+}
+
+func TestLaterStepsMaskEarlierSecretsWithoutGettingThem(t *testing.T) {
+	p := newMaskedPod(t, 3)
+	first := p.masked(`echo $TOKEN >file; cat $POD/mask/*; set -x; value=$($MILLRACE_MASK)`, token)
+	first.Stdin = strings.NewReader("obtained-later")
+	second := p.masked(`true`, nil)
+	third := p.masked(`cat file; echo obtained-later; env | grep -c hunter2; grep -rl hunter2 $POD/mask $POD/run || true`, nil)
+	third.start()
+	second.start()
+	first.wantExit(0).wantLog("", "+ "+p.path("bin", "mask")+"\n+ value=***\n")
+	equal(t, "exit codes", second.exit()+third.exit(), 0)
+	third.wantLog("***\n***\n0\n", "")
+}
+
+func TestStepCannotReadTheFiltersMemory(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	c := p.masked(`pid=`+filterPID+`; cat /proc/$pid/comm /proc/$pid/mem`, token)
+	asNobody(c).wantExit(1).wantStderr("mem: Permission denied")
+	equal(t, "stdout", c.stdout.String(), "mask\n")
+}
+
+// asNobody makes a step that would run as root run as another user.
+func asNobody(c *container) *container {
+	if os.Geteuid() == 0 {
+		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
+	}
+	return c
+}
+
+func TestRotatedSecretStaysMasked(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	p.project("secret", "token", "first-value\n")
+	c := p.masked(`old=$(cat $POD/secret/token); touch started; until [ -e $POD/secret/added ]; do sleep 0.01; done
+		until grep -q second $POD/secret/token; do sleep 0.01; done; cat $POD/secret/token $POD/secret/added; echo $old`, nil).start()
+	p.waitForFile("workspace", "started")
+	p.project("secret", "token", "second-value\n", "added", "third-value\n")
+	equal(t, "exit code", c.exit(), 0)
+	c.wantLog("***\n***\n***\n", "")
+}
+
+func TestPromptAppearsAndSplitSecretDoesNot(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	c := p.masked(`printf 'waiting for h'; until [ -e next ]; do sleep 0.01; done
+		printf ' hunter2'; sleep 0.5; printf -- '-token hunt'`, token).logToFile().start()
+	p.until("the prompt is in the log", func() bool { return p.read("log") == "waiting for h" })
+	must(t, os.WriteFile(p.path("workspace", "next"), nil, 0o644))
+	equal(t, "exit code", c.exit(), 0)
+	equal(t, "log", p.read("log"), "waiting for h *** hunt")
+}
+
+func TestMaskingLeavesResultsAndOutputFilesAlone(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	p.masked(`printf $TOKEN | tee $POD/results/leak; printf ok >$POD/results/fine`, token, "-results", "fine,leak", "-stdout_path", p.path("copy")).
+		wantExit(0).wantMessage("1/leak", "hunter2-token", "1/fine", "ok").
+		wantLog("***", "entrypoint: warning: result leak contains a secret; results are not masked, so anyone who can read the run can read it\n")
+	equal(t, "the copy", p.read("copy"), "hunter2-token")
+}
+
+func TestOversizedTerminationMessageIsNotMasked(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	p.masked(`head -c 900 /dev/urandom | base64 >$POD/results/big`, []string{"S=termination message"},
+		"-results", "big", "-max_message", "200", "-overflow_up_to", "4096").wantExit(0).wantStderr("entrypoint: termination message: tknz:")
+}
+
+func TestMaskedStepDoesNotWaitForBackgroundProcesses(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	p.masked(`yes $TOKEN >&2 & sleep 600 & echo $! >pid; echo done`, token).wantExit(0)
+	var pid int
+	_, err := fmt.Sscan(p.read("workspace", "pid"), &pid)
+	must(t, err)
+	must(t, syscall.Kill(pid, syscall.SIGKILL)) // fails if the step waited for it
+	equal(t, "stdout", p.steps[0].stdout.String(), "done\n")
+	equal(t, "leaks", strings.Count(p.steps[0].stderr.String(), "hunter2-token"), 0)
+}
+
+func TestMaskedStepGetsSignalsAndLogsAfterThem(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	c := p.masked(`trap 'kill `+filterPID+`; echo bye $TOKEN; exit 3' TERM
+		touch started; while :; do sleep 0.01 & wait; done`, token).start()
+	p.waitForFile("workspace", "started")
+	must(t, c.Process.Signal(syscall.SIGTERM))
+	equal(t, "exit code", c.exit(), 3)
+	c.wantMessage("3/Signalled", "true").wantLog("bye ***\n", "")
+}
+
+func TestEntrypointsOwnMessagesAreMasked(t *testing.T) {
+	c := newMaskedPod(t, 1).masked("", token)
+	c.Args[len(c.Args)-4] = "curl -u hunter2-token"
+	c.wantExit(1).wantStderr("curl -u ***")
+	equal(t, "leaks", strings.Count(c.stderr.String(), "hunter2"), 0)
+}
+
+func TestStepDoesNotRunIfMaskingCannotWork(t *testing.T) {
+	for name, c := range map[string]struct {
+		breakPod func(p maskedPod) error
+		want     string
+	}{
+		"no program":         {func(p maskedPod) error { return os.Remove(p.path("bin", "mask")) }, "not starting the step: masking secrets: starting "},
+		"no state directory": {func(p maskedPod) error { return os.Remove(p.path("mask")) }, "its secrets cannot be masked"},
+		"unreadable secret":  {func(p maskedPod) error { return os.Chmod(p.path("secret", "key"), 0) }, "with defaultMode or fsGroup"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newMaskedPod(t, 1)
+			p.project("secret", "key", "private-key")
+			must(t, c.breakPod(p))
+			asNobody(p.masked("touch ran", token, "-on_error", "continue")).wantExit(1).wantStderr(c.want)
+			equal(t, "the command's file", p.read("workspace", "ran"), "<none>")
+			equal(t, "the post file", p.read("run", "0", "out.err"), "")
+		})
+	}
+}
+
+func TestStepFailsIfItsFilterIsKilled(t *testing.T) {
+	newMaskedPod(t, 1).masked(`kill -9 `+filterPID, token).
+		wantExit(1).wantStderr("the process that masks secrets has stopped")
+}
+
+func TestRegisteringReportsMistakes(t *testing.T) {
+	c := newMaskedPod(t, 1).masked(`echo abc | $MILLRACE_MASK; $MILLRACE_MASK </dev/null; yes | $MILLRACE_MASK; $MILLRACE_MASK some-value`, nil)
+	c.wantExit(1).wantStderr("too short or too common: the input of $MILLRACE_MASK", "nothing to mask", "exceeds 64 KiB", "takes no arguments")
+	equal(t, "stdout", c.stdout.String(), "abc\n")
+}

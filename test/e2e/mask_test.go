@@ -1,0 +1,158 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"millrace/test/util/fixture"
+	"millrace/test/util/require"
+)
+
+// maskedRuns leaks secrets in a pipeline. Each value is the name of its kind, followed by maskedSuffix.
+const maskedRuns = `
+{apiVersion: v1, kind: ConfigMap, metadata: {name: public}, data: {motd: from-a-configmap}}
+---
+{apiVersion: v1, kind: ServiceAccount, metadata: {name: ci}, secrets: [{name: git}, {name: ssh}, {name: registry}]}
+---
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: leak, annotations: {millrace.dev/mask-secrets: "true"}}
+spec:
+  workspaces: [{name: secret}, {name: projected}]
+  volumes: [{name: volume, secret: {secretName: volume}}, {name: subpath, secret: {secretName: subpath}}]
+  steps:
+  - name: leak
+    image: bash
+    env: [{name: KEY_REF, valueFrom: {secretKeyRef: {name: keyref, key: value}}}]
+    envFrom: [{secretRef: {name: envfrom}, prefix: FROM_}]
+    volumeMounts: [{name: volume, mountPath: /volume}, {name: subpath, mountPath: /file, subPath: value}]
+    script: |
+      #!/bin/bash
+      set -e
+      session=$(printf 'registered%s' "${KEY_REF#keyref}" | $MILLRACE_MASK)
+      registry=$(sed 's/.*"auth":"\([^"]*\)".*/\1/' ~/.docker/config.json | base64 -d | cut -d: -f2-)
+      for value in "$KEY_REF" "$FROM_value" "$(cat /volume/value)" "$(cat /file)" "$(cat /workspace/secret/value)" "$(cat /workspace/projected/value)" \
+        "$(cat /tekton/creds-secrets/git/password)" "$(sed -n 2p ~/.ssh/id_ssh)" "$registry" "$session"; do
+        echo "plain $value" | tee -a /workspace/values
+        (PS4='trace '; set -x; : "$value") 2>&1
+        echo "base64 $(printf %s "$value" | base64 -w0)"
+        printf 'url '; for ((i = 0; i < ${#value}; i++)); do c=${value:i:1}; [[ $c = [a-z0-9-] ]] && printf $c || printf %%%02X "'$c"; done; echo
+        echo "json ${value//\"/\\\"}" >&2
+      done
+      cat ~/.git-credentials ~/.ssh/id_ssh /workspace/projected/motd; echo
+      echo "account $(cat /var/run/secrets/kubernetes.io/serviceaccount/token)"
+  - name: later
+    image: bash
+    securityContext: {runAsUser: 1000}
+    script: |
+      cat /workspace/values
+      echo "readable $(env | cat - /tekton/mask/handover /proc/[0-9]*/environ 2>/dev/null | grep -c 'keyref\|envfrom')"
+      exit 1
+---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: masked, annotations: {millrace.dev/prestart: "true"}}
+spec:
+  taskRunTemplate: {serviceAccountName: ci}
+  workspaces:
+  - {name: secret, secret: {secretName: workspace}}
+  - {name: projected, projected: {sources: [{configMap: {name: public}}, {secret: {name: projected}}]}}
+  pipelineSpec:
+    workspaces: [{name: secret}, {name: projected}]
+    tasks:
+    - {name: first, taskSpec: {steps: [{image: bash, script: sleep 2}]}}
+    - {name: leak, runAfter: [first], taskRef: {name: leak}, workspaces: [{name: secret}, {name: projected}]}
+`
+
+const maskedSuffix = `-v4lue 'x"@/+`
+
+func secretYAML(name, kind, annotations string, data map[string]string) string {
+	raw := fixture.Must(json.Marshal(data))
+	return fmt.Sprintf("---\n{apiVersion: v1, kind: Secret, metadata: {name: %s, annotations: {%s}}, type: %s, stringData: %s}\n", name, annotations, kind, raw)
+}
+
+func TestEachKindOfSecretIsMaskedInEachEncoding(t *testing.T) {
+	t.Parallel()
+	s, cli := newSpace(t), program(t)
+	opaque := []string{"keyref", "envfrom", "volume", "subpath", "workspace", "projected"}
+	for _, name := range opaque {
+		s.create(secretYAML(name, "Opaque", "", map[string]string{"value": name + maskedSuffix}))
+	}
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	s.create(secretYAML("git", "kubernetes.io/basic-auth", "tekton.dev/git-0: https://git.example.com",
+		map[string]string{"username": "git", "password": "git" + maskedSuffix}) +
+		secretYAML("ssh", "kubernetes.io/ssh-auth", "tekton.dev/git-0: git.example.com",
+			map[string]string{"ssh-privatekey": "-----BEGIN KEY-----\nssh" + maskedSuffix + "\n-----END KEY-----\n"}) +
+		secretYAML("registry", "kubernetes.io/dockerconfigjson", "",
+			map[string]string{".dockerconfigjson": `{"auths": {"example.com": {"auth": "` + encode("robot:registry"+maskedSuffix) + `"}}}`}))
+	s.create(maskedRuns)
+	s.untilPipelineRun("masked", "Failed")
+
+	const leftOut = "entrypoint: not masked, because the value is too short or too common: /tekton/creds-secrets/git/username"
+	kinds := slices.Concat(opaque, []string{"git", "ssh", "registry", "registered"})
+	want := slices.Concat(slices.Repeat([]string{"plain ***", "trace : '***'", "base64 ***", "url ***", "json ***"}, len(kinds)),
+		[]string{leftOut, "https://git:***@git.example.com", "***", "from-a-configmap", "account ***"})
+	lines := func(step string) []string { // sorted, because stdout and stderr have no fixed order
+		return slices.Sorted(strings.SplitSeq(strings.TrimSpace(s.must("logs", "masked-leak-pod", "-c", step)), "\n"))
+	}
+	require.Equal(t, lines("step-leak"), slices.Sorted(slices.Values(want)))
+	later := slices.DeleteFunc(lines("step-later"), func(line string) bool { return strings.Contains(line, "to HOME") })
+	require.Equal(t, later, slices.Concat([]string{leftOut}, slices.Repeat([]string{"plain ***"}, len(kinds)), []string{"readable 0"}))
+
+	logs, _ := millrace(t, cli, "logs", "-n", s.ns, "masked") // the exit code reports the failed run
+	description, err := millrace(t, cli, "describe", "-n", s.ns, "masked")
+	require.NoError(t, err)
+	require.Contains(t, logs, "base64 ***")
+	require.Contains(t, description, "plain ***")
+	visible := logs + description + s.must("get", "pipelineruns,taskruns,pods,events", "-o", "json")
+	for _, kind := range kinds {
+		for _, leak := range []string{kind + "-v4lue", encode(kind + maskedSuffix), url.QueryEscape(kind + maskedSuffix)} {
+			if strings.Contains(visible, leak) {
+				t.Errorf("%q is visible", leak)
+			}
+		}
+	}
+}
+
+func TestRotatedSecretIsMasked(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(secretYAML("token", "Opaque", "", map[string]string{"value": "first-value"}) + `---
+{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: rotate, annotations: {millrace.dev/mask-secrets: "true"}}, spec: {
+  workspaces: [{name: w, secret: {secretName: token}}], taskSpec: {workspaces: [{name: w}], steps: [{name: print, image: bash, script: '
+    old=$(cat /workspace/w/value); echo "old $old";
+    until grep -q second /workspace/w/value; do sleep 0.1; done; echo "new $(cat /workspace/w/value), old $old"'}]}}}`)
+	s.until("rotate", "the step runs", firstStepRuns)
+	eventually(t, "the first line", func() bool { return s.must("logs", "rotate-pod") != "" })
+	s.must("patch", "secret", "token", "-p", `{"stringData": {"value": "second-value"}}`)
+	touches := 0
+	eventually(t, "the second line", func() bool { // a change to the pod makes the kubelet update its volumes at once
+		touches++
+		s.must("annotate", "pod", "rotate-pod", "--overwrite", fmt.Sprint("touch=", touches))
+		return strings.Contains(s.must("logs", "rotate-pod"), "new")
+	})
+	s.completes("taskrun/rotate", "", "Succeeded")
+	require.Equal(t, strings.TrimSpace(s.must("logs", "rotate-pod")), "old ***\nnew ***, old ***")
+}
+
+func TestStepDoesNotRunWithASecretThatCannotBeMasked(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(secretYAML("token", "Opaque", "", map[string]string{"value": "first-value"}) + `---
+{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: unreadable, annotations: {millrace.dev/mask-secrets: "true"}}, spec: {
+  workspaces: [{name: w, secret: {secretName: token, defaultMode: 256}}], taskSpec: {workspaces: [{name: w}], steps: [
+    {name: confined, image: bash, script: echo ran, securityContext: {runAsUser: 1000, allowPrivilegeEscalation: false}},
+    {name: may-sudo, image: bash, script: echo ran, securityContext: {runAsUser: 1000}}]}}}`)
+	s.completes("taskrun/unreadable", "", `"step-may-sudo" exited with code 1`)
+	require.Equal(t, strings.TrimSpace(s.must("logs", "unreadable-pod", "-c", "step-confined")), "ran")
+	log := s.must("logs", "unreadable-pod", "-c", "step-may-sudo")
+	require.Contains(t, log, "cannot mask the secrets in /workspace/w", "defaultMode or fsGroup", "not starting the step")
+	require.Equal(t, slices.Contains(strings.Fields(log), "ran"), false)
+}
