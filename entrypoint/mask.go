@@ -42,7 +42,8 @@ func (s stepRunner) startLogFilter(signals <-chan os.Signal) (*logFilter, error)
 		}
 	}
 	program := filepath.Join(filepath.Dir(os.Args[0]), "mask")
-	attr := &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true}}
+	// The filter's memory counts toward the step's limit, and must not grow with the node's number of cores.
+	attr := &syscall.ProcAttr{Env: []string{"GOMAXPROCS=1", "GOGC=25"}, Sys: &syscall.SysProcAttr{Setpgid: true}}
 	for _, fd := range []int{results[0], 1, 2, stdout[0], stderr[0], progress[1]} {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
