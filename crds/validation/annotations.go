@@ -41,9 +41,30 @@ func ValidAnnotations(kind string, annotations map[string]string) map[string]str
 // ChecksAnnotation reports whether name is a Millrace annotation that users set, or looks like a misspelling of one.
 func ChecksAnnotation(name string) bool {
 	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) ||
-		strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) ||
-		strings.HasPrefix(name, crds.KeyPrefix) &&
-			slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
+		strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) || resemblesKnown(name)
+}
+
+// resemblesKnown reports whether annotation is a near match of a known one, under a prefix that is Millrace's, Tekton's, misspelt or missing.
+func resemblesKnown(annotation string) bool {
+	prefix, name, found := strings.Cut(strings.ToLower(annotation), "/")
+	if !found {
+		return slices.Contains(knownAnnotations(), crds.KeyPrefix+prefix)
+	}
+	if !strings.HasPrefix(prefix, "millrace") && !fields.Resembles(prefix, "millrace.dev") && prefix != crds.Group {
+		return false
+	}
+	return slices.ContainsFunc(knownAnnotations(), func(known string) bool {
+		return fields.Resembles(crds.KeyPrefix+name, strings.ReplaceAll(known, "-", ""))
+	})
+}
+
+// warnAboutLabels warns about an annotation that was written as a label.
+func (r *validationReport) warnAboutLabels(labels map[string]string, parent *field.Path) {
+	for _, name := range knownAnnotations() {
+		if _, ok := labels[name]; ok {
+			r.warnf(parent.Child("metadata", "labels").Key(name), "has no effect as a label: move it to metadata.annotations")
+		}
+	}
 }
 
 type runWithCondition interface {
@@ -200,8 +221,9 @@ func (r *validationReport) validateRerunUnchanged(updated, old *crds.PipelineRun
 // maxNameLength limits object names, because they are used as label values.
 const maxNameLength = validation.LabelValueMaxLength
 
-// validateMetadata checks the name's length. The API server truncates generated names to fit.
+// validateMetadata checks the labels and the name's length. The API server truncates generated names to fit.
 func (r *validationReport) validateMetadata(meta *metav1.ObjectMeta) {
+	r.warnAboutLabels(meta.Labels, nil)
 	if n := len(meta.Name); n > maxNameLength {
 		r.addInvalidf(field.NewPath("metadata", "name"), field.OmitValueType{},
 			"the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)

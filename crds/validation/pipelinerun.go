@@ -109,6 +109,7 @@ func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldP
 		r.validateBetaOverrides(len(override.StepSpecs), len(override.SidecarSpecs), override.ComputeResources != nil, fldPath)
 		if override.Metadata != nil {
 			r.validateAnnotations(crds.KindTaskRun, override.Metadata.Annotations, fldPath)
+			r.warnAboutLabels(override.Metadata.Labels, fldPath)
 		}
 		r.validateOverrides(override.StepSpecs, override.SidecarSpecs, override.ComputeResources != nil, fldPath)
 		r.validatePodTemplate(override.PodTemplate, fldPath.Child("podTemplate"))

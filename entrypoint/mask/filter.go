@@ -17,7 +17,8 @@ const (
 	// replaced again before the step prints it must still be seen.
 	refreshInterval = time.Second
 
-	readSize    = 256 << 10 // and the size of the pipes; the default of 64 KiB makes the command wait for each scan
+	readSize    = 64 << 10  // the log's pipe takes this much without blocking, so the runtime reads it during the next scan
+	pipeSize    = 256 << 10 // lets the command write during a scan
 	maxPipeSize = 1 << 20   // the default fs.pipe-max-size
 )
 
@@ -37,7 +38,7 @@ func filterOutput(known *secrets) error {
 		if err := unix.SetNonblock(o.fd, true); err != nil {
 			return err
 		}
-		_, _ = unix.FcntlInt(uintptr(o.fd), unix.F_SETPIPE_SZ, readSize) // a failure only costs speed
+		_, _ = unix.FcntlInt(uintptr(o.fd), unix.F_SETPIPE_SZ, pipeSize) // a failure only costs speed
 	}
 	buffer := make([]byte, readSize)
 	for {

@@ -19,7 +19,8 @@ const whitespace = " \t\r\n"
 func isMaskable(text string) bool {
 	switch strings.ToLower(text) {
 	case "default", "latest", "master", "enabled", "disabled", "production", "staging", "development", "localhost", "127.0.0.1",
-		"secret", "password", "username", "tekton", "docker", "github", "gitlab", "docker.io", "github.com", "oauth2", "workspace":
+		"secret", "password", "username", "tekton", "docker", "github", "gitlab", "docker.io", "github.com", "oauth2",
+		"bearer", "workspace":
 		return false
 	case "entrypoint", "paused", "debugging": // the CLI looks for these in the log
 		return false
@@ -119,14 +120,43 @@ func escapedForms(text string) []string {
 	ascii := escapeJSON(text, func(r rune) bool { return r > '~' })                                   // Python and jq -a
 	html := escapeJSON(text, func(r rune) bool { return strings.ContainsRune("<>&\u2028\u2029", r) }) // Go and kubectl
 	forms = append(forms, plain, ascii, html, strings.ReplaceAll(ascii, "/", `\/`))
-	exported := text // as export -p prints it in bash
-	for _, special := range []string{`\`, `"`, "$", "`"} {
-		exported = strings.ReplaceAll(exported, special, `\`+special)
-	}
-	// set -x has two ways to quote in bash, and another in BusyBox.
-	forms = append(forms, exported, strings.ReplaceAll(text, `'`, `'\''`), escapeANSIC(text), strings.ReplaceAll(text, `'`, `'"'"'`))
+	forms = append(forms, shellForms(text)...)
 	slices.Sort(forms)
 	return slices.Compact(forms)
+}
+
+// bashSpecial holds the characters that make bash quote a word.
+const bashSpecial = " \t\n'\"\\|&;()<>!{}*[?]^$`"
+
+// shellForms returns the ways in which shells print text.
+func shellForms(text string) []string {
+	forms := []string{
+		strings.ReplaceAll(text, `'`, `'\''`), escapeANSIC(text), // set -x in bash
+		strings.ReplaceAll(text, `'`, `'"'"'`),                                  // set -x in BusyBox
+		withBackslashes(text, "\\\"$`"), withBackslashes(text, bashSpecial+","), // export -p and printf %q in bash
+	}
+	// The shell splits a variable without quotes into words.
+	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '\t' || r == '\n' })
+	if echoed := strings.Join(words, " "); len(words) > 1 && len(echoed) >= minPatternBytes {
+		for i, word := range words {
+			if strings.ContainsAny(word, bashSpecial) || word[0] == '#' || word[0] == '~' {
+				words[i] = "'" + strings.ReplaceAll(word, `'`, `'\''`) + "'"
+			}
+		}
+		forms = append(forms, echoed, strings.Join(words, " "))
+	}
+	return forms
+}
+
+func withBackslashes(text, special string) string {
+	var out []byte
+	for _, c := range []byte(text) {
+		if strings.IndexByte(special, c) >= 0 {
+			out = append(out, '\\')
+		}
+		out = append(out, c)
+	}
+	return string(out)
 }
 
 func isAlphanumeric(r rune) bool {

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"math/rand/v2"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +18,9 @@ func TestOutputOfRealToolsIsMasked(t *testing.T) {
 		{password, `set -x; : "$V"`, "+ : '***'\n"},
 		{password, `LC_ALL=C; set -x; : "$V"`, "+ : '***'\n"},
 		{"control\x01", `set -x; : "$V"`, "+ : $'***'\n"},
+		{password, `set -x; : $V`, "+ : ***\n"},
+		{"two  spaces", `echo $V`, "***\n"},
+		{password, `printf %q "$V"`, "***"},
 		{`"double" $dollar`, `declare -p V`, `declare -x V="***"` + "\n"},
 		{password, `printf %s "$V" | base64`, "***\n"},
 		{password, `echo "$V" | base64`, "***\n"},
@@ -64,16 +66,22 @@ func TestEncodingsOfOtherLanguagesAreMasked(t *testing.T) {
 }
 
 func TestCredentialsInsideAValueAreMasked(t *testing.T) {
-	auth := base64.StdEncoding.EncodeToString([]byte("robot:pass:word"))
-	for value, want := range map[string][]string{
-		`{"auths": {"registry.example.com": {"auth": "` + auth + `", "email": "ci@example.com"}}}`: {auth, "pass:word"},
-		`{"project_id": "shop", "private_key": "line one\nline two\n"}`:                            {"line one\nline two\n"},
-		"REGION=eu-west-1\nexport API_TOKEN='abc def'\naws_secret_access_key = abc==\n":            {"abc def", "abc=="},
-		"users:\n- name: admin\n  user:\n    token: abcdef\n":                                      {"abcdef"},
-		"https://ci:p%40ssword@git.example.com/a@b\nhttps://git.example.com:8443/\n":               {"p%40ssword", "p@ssword"},
+	const password, public = "Zq7:pass%word", "eu-west-1"
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	for _, value := range []string{
+		`{"auths": {"eu-west-1": {"auth": "` + encode("robot:"+password) + `", "email": "ci@example.com"}}}`,
+		`{"project_id": "eu-west-1", "keys": [{"private_key": "line one\nSECRET\n", "token_uri": "eu-west-1"}]}`,
+		"REGION=eu-west-1\nexport API_TOKEN='SECRET'\r\n", "aws_secret_access_key = SECRET\nregion = eu-west-1",
+		"DB_PASS=SECRET # eu-west-1", `GPG_PASSPHRASE="SECRET" # "eu-west-1"`, "SECRET_KEY_BASE=SECRET;", "export A_TOKEN=SECRET B=eu-west-1",
+		"users:\n- name: eu-west-1\n  user:\n    client-key-data: SECRET # rotate\n", "db: {password: SECRET, secretName: eu-west-1}", "db: {password: SECRET}",
+		"https://ci:Zq7%3Apass%25word@eu-west-1/a@b\n", "jdbc:postgresql://db/app?password=SECRET&region=eu-west-1", "Server=eu-west-1;Pwd=SECRET;",
+		"machine eu-west-1 login ci password SECRET", "machine eu-west-1\n  password SECRET\n", "db:5432:eu-west-1:ci:SECRET\n",
+		"<server><id>eu-west-1</id><password>SECRET</password></server>", "eu-west-1:SECRET", "Bearer SECRET",
+		encode(password), encode("REGION=eu-west-1\nTOKEN=" + password),
 	} {
-		if got := credentialsIn(value); !slices.Equal(slices.Sorted(slices.Values(got)), want) {
-			t.Errorf("%s: got %q, want %q", value, got, want)
+		value = strings.NewReplacer("SECRET_", "SECRET_", "SECRET", password).Replace(value)
+		if got := maskWhole(matcherFor(value), "<"+password+"> <"+public+">"); got != "<***> <"+public+">" {
+			t.Errorf("with the secret %q, the log has %s", value, got)
 		}
 	}
 }
@@ -82,9 +90,10 @@ func TestShortAndCommonValuesAreLeftOutByName(t *testing.T) {
 	known := newSecrets("")
 	for _, pair := range [][2]string{
 		{"$PORT", "5432"}, {"$ENV", "Production\n"}, {"$RULE", "--------"}, {"$EMPTY", " \n"}, {"$PIN", "123456"}, {"/config", `{"password": "abc"}`},
+		{"/block", "token: |\n  long-enough\n"}, {"$HOST", "database:5432"},
 	} {
 		known.add(pair[0], pair[1])
 	}
-	require.Equal(t, strings.Join(known.leftOut, ", "), "$PORT, $ENV, $RULE, a field of /config")
+	require.Equal(t, strings.Join(known.leftOut, ", "), "$PORT, $ENV, $RULE, password in /config")
 	require.Equal(t, maskWhole(known.matcher(), "5432 Production -------- abc 123456"), "5432 Production -------- abc ***")
 }

@@ -23,6 +23,7 @@ type secrets struct {
 	stateDir   string
 	volumes    []*volume
 	registered registry
+	finder     credentialFinder
 
 	values  map[string]bool
 	added   []string // the values whose patterns are not in current
@@ -32,24 +33,31 @@ type secrets struct {
 }
 
 func newSecrets(stateDir string) *secrets {
-	return &secrets{stateDir: stateDir, registered: registry{path: filepath.Join(stateDir, registeredFile)}, values: map[string]bool{}}
+	return &secrets{
+		stateDir: stateDir, registered: registry{path: filepath.Join(stateDir, registeredFile)}, finder: newCredentialFinder(), values: map[string]bool{},
+	}
+}
+
+// A handover is the content of handoverFile.
+type handover struct {
+	Values  [][]byte `json:"values"`  // a JSON string could not hold a binary value
+	LeftOut []string `json:"leftOut"` // so that only one step reports each name
 }
 
 // load reads the secrets of the earlier steps and of this step. Unless last is set, it leaves them for the next step.
 func (s *secrets) load(environ []string, last bool) error {
-	handover := filepath.Join(s.stateDir, handoverFile)
-	inherited, err := os.ReadFile(handover)
+	file := filepath.Join(s.stateDir, handoverFile)
+	content, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	var values [][]byte
-	if len(inherited) > 0 {
-		if err := json.Unmarshal(inherited, &values); err != nil {
-			return fmt.Errorf("%s is damaged", handover) // the decoder's error could quote a secret
-		}
+	var inherited handover
+	if len(content) > 0 && json.Unmarshal(content, &inherited) != nil {
+		return fmt.Errorf("%s is damaged", file) // the decoder's error could quote a secret
 	}
-	for _, value := range values {
-		s.addValue("", string(value))
+	s.leftOut, s.logged = inherited.LeftOut, len(inherited.LeftOut)
+	for _, value := range inherited.Values {
+		s.addAny("", string(value))
 	}
 	for _, variable := range environ {
 		if numbered, ok := strings.CutPrefix(variable, variablePrefix); ok {
@@ -58,39 +66,42 @@ func (s *secrets) load(environ []string, last bool) error {
 			s.add("$"+name, value)
 		}
 	}
-	// Pass the secrets on even after an error. With a breakpoint, the next step can still run.
-	err = s.refresh()
-	var content []byte
-	if !last {
-		values = values[:0]
-		for value := range s.values {
-			values = append(values, []byte(value))
-		}
-		var encodeErr error
-		content, encodeErr = json.Marshal(values)
-		err = errors.Join(err, encodeErr)
+	err = s.refresh() // pass the secrets on even after an error; with a breakpoint, the next step can still run
+	if last {
+		return errors.Join(err, writeShared(file, os.O_TRUNC, nil))
 	}
-	return errors.Join(err, writeShared(handover, os.O_TRUNC, content))
+	next := handover{LeftOut: s.leftOut}
+	for value := range s.values {
+		next.Values = append(next.Values, []byte(value))
+	}
+	content, encodeErr := json.Marshal(next)
+	return errors.Join(err, encodeErr, writeShared(file, os.O_TRUNC, content))
 }
 
 // add records a value and the credentials inside it. If one cannot be masked and name is set, the log will say so.
 func (s *secrets) add(name, value string) {
-	s.addValue(name, value)
-	if name != "" {
-		name = "a field of " + name
-	}
-	for _, field := range credentialsIn(value) {
-		s.addValue(name, field)
+	s.addAny(name, value)
+	for _, c := range s.finder.find(value) {
+		if name == "" || c.name == "" {
+			s.addAny("", c.texts...)
+		} else {
+			s.addAny(c.name+" in "+name, c.texts...)
+		}
 	}
 }
 
-func (s *secrets) addValue(name, value string) {
-	switch trimmed := strings.Trim(value, whitespace); {
-	case s.values[value]:
-	case isMaskable(trimmed):
-		s.values[value] = true
-		s.added = append(s.added, value)
-	case trimmed != "" && name != "" && !slices.Contains(s.leftOut, name):
+// addAny records the values that can be masked. If there is none, it records name as left out.
+func (s *secrets) addAny(name string, values ...string) {
+	for _, value := range values {
+		if !isMaskable(strings.Trim(value, whitespace)) {
+			continue
+		}
+		if name = ""; !s.values[value] {
+			s.values[value] = true
+			s.added = append(s.added, value)
+		}
+	}
+	if name != "" && strings.Trim(values[0], whitespace) != "" && !slices.Contains(s.leftOut, name) {
 		s.leftOut = append(s.leftOut, name)
 	}
 }

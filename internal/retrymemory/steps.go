@@ -168,7 +168,7 @@ func (s Steps) ExplainKills(value string, hasRetryLeft bool) string {
 		case step.CappedBy != "":
 			fmt.Fprintf(&text, ", and %s allows no more: have its maximum raised, or make the step use less memory", step.CappedBy)
 		case !hasRetryLeft:
-			fmt.Fprintf(&text, ", and %s needs a retry to raise it: add retries, or start with a higher limit", key)
+			fmt.Fprintf(&text, ", and %s needs another retry to raise it: raise retries or factor, or start with a higher limit", key)
 		}
 	}
 	return text.String()

@@ -104,7 +104,7 @@ func TestEachKindOfSecretIsMaskedInEachEncoding(t *testing.T) {
 	}
 	require.Equal(t, lines("step-leak"), slices.Sorted(slices.Values(want)))
 	later := slices.DeleteFunc(lines("step-later"), func(line string) bool { return strings.Contains(line, "to HOME") })
-	require.Equal(t, later, slices.Concat([]string{leftOut}, slices.Repeat([]string{"plain ***"}, len(kinds)), []string{"readable 0"}))
+	require.Equal(t, later, append(slices.Repeat([]string{"plain ***"}, len(kinds)), "readable 0"))
 
 	logs, _ := millrace(t, cli, "logs", "-n", s.ns, "masked") // the exit code reports the failed run
 	description, err := millrace(t, cli, "describe", "-n", s.ns, "masked")

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/internal/retrymemory"
@@ -20,6 +22,15 @@ type StepMemory struct {
 type AttemptMemory struct {
 	Attempt int `json:"attempt"` // counted from 1
 	retrymemory.Step
+}
+
+// A memoryField is the place that sets a step's memory. The combinations of a matrix share one.
+type memoryField struct{ pipelineRun, task, step, source string }
+
+// A memoryAdvice is a raised limit with which a step succeeded.
+type memoryAdvice struct {
+	memoryField
+	limit resource.Quantity
 }
 
 // addMemory describes the steps that ran out of memory under crds.AnnotationRetryMemory.
@@ -46,8 +57,8 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		t.Memory = append(t.Memory, memory)
 		t.Detail = joinNonEmpty("; ", t.Detail, fmt.Sprintf("memory of step %s: %s", memory.Step, strings.Join(limits, " → ")))
 		if last := memory.Attempts[len(memory.Attempts)-1]; t.State == Succeeded && last.IsRaised() {
-			t.memoryAdvice = append(t.memoryAdvice, fmt.Sprintf("step %s succeeded with %s of memory. To avoid the retries, set limits.memory to %[2]s in %s.",
-				memory.Step, &last.Limit, limitSource(tr, memory.Step)))
+			field := memoryField{tr.Labels[labelPipelineRun], tr.Labels[labelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
+			t.memoryAdvice = append(t.memoryAdvice, memoryAdvice{field, last.Limit})
 		}
 	}
 }
@@ -59,7 +70,7 @@ func limitSource(tr *crds.TaskRun, step string) string {
 	}
 	switch total := tr.Spec.ComputeResources; {
 	case total != nil && len(total.Requests)+len(total.Limits)+len(total.Claims) > 0:
-		return "the run's computeResources for the task"
+		return "the run's computeResources for the task, which applies to each of its steps"
 	case slices.ContainsFunc(tr.Spec.StepSpecs, overrides):
 		return "the run's stepSpecs"
 	default:
@@ -67,21 +78,26 @@ func limitSource(tr *crds.TaskRun, step string) string {
 	}
 }
 
-// memoryHints suggests the memory limits with which steps succeeded. Tasks with the same advice, as in a matrix, share a hint.
+// memoryHints suggests the memory limits with which steps succeeded. A matrix gets one hint, with the highest limit of its combinations.
 func memoryHints(root *Task) (hints []string) {
-	var texts []string
-	paths := map[string][]string{}
+	var fields []memoryField
+	paths, highest := map[memoryField][]string{}, map[memoryField]resource.Quantity{}
 	add := func(path string, t *Task) {
-		for _, text := range t.memoryAdvice {
-			if paths[text] = append(paths[text], path); len(paths[text]) == 1 {
-				texts = append(texts, text)
+		for _, advice := range t.memoryAdvice {
+			field := advice.memoryField
+			if paths[field] = append(paths[field], path); len(paths[field]) == 1 {
+				fields = append(fields, field)
+			}
+			if advice.limit.Cmp(highest[field]) > 0 {
+				highest[field] = advice.limit
 			}
 		}
 	}
 	add(root.Name, root)
 	walk(root, "", add)
-	for _, text := range texts {
-		hints = append(hints, "In "+pure.List(paths[text])+", "+text)
+	for _, field := range fields {
+		hints = append(hints, fmt.Sprintf("In %s, step %s succeeded with %s of memory. To avoid the retries, set limits.memory to %[3]s in %s, "+
+			"and raise the request in proportion.", pure.List(paths[field]), field.step, new(highest[field]), field.source))
 	}
 	return hints
 }

@@ -30,7 +30,7 @@ func TestMemoryOfEachAttemptIsShownAndTheLimitThatWorkedIsSuggested(t *testing.T
 	const resources = "computeResources: {limits: {memory: 64Mi}}"
 	succeeded := attempt("second", corev1.ConditionTrue, "Succeeded", raised)
 	root := &Task{Tasks: []*Task{
-		describe("x", "{}", succeeded),
+		describe("x", "{}", attempt("second", corev1.ConditionTrue, "Succeeded", `{"step-a":{"limit":"96Mi","raisedFrom":"64Mi"}}`)),
 		describe("y", "{stepSpecs: [{name: b, "+resources+"}]}", succeeded),
 		describe("override", "{stepSpecs: [{name: a, "+resources+"}]}", succeeded),
 		describe("total", "{"+resources+"}", succeeded),
@@ -38,12 +38,13 @@ func TestMemoryOfEachAttemptIsShownAndTheLimitThatWorkedIsSuggested(t *testing.T
 		describe("lucky", "{}", attempt("second", corev1.ConditionTrue, "Succeeded", `{"step-a":{"limit":"64Mi"}}`)),
 	}}
 	const advice = ", step a succeeded with 128Mi of memory. To avoid the retries, set limits.memory to 128Mi in the "
+	const request = ", and raise the request in proportion."
 	require.Equal(t, memoryHints(root), []string{
-		"In x, y" + advice + "step's computeResources.",
-		"In override" + advice + "run's stepSpecs.",
-		"In total" + advice + "run's computeResources for the task.",
+		"In x, y" + advice + "step's computeResources" + request,
+		"In override" + advice + "run's stepSpecs" + request,
+		"In total" + advice + "run's computeResources for the task, which applies to each of its steps" + request,
 	})
-	require.Equal(t, root.Tasks[0].Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi → 128Mi")
+	require.Equal(t, root.Tasks[1].Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi → 128Mi")
 
 	withoutPod := describe("cancelled", "{}", attempt("", corev1.ConditionFalse, "TaskRunCancelled", killed))
 	require.Equal(t, withoutPod.Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi")

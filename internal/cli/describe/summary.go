@@ -76,7 +76,7 @@ type Task struct {
 
 	// Memory lists the steps that ran out of memory, if the task has the annotation millrace.dev/retry-memory.
 	Memory       []StepMemory `json:"memory,omitempty"`
-	memoryAdvice []string
+	memoryAdvice []memoryAdvice
 
 	Steps []*Step `json:"steps,omitempty"`
 	Tasks []*Task `json:"tasks,omitempty"`
