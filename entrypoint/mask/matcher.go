@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/binary"
 	"iter"
+	"math"
 	"math/bits"
 	"slices"
 	"sort"
@@ -15,21 +16,41 @@ const (
 )
 
 // A matcher finds many patterns in a text. An automaton would take a step for each byte, which is
-// much slower than a pipe. A matcher instead samples four bytes in every stride. Two hash tables rule
+// much slower than a pipe. A matcher instead samples four bytes in every stride. Two hash sets rule
 // out nearly all positions, and a binary search decides the rest.
 type matcher struct {
 	patterns []string // sorted, without duplicates
 	stride   int      // so small that every occurrence of a pattern contains a whole sample
 
-	offsets [1 << tableBits]uint8 // by the hash of a sample: bit k is set if a pattern has the sample at offset k
-	starts  [1 << tableBits]uint8 // a bit for each hash of minPatternBytes bytes: set if a pattern starts with them
+	samples hashSet // the four bytes at each of the first stride offsets of a pattern
+	starts  hashSet // the first minPatternBytes bytes of each pattern
 }
 
 const (
 	sampleBytes = 4
-	maxStride   = 8  // the number of bits in an element of offsets
-	tableBits   = 19 // 100 tokens fill about 2% of offsets
+	maxStride   = base64Window - sampleBytes + 1
+	hashBits    = 20 // 100 tokens fill about 1% of the samples; larger sets fall out of the processor's cache
 )
+
+// A hashSet has one bit for each hash, so it may contain words that were never added.
+type hashSet [1 << hashBits / 64]uint64
+
+func hash(word uint32) uint32 { return word * 0x9e3779b1 >> (32 - hashBits) } // every bit of word affects the high bits
+
+func (s *hashSet) add(word uint32) { s[hash(word)/64] |= 1 << (hash(word) % 64) }
+
+// has returns 1 or 0, so that a caller can use the answer without a branch.
+func (s *hashSet) has(word uint32) (found uint64) {
+	if s[hash(word)/64]&(1<<(hash(word)%64)) != 0 {
+		found = 1
+	}
+	return found
+}
+
+func sampleOf(text []byte) uint32 { return binary.LittleEndian.Uint32(text) }
+func startOf(text []byte) uint32 {
+	return sampleOf(text)*0x85ebca6b + sampleOf(text[minPatternBytes-sampleBytes:])
+}
 
 func newMatcher(patterns []string) *matcher {
 	slices.Sort(patterns)
@@ -38,39 +59,26 @@ func newMatcher(patterns []string) *matcher {
 		m.stride = min(m.stride, len(p)-sampleBytes+1)
 	}
 	for _, p := range m.patterns {
-		head := []byte(p[:min(len(p), maxStride+sampleBytes)])
-		for k := range m.stride {
-			m.offsets[hashSample(binary.LittleEndian.Uint32(head[k:]))] |= 1 << k
+		head := []byte(p[:min(len(p), base64Window)])
+		for offset := range m.stride {
+			m.samples.add(sampleOf(head[offset:]))
 		}
-		i, bit := hashStart(head)
-		m.starts[i] |= bit
+		m.starts.add(startOf(head))
 	}
 	return m
-}
-
-// The multipliers are large and odd, so that every input bit affects the high bits.
-func hashSample(sample uint32) uint32 { return sample * 0x9e3779b1 >> (32 - tableBits) }
-
-func hashStart(text []byte) (index uint32, bit uint8) {
-	hash := (binary.LittleEndian.Uint32(text)*0x9e3779b1 + binary.LittleEndian.Uint32(text[minPatternBytes-sampleBytes:])) * 0x85ebca6b
-	return hash >> (32 - tableBits), 1 << (hash >> (29 - tableBits) & 7)
-}
-
-func (m *matcher) mayStart(text []byte) bool {
-	i, bit := hashStart(text)
-	return m.starts[i]&bit != 0
 }
 
 // matches yields the start and end of the longest pattern at each position where one starts, in order.
 func (m *matcher) matches(text []byte) iter.Seq2[int, int] {
 	return func(yield func(start, end int) bool) {
-		for first := m.stride - 1; first+sampleBytes <= len(text); first += batchSamples * m.stride {
-			for candidates := m.candidates(text[first:]); candidates != 0; candidates &= candidates - 1 {
-				at := first + bits.TrailingZeros64(candidates)*m.stride
-				for offsets := m.offsets[hashSample(binary.LittleEndian.Uint32(text[at:]))]; offsets != 0; {
-					k := bits.Len8(offsets) - 1
-					offsets &^= 1 << k
-					if n := m.longest(text[at-k:]); n > 0 && !yield(at-k, at-k+n) {
+		for batch := 0; batch+m.stride-1+sampleBytes <= len(text); batch += batchSamples * m.stride {
+			for candidates := m.candidates(text[batch+m.stride-1:]); candidates != 0; candidates &= candidates - 1 {
+				first := batch + bits.TrailingZeros64(candidates)*m.stride
+				for at := first; at < first+m.stride && at+minPatternBytes <= len(text); at++ {
+					if m.starts.has(startOf(text[at:])) == 0 {
+						continue
+					}
+					if n := m.longest(text[at:]); n > 0 && !yield(at, at+n) {
 						return
 					}
 				}
@@ -79,25 +87,28 @@ func (m *matcher) matches(text []byte) iter.Seq2[int, int] {
 	}
 }
 
-const batchSamples = 64
+const (
+	batchSamples = 64
+	batchMask    = 1023 // at least batchSamples*maxStride
+)
 
 // candidates returns a bit for each of the first batchSamples samples, which is set if a pattern may contain the sample.
-// The loop does not branch on the table, so the processor can overlap the lookups.
+// Most of the filter's time is spent here, so the loop has no bounds check and does not branch on the set.
 //
 //go:noinline
 func (m *matcher) candidates(text []byte) (found uint64) {
-	offsets, stride := &m.offsets, m.stride
-	for at := min((batchSamples-1)*stride, (len(text)-sampleBytes)/stride*stride); at >= 0; at -= stride {
-		found = found<<1 + (uint64(offsets[hashSample(binary.LittleEndian.Uint32(text[at:at+sampleBytes]))])+255)>>8
+	if len(text) < batchMask+sampleBytes {
+		return math.MaxUint64 // near the end, matches checks every position
+	}
+	batch, stride := (*[batchMask + sampleBytes]byte)(text), m.stride
+	for at := (batchSamples - 1) * stride; at >= 0; at -= stride {
+		found = 2*found + m.samples.has(sampleOf(batch[at&batchMask:]))
 	}
 	return found
 }
 
 // longest returns the length of the longest pattern that text starts with, or 0.
 func (m *matcher) longest(text []byte) int {
-	if len(text) < minPatternBytes || !m.mayStart(text) {
-		return 0
-	}
 	for len(text) >= minPatternBytes {
 		i := sort.Search(len(m.patterns), func(i int) bool { return m.patterns[i] > string(text) })
 		if i == 0 {
@@ -120,7 +131,7 @@ func (m *matcher) longest(text []byte) int {
 func (m *matcher) unfinished(text []byte) int {
 	for at := max(0, len(text)-maxPatternBytes+1); at < len(text); at++ {
 		rest := text[at:]
-		if len(rest) >= minPatternBytes && !m.mayStart(rest) {
+		if len(rest) >= minPatternBytes && m.starts.has(startOf(rest)) == 0 {
 			continue
 		}
 		i := sort.Search(len(m.patterns), func(i int) bool { return m.patterns[i] > string(rest) })

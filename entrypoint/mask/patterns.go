@@ -178,10 +178,11 @@ func percentEncode(text, kept, digits string) string {
 // escapeJSON returns the inside of a JSON string, with a \u escape also for each rune that alsoEscape selects.
 func escapeJSON(text string, alsoEscape func(rune) bool) string {
 	var out []byte
-	for _, r := range text {
+	for at, r := range text {
+		invalid := r == utf8.RuneError && !strings.HasPrefix(text[at:], string(utf8.RuneError))
 		if i := strings.IndexRune("\"\\\b\f\n\r\t", r); i >= 0 {
 			out = append(out, '\\', `"\bfnrt`[i])
-		} else if r >= ' ' && !alsoEscape(r) {
+		} else if r >= ' ' && !invalid && !alsoEscape(r) {
 			out = utf8.AppendRune(out, r)
 		} else {
 			for _, unit := range utf16.AppendRune(nil, r) {

@@ -92,6 +92,7 @@ func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 		at := r.IntN(len(filler) + 1)
 		text += leak + filler[:at] + leak[:r.IntN(len(leak))] + filler[at:]
 	}
+	text += strings.Repeat("\n", batchMask) // the matcher samples only text that is this far from the end
 	m := matcherFor(values...)
 	for _, p := range m.patterns {
 		if len(p) < minPatternBytes || len(p) > maxPatternBytes {
@@ -99,7 +100,7 @@ func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 		}
 	}
 	want := maskNaively(m.patterns, text)
-	for _, maxChunk := range []int{1, 7, 300, len(text) + 1} {
+	for _, maxChunk := range []int{1, 7, 300, 3000, 1 << 20} {
 		got := maskInChunks(m, text, func() int { return 1 + r.IntN(maxChunk) })
 		if got != want {
 			t.Fatalf("values %q in chunks of up to %d bytes:\ntext %q\n got %q\nwant %q", values, maxChunk, text, got, want)
@@ -140,6 +141,7 @@ func FuzzMask(f *testing.F) {
 	f.Add(`{"auths":{"r":{"auth":"dTpwYXNzd29yZDE="}}}`, "TOKEN='abc def'\nhttps://u:p%40ssword@h/", "abc", uint64(2))
 	f.Add("aaaaaa", "aaaaaaab", "aaaaa", uint64(3))
 	f.Add("\xff\xfebinary\x00", " \r\n", "", uint64(4))
+	f.Add("0&000\x89", "0", "0", uint64(5))
 	f.Fuzz(func(t *testing.T, first, second, filler string, seed uint64) {
 		if len(first)+len(second)+len(filler) > 2000 {
 			t.Skip("the reference is too slow")
