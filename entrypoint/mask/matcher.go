@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/binary"
 	"iter"
-	"math"
 	"math/bits"
 	"slices"
 	"sort"
@@ -98,7 +97,9 @@ const (
 //go:noinline
 func (m *matcher) candidates(text []byte) (found uint64) {
 	if len(text) < batchMask+sampleBytes {
-		return math.MaxUint64 // near the end, matches checks every position
+		var padded [batchMask + sampleBytes]byte
+		copy(padded[:], text)
+		text = padded[:]
 	}
 	batch, stride := (*[batchMask + sampleBytes]byte)(text), m.stride
 	for at := (batchSamples - 1) * stride; at >= 0; at -= stride {

@@ -92,7 +92,6 @@ func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 		at := r.IntN(len(filler) + 1)
 		text += leak + filler[:at] + leak[:r.IntN(len(leak))] + filler[at:]
 	}
-	text += strings.Repeat("\n", batchMask) // the matcher samples only text that is this far from the end
 	m := matcherFor(values...)
 	for _, p := range m.patterns {
 		if len(p) < minPatternBytes || len(p) > maxPatternBytes {
