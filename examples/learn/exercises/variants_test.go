@@ -178,7 +178,13 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 					t.Errorf("got %q, want a data race", r.problem)
 				}
 			default:
-				if r := mustRun(t, binary, chapters()[v.chapter-1], 0); !strings.Contains(r.problem, v.problem) {
+				// On a busy machine, a mistake that is a race can fail a check before the one that provokes it. Only then is the run
+				// repeated: a run that accepts the mistake always fails the test.
+				r := mustRun(t, binary, chapters()[v.chapter-1], 0)
+				for repeats := 0; repeats < 3 && r.problem != "" && !strings.Contains(r.problem, v.problem); repeats++ {
+					r = mustRun(t, binary, chapters()[v.chapter-1], 0)
+				}
+				if !strings.Contains(r.problem, v.problem) {
 					t.Errorf("got %q, want a message with %q", r.problem, v.problem)
 				}
 			}
