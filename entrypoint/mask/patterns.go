@@ -45,7 +45,7 @@ func patternsOf(value string) []string {
 	}
 	for _, text := range texts {
 		forms := []string{text}
-		if len(value) <= maxShortValueBytes || utf8.ValidString(value) { // nobody escapes a large binary file
+		if len(value) <= maxShortValueBytes || utf8.ValidString(value) { // a large binary file gets no escaped forms, to save memory
 			forms = escapedForms(text)
 		}
 		for _, form := range forms {
