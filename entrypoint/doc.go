@@ -63,7 +63,8 @@
 //  21. With -lock, the entrypoint holds an flock on the step's started file until it exits. The container
 //     that pushes a stopped pod's workspaces can then tell a killed step from one that still runs.
 //  22. With -mask, all output passes through the program mask next to this one. If that program cannot
-//     start, the command does not run. If it stops early, the step fails.
+//     start, the command does not run. If it stops early, the step fails. The values of -mask are in
+//     no command line while the command runs.
 //
 // # Concurrency
 //

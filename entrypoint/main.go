@@ -14,7 +14,7 @@ const (
 )
 
 func main() {
-	args := hideScriptFromCmdline()
+	args := hideFlagsFromCmdline()
 	if len(args) > 0 {
 		switch args[0] {
 		case "await":

@@ -10,8 +10,12 @@ import (
 	"syscall"
 )
 
-// secretCopyPrefix starts the names of the variables that only the log filter may get.
-const secretCopyPrefix = "MILLRACE_SECRET_"
+// isSecretCopy reports whether a variable's name starts with MILLRACE_SECRET_N_. Only the log filter may get those variables.
+func isSecretCopy(name string) bool {
+	numbered, ok := strings.CutPrefix(name, "MILLRACE_SECRET_")
+	rest := strings.TrimLeft(numbered, "0123456789")
+	return ok && rest != numbered && strings.HasPrefix(rest, "_")
+}
 
 var errFilterStopped = errors.New("the process that masks secrets has stopped, so the log may be incomplete")
 
@@ -48,12 +52,15 @@ func (s stepRunner) startLogFilter(signals <-chan os.Signal) (*logFilter, error)
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
 	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, secretCopyPrefix) {
+		if name, _, _ := strings.Cut(variable, "="); isSecretCopy(name) {
 			attr.Env = append(attr.Env, variable)
 			_ = os.Unsetenv(name) // never fails on Linux
 		}
 	}
-	_, err := syscall.ForkExec(program, append([]string{program}, s.maskArgs...), attr) //nolint:gosec // our own binary
+	for i, arg := range s.maskArgs { // in a command line, `pkill -f` would match the paths
+		attr.Env = append(attr.Env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))
+	}
+	_, err := syscall.ForkExec(program, []string{program}, attr) //nolint:gosec // our own binary
 	for _, fd := range []int{results[0], stdout[0], stderr[0], progress[1]} {
 		_ = syscall.Close(fd) // only the filter uses these ends
 	}

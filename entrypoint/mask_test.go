@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -212,4 +213,41 @@ func TestRegisteringReportsMistakes(t *testing.T) {
 	c := newMaskedPod(t, 1).masked(`echo abc | $MILLRACE_MASK; $MILLRACE_MASK </dev/null; yes | $MILLRACE_MASK; $MILLRACE_MASK some-value`, nil)
 	c.wantExit(1).wantStderr("too short or too common: the input of $MILLRACE_MASK", "nothing to mask", "exceeds 64 KiB", "takes no arguments")
 	equal(t, "stdout", c.stdout.String(), "abc\n")
+}
+
+// Guarantee 22: pkill -f cannot match the path or the name of a secret.
+func TestMaskingAddsOnlyItsProgramToCommandLines(t *testing.T) {
+	for _, prestarted := range []bool{false, true} {
+		p := newMaskedPod(t, 1)
+		c := p.masked(`cat /proc/$PPID/cmdline /proc/`+filterPID+`/cmdline`, token)
+		if prestarted {
+			p.project("late", "values", "[{}]")
+			c.Args = slices.Insert(c.Args, 1, "await", p.path("late", "values"), "0")
+		}
+		want := append(withoutMaskFlags(c.Args), p.path("bin", "mask"))
+		got := strings.FieldsFunc(c.wantExit(0).stdout.String(), func(r rune) bool { return r == 0 })
+		equal(t, "the command lines", strings.Join(got, " "), strings.Join(want, " "))
+	}
+}
+
+func withoutMaskFlags(args []string) []string {
+	for i := slices.Index(args, "-mask"); i >= 0; i = slices.Index(args, "-mask") {
+		args = slices.Concat(args[:i], args[i+2:])
+	}
+	return args
+}
+
+func TestMaskingAddsOnlyItsVariableToTheCommandsProcess(t *testing.T) {
+	describe := func(masking bool) string {
+		p := newMaskedPod(t, 1)
+		c := p.masked(`exec >seen; env | grep -v ^MILLRACE_MASK= | sort; ls /proc/self/fd; umask; ulimit -a
+			grep -E '^(Sig(Blk|Ign)|NoNewPrivs)' /proc/self/status`, token)
+		if !masking {
+			c.Args, c.Env = withoutMaskFlags(c.Args), c.Env[:len(c.Env)-1]
+		}
+		c.Env = append(c.Env, "GOGC=200", "MILLRACE_SECRET_NAME=a", "MILLRACE_SECRET_2FA=b", "MILLRACE_SECRET__=c")
+		c.wantExit(0)
+		return strings.ReplaceAll(p.read("workspace", "seen"), p.dir, "")
+	}
+	equal(t, "the process with masking", describe(true), describe(false))
 }

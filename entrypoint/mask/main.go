@@ -8,6 +8,9 @@
 //	mask filter [-last] [-public PATH=COPY]... [PATH]...
 //	mask < VALUE
 //
+// The first form gets its arguments in the variables MILLRACE_MASK_ARG_0, MILLRACE_MASK_ARG_1 and so on,
+// so that a step's `pkill -f` cannot match them.
+//
 // # Protocol
 //
 //  1. The secrets are the files at or below each PATH, the variables whose names start with
@@ -58,13 +61,22 @@ func run(args []string) error {
 		return err
 	}
 	stateDir := filepath.Join(program, "../../mask") // /tekton/mask, for /tekton/bin/mask
-	switch {
-	case len(args) == 0:
-		return register(stateDir, os.Stdin, os.Stdout)
-	case args[0] == "filter":
-		return runFilter(stateDir, args[1:])
-	default:
+	if len(args) > 0 {
 		return errors.New(`$MILLRACE_MASK takes no arguments; pass the value on standard input, as in: token=$(get-token | "$MILLRACE_MASK")`)
+	}
+	if args = argsFromEnvironment(); len(args) > 0 && args[0] == "filter" {
+		return runFilter(stateDir, args[1:])
+	}
+	return register(stateDir, os.Stdin, os.Stdout)
+}
+
+func argsFromEnvironment() (args []string) {
+	for {
+		arg, ok := os.LookupEnv(fmt.Sprintf("MILLRACE_MASK_ARG_%d", len(args)))
+		if !ok {
+			return args
+		}
+		args = append(args, arg)
 	}
 }
 
