@@ -1,29 +1,34 @@
 package main
 
 import (
-	"encoding/base64"
 	"encoding/json"
-	"net/url"
 	"regexp"
+	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 )
 
 // A credential is a password or token inside a value. Tools print it without the text around it.
 type credential struct {
-	name  string   // of the field; empty if the text only may be a credential
-	texts []string // the value's format is unknown, so there can be several readings
+	name    string   // of the field, for the log; may be empty
+	texts   []string // the value's format is unknown, so there can be several readings
+	certain bool     // a field name or a format marks the text as a secret
 }
 
 // A credentialFinder finds credentials in configuration files, URLs and connection strings.
 type credentialFinder struct {
-	secretName, publicName, assignment, netrc, login *regexp.Regexp
+	secretName, publicName, assignment, netrc, login, userName *regexp.Regexp
+
+	depth int // how many encodings and JSON strings enclose the text
 }
+
+// maxDepth bounds the work for a value. A password in a Docker config in an encoded Secret manifest has a depth of 3.
+const maxDepth = 5
 
 func newCredentialFinder() credentialFinder {
 	return credentialFinder{
-		secretName: regexp.MustCompile(`(?i)passw|passphrase|secret|token|(pass|pwd|key|auth|key-data)$`),
+		userName:   regexp.MustCompile(`^([A-Z]?[a-z]{0,15}\d{0,2}([-_.@+$]|$))+$`), // words, such as ci-bot2
+		secretName: regexp.MustCompile(`(?i)passw|passphrase|secret|token|(pass|pwd|key|auth|authorization|^sig)([-_]?(data|b64|base64))?$`),
 		publicName: regexp.MustCompile(`(?i)(name|uri|url|type|file|path|id|ref)$`),
 		assignment: regexp.MustCompile(`([\w.-]+)["']?[ \t]*(=|:[ \t]|>)[ \t]*`), // .env, INI and connection strings; YAML; XML
 		netrc:      regexp.MustCompile(`\spassword\s+(\S+)`),
@@ -37,33 +42,61 @@ func (f credentialFinder) isSecretName(name string) bool {
 
 // find returns the credentials in value. If value is base64, those include the decoded text and its credentials.
 func (f credentialFinder) find(value string) []credential {
-	found := f.findInText(value)
-	if decoded, ok := decodeBase64Text(value); ok {
-		found = append(append(found, credential{texts: []string{decoded}}), f.findInText(decoded)...)
+	if f.depth++; f.depth > maxDepth || !utf8.ValidString(value) {
+		return nil
+	}
+	return f.appendDecoded(f.findInText(value), value)
+}
+
+// appendDecoded appends the text that encoded holds in base64, if any, and the credentials in that text.
+func (f credentialFinder) appendDecoded(found []credential, encoded string) []credential {
+	if text := decodeBase64(encoded); isText(text) {
+		return append(append(found, credential{texts: []string{text}}), f.find(text)...)
 	}
 	return found
 }
 
-func decodeBase64Text(value string) (string, bool) {
-	decoded, err := base64.StdEncoding.DecodeString(strings.Trim(value, whitespace))
-	text := string(decoded)
-	return text, err == nil && utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
+// appendCredential appends a credential, what it decodes to, and the secret part of a credential such as "Bearer X".
+func (f credentialFinder) appendCredential(found []credential, name string, readings ...string) []credential {
+	readings = withUnescaped(readings)
+	first := len(found)
+	found = append(found, credential{name: name, texts: readings})
+	for _, text := range readings {
+		found = f.appendLogin(f.appendDecoded(found, text), text)
+		if login := decodeBase64(text); strings.HasSuffix(name, "auth") && isText(login) { // user:password, for Docker or npm
+			_, password, _ := strings.Cut(login, ":")
+			found = append(append(found, credential{name: "password", texts: []string{password}}), f.find(password)...)
+		}
+	}
+	for i := first; i < len(found); i++ {
+		found[i].certain = true
+	}
+	return found
+}
+
+// appendNested appends the credentials in a field that is not itself a secret. It leaves out guesses, such as the tag of image:tag.
+func (f credentialFinder) appendNested(found []credential, text string) []credential {
+	return append(found, slices.DeleteFunc(f.find(text), func(c credential) bool { return !c.certain })...)
 }
 
 func (f credentialFinder) findInText(text string) (found []credential) {
-	var document any
-	switch {
-	case !utf8.ValidString(text):
-		return nil
-	case strings.HasPrefix(strings.TrimLeft(text, whitespace), "{") && json.Unmarshal([]byte(text), &document) == nil:
-		return f.appendJSON(nil, "", document)
+	switch trimmed := strings.Trim(text, whitespace); {
+	case strings.IndexAny(trimmed, "{[") == 0 && json.Valid([]byte(text)):
+		return f.appendJSON(nil, "", decodeJSON(text))
+	case strings.HasPrefix(trimmed, "-----BEGIN ") && strings.Contains(text, "PRIVATE KEY"):
+		found = append(found, credential{texts: []string{text}, certain: true})
 	case strings.Contains(text, "machine ") || strings.HasPrefix(text, "default"):
 		for _, match := range f.netrc.FindAllStringSubmatch(text, -1) {
-			found = append(found, credential{"password", match[1:]})
+			found = f.appendCredential(found, "password", match[1], strings.Trim(match[1], `"`))
+		}
+	default:
+		if user, password, ok := strings.Cut(trimmed, ":"); ok && isPlaceholder(password) && f.isToken(user, true) {
+			found = append(found, credential{texts: []string{user}})
 		}
 	}
 	for line := range strings.Lines(text) {
-		found = f.appendLine(found, strings.Trim(line, whitespace))
+		text = text[len(line):]
+		found = f.appendLine(found, strings.Trim(line, whitespace), text)
 	}
 	return found
 }
@@ -71,19 +104,26 @@ func (f credentialFinder) findInText(text string) (found []credential) {
 // maxFieldsPerLine bounds the work for a line, because each field's text may extend to the end of the line.
 const maxFieldsPerLine = 32
 
-func (f credentialFinder) appendLine(found []credential, line string) []credential {
+func (f credentialFinder) appendLine(found []credential, line, nextLines string) []credential {
 	if !strings.ContainsAny(line, "=:> ") { // as in most lines of a key
 		return found
 	}
 	for _, at := range f.assignment.FindAllStringSubmatchIndex(line, maxFieldsPerLine) {
-		if name, rest := line[at[2]:at[3]], line[at[1]:]; f.isSecretName(name) && strings.Trim(rest, "|>-+={[") != "" { // not a YAML block or padding
-			found = append(found, credential{name, readingsOf(rest, line[at[1]-1] == '=')})
+		switch name, rest := line[at[2]:at[3]], line[at[1]:]; {
+		case !f.isSecretName(name):
+			if text := decodeBase64(strings.Trim(rest, `"',`)); isText(text) {
+				found = f.appendNested(found, text)
+			}
+		case strings.Trim(rest, "|>-+={[") != "": // not a YAML block or padding
+			found = f.appendCredential(found, name, readingsOf(rest, line[at[1]-1] == '=')...)
+		case strings.ContainsAny(rest, "|>"):
+			found = f.appendCredential(found, name, decodeYAMLBlock(nextLines))
 		}
 	}
-	if match := f.login.FindStringSubmatch(line); match != nil {
-		found = append(found, credential{texts: match[1:]})
+	if at := strings.Index(line, `{"`); at >= 0 {
+		found = f.appendJSON(found, "", decodeJSON(line[at:]))
 	}
-	return appendURLPassword(found, line)
+	return f.appendURLLogins(f.appendLogin(found, line), line)
 }
 
 // readingsOf returns the possible values of a field that starts text. If endsAtSpace is set, another field may follow after a space.
@@ -113,27 +153,15 @@ func (f credentialFinder) appendJSON(found []credential, name string, node any) 
 		for _, child := range node {
 			found = f.appendJSON(found, name, child)
 		}
+	case json.Number:
+		if f.isSecretName(name) {
+			found = append(found, credential{texts: []string{node.String()}})
+		}
 	case string:
 		if f.isSecretName(name) {
-			found = append(found, credential{name, []string{node}})
+			found = f.appendCredential(found, name, node)
 		}
-		if login, ok := decodeBase64Text(node); ok && name == "auth" { // a Docker config's user:password
-			_, password, _ := strings.Cut(login, ":")
-			found = append(found, credential{"password", []string{password}})
-		}
-		found = appendURLPassword(found, node)
+		found = f.appendNested(found, node)
 	}
 	return found
-}
-
-// appendURLPassword appends the password of the first URL in text, as written and decoded.
-func appendURLPassword(found []credential, text string) []credential {
-	_, rest, _ := strings.Cut(text, "://")
-	authority, _, _ := strings.Cut(rest, "/")
-	_, password, ok := strings.Cut(authority[:max(0, strings.LastIndexByte(authority, '@'))], ":")
-	if !ok {
-		return found
-	}
-	decoded, _ := url.PathUnescape(password) // empty if the password is not encoded
-	return append(found, credential{"password", []string{password, decoded}})
 }

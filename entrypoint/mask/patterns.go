@@ -20,7 +20,7 @@ func isMaskable(text string) bool {
 	switch strings.ToLower(text) {
 	case "default", "latest", "master", "enabled", "disabled", "production", "staging", "development", "localhost", "127.0.0.1",
 		"secret", "password", "username", "tekton", "docker", "github", "gitlab", "docker.io", "github.com", "oauth2",
-		"bearer", "workspace":
+		"bearer", "workspace", "x-access-token", "x-oauth-basic", "x-token-auth", "gitlab-ci-token", "oauth2accesstoken":
 		return false
 	case "entrypoint", "paused", "debugging": // the CLI looks for these in the log
 		return false
@@ -34,6 +34,7 @@ func patternsOf(value string) []string {
 	if !isMaskable(trimmed) {
 		return nil
 	}
+	short, binary := len(value) <= maxShortValueBytes, !utf8.ValidString(value)
 	var texts, patterns []string
 	for line := range strings.FieldsFuncSeq(trimmed, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		if line = strings.Trim(line, whitespace); isMaskable(line) {
@@ -44,18 +45,38 @@ func patternsOf(value string) []string {
 		texts = append(texts, trimmed) // this also hides the short lines
 	}
 	for _, text := range texts {
-		forms := []string{text}
-		if len(value) <= maxShortValueBytes || utf8.ValidString(value) { // a large binary file gets no escaped forms, to save memory
-			forms = escapedForms(text)
-		}
-		for _, form := range forms {
+		for _, form := range formsOf(text, short, binary) {
 			patterns = appendWindows(patterns, form, 0, maxPatternBytes, maxPatternBytes)
 		}
 	}
-	if rest := strings.TrimLeft(value, whitespace); rest != value {
-		patterns = appendBase64(patterns, rest)
+	if key := strings.Trim(decodeBase64(trimmed), whitespace); short && len(key) >= base64Window && !isText(key) { // decoded text is a value of its own
+		patterns = appendWindows(patterns, key, 0, maxPatternBytes, maxPatternBytes)
 	}
-	return appendBase64(patterns, value)
+	encoded := appendBase64(nil, value)
+	if rest := strings.TrimLeft(value, whitespace); rest != value {
+		encoded = appendBase64(encoded, rest)
+	}
+	if short {
+		for _, pattern := range encoded {
+			patterns = append(patterns, asciiLocale.escape(pattern, bashPattern))
+		}
+	}
+	return append(patterns, encoded...)
+}
+
+// formsOf returns text and its escaped forms. short and binary describe the value that contains it.
+func formsOf(text string, short, binary bool) []string {
+	if binary && !short { // a large binary file gets no escaped forms, to save memory
+		return []string{text}
+	}
+	forms := encodedForms(text)
+	for _, form := range forms {
+		if short || form == text {
+			forms = append(forms, shellForms(form)...)
+		}
+	}
+	slices.Sort(forms)
+	return slices.Compact(forms)
 }
 
 // appendWindows appends pieces of text, each of size bytes, that together cover it. One starts every step bytes from first.
@@ -102,8 +123,8 @@ func appendBase64(patterns []string, value string) []string {
 	return patterns
 }
 
-// escapedForms returns text, and the different ways in which common tools write it in a URL, in JSON and in a shell trace.
-func escapedForms(text string) []string {
+// encodedForms returns text, and the different ways in which common tools write it in a URL and in JSON.
+func encodedForms(text string) []string {
 	forms := []string{text}
 	if strings.IndexFunc(text, func(r rune) bool { return !isAlphanumeric(r) }) < 0 {
 		return forms
@@ -120,43 +141,8 @@ func escapedForms(text string) []string {
 	ascii := escapeJSON(text, func(r rune) bool { return r > '~' })                                   // Python and jq -a
 	html := escapeJSON(text, func(r rune) bool { return strings.ContainsRune("<>&\u2028\u2029", r) }) // Go and kubectl
 	forms = append(forms, plain, ascii, html, strings.ReplaceAll(ascii, "/", `\/`))
-	forms = append(forms, shellForms(text)...)
 	slices.Sort(forms)
 	return slices.Compact(forms)
-}
-
-// bashSpecial holds the characters that make bash quote a word.
-const bashSpecial = " \t\n'\"\\|&;()<>!{}*[?]^$`"
-
-// shellForms returns the ways in which shells print text.
-func shellForms(text string) []string {
-	forms := []string{
-		strings.ReplaceAll(text, `'`, `'\''`), escapeANSIC(text), // set -x in bash
-		strings.ReplaceAll(text, `'`, `'"'"'`),                                  // set -x in BusyBox
-		withBackslashes(text, "\\\"$`"), withBackslashes(text, bashSpecial+","), // export -p and printf %q in bash
-	}
-	// The shell splits a variable without quotes into words.
-	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '\t' || r == '\n' })
-	if echoed := strings.Join(words, " "); len(words) > 1 && len(echoed) >= minPatternBytes {
-		for i, word := range words {
-			if strings.ContainsAny(word, bashSpecial) || word[0] == '#' || word[0] == '~' {
-				words[i] = "'" + strings.ReplaceAll(word, `'`, `'\''`) + "'"
-			}
-		}
-		forms = append(forms, echoed, strings.Join(words, " "))
-	}
-	return forms
-}
-
-func withBackslashes(text, special string) string {
-	var out []byte
-	for _, c := range []byte(text) {
-		if strings.IndexByte(special, c) >= 0 {
-			out = append(out, '\\')
-		}
-		out = append(out, c)
-	}
-	return string(out)
 }
 
 func isAlphanumeric(r rune) bool {
@@ -188,21 +174,6 @@ func escapeJSON(text string, alsoEscape func(rune) bool) string {
 			for _, unit := range utf16.AppendRune(nil, r) {
 				out = fmt.Appendf(out, `\u%04x`, unit)
 			}
-		}
-	}
-	return string(out)
-}
-
-// escapeANSIC returns the inside of $'…', which bash prints for a word with bytes that its locale cannot show.
-func escapeANSIC(text string) string {
-	var out []byte
-	for _, c := range []byte(text) {
-		if i := strings.IndexByte("'\\\a\b\x1b\f\n\r\t\v", c); i >= 0 {
-			out = append(out, '\\', `'\abEfnrtv`[i])
-		} else if c < ' ' || c > '~' {
-			out = fmt.Appendf(out, `\%03o`, c)
-		} else {
-			out = append(out, c)
 		}
 	}
 	return string(out)

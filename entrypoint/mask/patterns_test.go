@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/base64"
 	"math/rand/v2"
 	"os/exec"
 	"strings"
@@ -19,6 +18,12 @@ func TestOutputOfRealToolsIsMasked(t *testing.T) {
 		{password, `LC_ALL=C; set -x; : "$V"`, "+ : '***'\n"},
 		{"control\x01", `set -x; : "$V"`, "+ : $'***'\n"},
 		{password, `set -x; : $V`, "+ : ***\n"},
+		{token, `set -x; [[ given != "$V" ]]`, "+ [[ given != *** ]]\n"},
+		{"six666", `x=$(echo "$V" | base64); set -x; [[ given != "$x" ]]`, "+ [[ given != *** ]]\n"},
+		{`it's "JSON"`, `set -x; : "${V//\"/\\\"}"`, "+ : '***'\n"},
+		{"user:\n  client-key-data: " + inBase64(key), `echo "${V##* }" | base64 -d`, strings.Repeat("***\n", 13)},
+		{"key: " + inBase64("\x00\xffa binary key"), `echo "${V##* }" | base64 -d`, "***"},
+		{"https://" + token + "@host/app.git", `echo "${V%/*}"`, "https://***@host\n"},
 		{"two  spaces", `echo $V`, "***\n"},
 		{password, `printf %q "$V"`, "***"},
 		{`"double" $dollar`, `declare -p V`, `declare -x V="***"` + "\n"},
@@ -67,9 +72,8 @@ func TestEncodingsOfOtherLanguagesAreMasked(t *testing.T) {
 
 func TestCredentialsInsideAValueAreMasked(t *testing.T) {
 	const password, public = "Zq7:pass%word", "eu-west-1"
-	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	for _, value := range []string{
-		`{"auths": {"eu-west-1": {"auth": "` + encode("robot:"+password) + `", "email": "ci@example.com"}}}`,
+		`{"auths": {"eu-west-1": {"auth": "` + inBase64("robot:"+password) + `", "email": "ci@example.com"}}}`,
 		`{"project_id": "eu-west-1", "keys": [{"private_key": "line one\nSECRET\n", "token_uri": "eu-west-1"}]}`,
 		"REGION=eu-west-1\nexport API_TOKEN='SECRET'\r\n", "aws_secret_access_key = SECRET\nregion = eu-west-1",
 		"DB_PASS=SECRET # eu-west-1", `GPG_PASSPHRASE="SECRET" # "eu-west-1"`, "SECRET_KEY_BASE=SECRET;", "export A_TOKEN=SECRET B=eu-west-1",
@@ -77,7 +81,7 @@ func TestCredentialsInsideAValueAreMasked(t *testing.T) {
 		"https://ci:Zq7%3Apass%25word@eu-west-1/a@b\n", "jdbc:postgresql://db/app?password=SECRET&region=eu-west-1", "Server=eu-west-1;Pwd=SECRET;",
 		"machine eu-west-1 login ci password SECRET", "machine eu-west-1\n  password SECRET\n", "db:5432:eu-west-1:ci:SECRET\n",
 		"<server><id>eu-west-1</id><password>SECRET</password></server>", "eu-west-1:SECRET", "Bearer SECRET",
-		encode(password), encode("REGION=eu-west-1\nTOKEN=" + password),
+		inBase64(password), inBase64("REGION=eu-west-1\nTOKEN=" + password),
 	} {
 		value = strings.NewReplacer("SECRET_", "SECRET_", "SECRET", password).Replace(value)
 		if got := maskWhole(matcherFor(value), "<"+password+"> <"+public+">"); got != "<***> <"+public+">" {

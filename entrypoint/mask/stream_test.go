@@ -141,6 +141,7 @@ func FuzzMask(f *testing.F) {
 	f.Add("aaaaaa", "aaaaaaab", "aaaaa", uint64(3))
 	f.Add("\xff\xfebinary\x00", " \r\n", "", uint64(4))
 	f.Add("0&000\x89", "0", "0", uint64(5))
+	f.Add("key: |\n  dG9rZW46IGFiY2RlZg==\nA={\"auth\":\"YTpi\"}", "https://Zq7%2Bt0ken:x@h é''\\t", "", uint64(6))
 	f.Fuzz(func(t *testing.T, first, second, filler string, seed uint64) {
 		if len(first)+len(second)+len(filler) > 2000 {
 			t.Skip("the reference is too slow")

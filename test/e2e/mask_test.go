@@ -121,6 +121,33 @@ func TestEachKindOfSecretIsMaskedInEachEncoding(t *testing.T) {
 	}
 }
 
+func TestMaskingHidesInnerCredentialsAndSecretPaths(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	key := base64.StdEncoding.EncodeToString([]byte("-----BEGIN KEY-----\nfirstLine0123\nsecondLine456\n-----END KEY-----\n"))
+	s.create(secretYAML("inner", "Opaque", "", map[string]string{
+		"TOKEN": "aToken0123456789", "KUBE": "user:\n  client-key-data: " + key, "REMOTE": "https://userToken0123@git.example.com/app.git",
+	}) + `---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: inner, annotations: {millrace.dev/mask-secrets: "true"}}
+spec:
+  taskSpec:
+    volumes: [{name: inner, secret: {secretName: inner}}]
+    steps:
+    - image: bash
+      envFrom: [{secretRef: {name: inner}}]
+      volumeMounts: [{name: inner, mountPath: /etc/dbproxy}]
+      script: |
+        bash -xc '[[ given != "$TOKEN" ]]' 2>&1
+        echo "${KUBE##* }" | base64 -d
+        echo "${REMOTE%/*}"
+        grep -l 'dbprox[y]\|REMOT[E]\|serviceaccoun[t]' /proc/[0-9]*/cmdline || echo no process matches
+`)
+	s.completes("taskrun/inner", "", "Succeeded")
+	require.Equal(t, strings.TrimSpace(s.must("logs", "inner-pod")), "+ [[ given != *** ]]\n***\nhttps://***@git.example.com\nno process matches")
+}
+
 func TestRotatedSecretIsMasked(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// The decoders in this file return a zero value for invalid input.
+
+// decodeBase64 accepts both alphabets, wrapped or not, with or without padding.
+func decodeBase64(text string) string {
+	encoding := base64.RawStdEncoding
+	if strings.ContainsAny(text, "-_") {
+		encoding = base64.RawURLEncoding
+	}
+	decoded, err := encoding.DecodeString(strings.Trim(text, whitespace+"="))
+	if err != nil {
+		return ""
+	}
+	return string(decoded)
+}
+
+func isText(data string) bool {
+	return data != "" && utf8.ValidString(data) && !strings.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
+}
+
+// decodeJSON returns the JSON value that starts text.
+func decodeJSON(text string) (value any) {
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber()
+	if decoder.Decode(&value) != nil {
+		return nil
+	}
+	return value
+}
+
+// decodeYAMLBlock returns the indented lines that start text, without their indentation.
+func decodeYAMLBlock(text string) string {
+	indent := text[:len(text)-len(strings.TrimLeft(text, " "))]
+	var block strings.Builder
+	for line := range strings.Lines(text) {
+		content, indented := strings.CutPrefix(line, indent)
+		// Stopping at the next block's header keeps the blocks of a text from overlapping.
+		if indent == "" || !indented && line != "\n" || strings.ContainsAny(line[len(strings.TrimRight(line, whitespace+"|>-+={[")):], "|>") {
+			break
+		}
+		block.WriteString(content)
+	}
+	return block.String()
+}
+
+func percentDecode(text string) string {
+	decoded, _ := url.PathUnescape(text)
+	return decoded
+}
+
+// withUnescaped returns texts, and what each means in a URL, in a quoted string and in XML, without duplicates.
+func withUnescaped(texts []string) (all []string) {
+	for _, text := range texts {
+		readings := []string{text}
+		if strings.ContainsAny(text, `%\&`) {
+			unquoted, _ := decodeJSON(`"` + text + `"`).(string)
+			entities := strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">", "&quot;", `"`, "&apos;", "'")
+			readings = append(readings, percentDecode(text), unquoted, entities.Replace(text))
+		}
+		for _, reading := range readings {
+			if !slices.Contains(all, reading) {
+				all = append(all, reading)
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,44 @@
+package main
+
+import "strings"
+
+// minTokenBytes is more than most user names have, and less than most tokens.
+const minTokenBytes = 16
+
+// isToken reports whether the user of a login looks generated. A user without a password is more likely to be a token.
+func (f credentialFinder) isToken(user string, withoutPassword bool) bool {
+	long, words := len(user) >= minTokenBytes, f.userName.MatchString(user)
+	return long && !words || withoutPassword && (long || !words)
+}
+
+// isPlaceholder reports whether password is one that servers expect when the user is a token.
+func isPlaceholder(password string) bool {
+	return password == "" || password == "x-oauth-basic" || strings.EqualFold(password, "x")
+}
+
+// appendLogin appends the secret of a header, a .pgpass line or user:password.
+func (f credentialFinder) appendLogin(found []credential, text string) []credential {
+	if match := f.login.FindStringSubmatch(text); match != nil {
+		return f.appendDecoded(append(found, credential{texts: match[1:]}), match[1])
+	}
+	return found
+}
+
+// appendURLLogins appends the password of each URL in line, and each user that is a token.
+func (f credentialFinder) appendURLLogins(found []credential, line string) []credential {
+	parts := strings.Split(line, "://")
+	for i, rest := range parts[1:] {
+		authority, _, _ := strings.Cut(rest, "/")
+		// An @ may also be in the password, or in text after the URL.
+		for _, end := range []int{strings.IndexByte(authority, '@'), strings.LastIndexByte(authority, '@')} {
+			user, password, _ := strings.Cut(authority[:max(0, end)], ":")
+			if !strings.ContainsAny(user, " ?\"") && f.isToken(percentDecode(user), isPlaceholder(password) && !strings.HasSuffix(parts[i], "ssh")) {
+				found = f.appendCredential(found, "", user)
+			}
+			if isMaskable(password) || !isPlaceholder(password) && end == strings.LastIndexByte(authority, '@') {
+				found = f.appendCredential(found, "password", password)
+			}
+		}
+	}
+	return found
+}
