@@ -27,13 +27,16 @@ func absoluteWorkingDir(dir string) string {
 // Each directory is created with the image and security context of the first step that uses it, so that step's user owns it, as git
 // requires. That user may also be the only one who can write to the parent directory. If the user cannot, see withImageUserFallbacks.
 func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
-	type location struct{ volume, subPath, dir string }
+	type location struct{ volume, subPath, mountPath, dir string }
 	seen := map[location]bool{}
 	var initializers []corev1.Container
 	for _, step := range steps {
 		dir := path.Clean(step.WorkingDir)
 		mount, ok := mountAbove(dir, step.VolumeMounts)
-		at := location{mount.Name, mount.SubPath + mount.SubPathExpr, dir}
+		at := location{mount.Name, mount.SubPath, validation.InContainer(mount.MountPath), dir}
+		if mount.SubPathExpr != "" {
+			at.subPath = string(encodeJSON([]any{mount.SubPathExpr, step.Env, step.EnvFrom}))
+		}
 		if !ok || mount.ReadOnly || isAlwaysReadOnly(mount.Name, volumes) || seen[at] {
 			continue
 		}
@@ -101,10 +104,12 @@ func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {
 }
 
 // canCreateFor reports whether an existing init container can also create the step's working directory. The init container must have
-// the step's image and security context, and no conflicting mount.
+// the step's image and security context, and no other mount at, above or below the step's. The inner of two nested mounts would receive
+// directories that are meant for the outer one, and would leave its mount point there.
 func canCreateFor(initializer, step corev1.Container, mount corev1.VolumeMount) bool {
 	conflicts := func(m corev1.VolumeMount) bool {
-		return validation.InContainer(m.MountPath) == validation.InContainer(mount.MountPath) && !reflect.DeepEqual(m, mount)
+		a, b := validation.InContainer(m.MountPath), validation.InContainer(mount.MountPath)
+		return a == b && !reflect.DeepEqual(m, mount) || isSubdirectory(a, b) || isSubdirectory(b, a)
 	}
 	return initializer.Image == step.Image && reflect.DeepEqual(initializer.SecurityContext, step.SecurityContext) &&
 		mount.SubPathExpr == "" && !slices.ContainsFunc(initializer.VolumeMounts, conflicts)

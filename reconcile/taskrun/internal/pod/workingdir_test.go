@@ -118,3 +118,25 @@ taskSpec: {workspaces: [{name: data, mountPath: /data}], steps: [{image: x, scri
 		}
 	}
 }
+
+func TestWorkingDirIsCreatedInTheVolumeThatItsStepSees(t *testing.T) {
+	const (
+		outer = `{workingDir: /v/in/a, volumeMounts: [{name: v, mountPath: /v}]}`
+		inner = `{workingDir: /v/in/b, volumeMounts: [{name: u, mountPath: /v/in}]}`
+		moved = `{workingDir: /v/in/a, volumeMounts: [{name: v, mountPath: /v/in}]}`
+		byEnv = `{workingDir: /v/a, volumeMounts: [{name: v, mountPath: /v, subPathExpr: $(E)}], env: [{name: E, value: %s}]}`
+	)
+	for _, c := range []struct{ first, second, want string }{
+		{outer, inner, "/v: /v/in/a; /v/in: /v/in/b"},
+		{inner, outer, "/v/in: /v/in/b; /v: /v/in/a"},
+		{outer, moved, "/v: /v/in/a; /v/in: /v/in/a"},
+		{fmt.Sprintf(byEnv, "a"), fmt.Sprintf(byEnv, "b"), "/v with E: /v/a; /v with E: /v/a"},
+		{fmt.Sprintf(byEnv, "a"), fmt.Sprintf(byEnv, "a"), "/v with E: /v/a"},
+	} {
+		pod := podWithWorkspaces(t, `volumes: [{name: v, emptyDir: {}}, {name: u, emptyDir: {}}], stepTemplate: {image: x, command: [x]}, `+
+			`steps: [`+c.first+`, `+c.second+`]`)
+		if got := regexp.MustCompile(`working-dir-\S+ x mounts `).ReplaceAllString(initializers(pod), ""); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
