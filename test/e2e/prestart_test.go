@@ -110,6 +110,24 @@ func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 	}
 }
 
+// The manual lists this among the risks of prestart.
+func TestOnlyAnOrdinaryPodGetsTheVariablesOfANewService(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	const next = `
+    - {name: b, runAfter: [a], taskSpec: {steps: [{name: s, image: busybox, script: 'echo "${APP_SERVICE_PORT-unset}"'}]}}`
+	s.create(gatedPipelineRun("early", true, "", next) + gatedPipelineRun("plain", false, "", next))
+	s.untilWaitingPod("early-b")
+	s.must("create", "service", "clusterip", "app", "--tcp=8080")
+	for _, run := range []struct{ name, want string }{{"early", "unset"}, {"plain", "8080"}} {
+		s.openGate(run.name, 0)
+		s.untilPipelineRun(run.name, "Succeeded")
+		if got := s.must("logs", run.name+"-b-pod", "-c", "step-s"); got != run.want {
+			t.Errorf("%s: got the port %q, want %q", run.name, got, run.want)
+		}
+	}
+}
+
 func TestPrestartedPodIsDeletedIfItsTaskNeverRuns(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

@@ -49,6 +49,9 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 	if hashPod(wanted) != waiting.Annotations[crds.AnnotationPodHash] {
 		return Adoption{}, errPodDiffers
 	}
+	if hasEarlyPlaceholder(waiting) {
+		return Adoption{}, errors.New("a webhook has copied a placeholder to a field that cannot be set later")
+	}
 	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations())}
 	if ordinary.Annotations[layout.AnnotationReady] == "" {
 		delete(a.Annotations, layout.AnnotationReady) // keep a value that admission has set

@@ -30,9 +30,10 @@ func findLateValues(stored, final *corev1.Container) (lateValues, error) {
 	if haveErr != nil || wantErr != nil {
 		return late, errors.New("a step argument or environment variable is too long or is not valid text")
 	}
+	canSet := settableLate(*stored)
 	for _, variable := range final.Env {
 		if value := want.env[variable.Name]; value != have.env[variable.Name] {
-			if strings.Contains(value, unknownMark) || readAtContainerStart(variable.Name) {
+			if strings.Contains(value, unknownMark) || !canSet(variable.Name) {
 				return late, fmt.Errorf("env var %s changed after pod creation, but only the kubelet can set it", variable.Name)
 			}
 			late.Env[variable.Name] = value

@@ -16,7 +16,6 @@ import (
 	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
-	"millrace/reconcile/variables"
 )
 
 const (
@@ -38,11 +37,11 @@ func lateAnnotations() []string {
 // Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
 // returns nil if creating the pod early could change what the task or its predecessors do.
 func Waiting(predicted *corev1.Pod, config Config) *corev1.Pod {
-	if runsSidecars(predicted) || pullsWorkspaces(predicted) || hasEarlyPlaceholder(predicted) || readsLateMetadata(predicted) ||
+	pod := waitingForm(predicted)
+	if runsSidecars(predicted) || pullsWorkspaces(predicted) || hasEarlyPlaceholder(pod) || readsLateMetadata(predicted) ||
 		changesSharedVolume(predicted, config) {
 		return nil
 	}
-	pod := waitingForm(predicted)
 	pod.Annotations[crds.AnnotationPodHash] = hashPod(pod)
 	return pod
 }
@@ -103,27 +102,6 @@ func pullsWorkspaces(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == layout.PullContainer })
 }
 
-// hasEarlyPlaceholder reports whether an unknown value is in a field that cannot be set late.
-func hasEarlyPlaceholder(predicted *corev1.Pod) bool {
-	pod := waitingForm(predicted)
-	for _, c := range stepsOf(pod) {
-		c.Args = nil
-		for i, variable := range c.Env {
-			if !readAtContainerStart(variable.Name) {
-				c.Env[i].Value = ""
-			}
-		}
-	}
-	return bytes.Contains(encodeJSON(pod), []byte(variables.Pending))
-}
-
-// readAtContainerStart reports whether a variable takes effect before the entrypoint can set it.
-// runc replaces an empty HOME, GPU runtimes select devices, and the entrypoint's Go runtime exits
-// on an invalid GOMEMLIMIT.
-func readAtContainerStart(name string) bool {
-	return name == "HOME" || name == "GOMEMLIMIT" || strings.HasPrefix(name, "NVIDIA_") || strings.HasSuffix(name, "_VISIBLE_DEVICES")
-}
-
 // readsLateMetadata reports whether a step reads a label or annotation that adoption changes. An
 // environment variable would keep the old value.
 func readsLateMetadata(pod *corev1.Pod) bool {
@@ -167,13 +145,13 @@ func downwardAPIFiles(volume corev1.Volume) []corev1.DownwardAPIVolumeFile {
 	return files
 }
 
-// changesSharedVolume reports whether starting the pod would create a PVC, or change a volume that
+// changesSharedVolume reports whether starting the pod would create a PVC or a host path, or change a volume that
 // an earlier task may still use. The node creates subPaths, working directories and mount points,
 // and applies fsGroup. An earlier task could also replace such a directory under the waiting step.
 func changesSharedVolume(pod *corev1.Pod, config Config) bool {
 	shared := map[string]bool{}
 	for _, v := range pod.Spec.Volumes {
-		if v.Ephemeral != nil || v.PersistentVolumeClaim != nil && alwaysAppliesFSGroup(pod.Spec.SecurityContext, config) {
+		if v.Ephemeral != nil || createsHostPath(v.HostPath) || v.PersistentVolumeClaim != nil && alwaysAppliesFSGroup(pod.Spec.SecurityContext, config) {
 			return true
 		}
 		shared[v.Name] = v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil
@@ -186,6 +164,12 @@ func changesSharedVolume(pod *corev1.Pod, config Config) bool {
 		}
 	}
 	return false
+}
+
+// createsHostPath reports whether the node creates the path if it is missing. Without a type, the container runtime creates a directory.
+func createsHostPath(v *corev1.HostPathVolumeSource) bool {
+	creating := []corev1.HostPathType{corev1.HostPathUnset, corev1.HostPathDirectoryOrCreate, corev1.HostPathFileOrCreate}
+	return v != nil && (v.Type == nil || slices.Contains(creating, *v.Type))
 }
 
 func alwaysAppliesFSGroup(c *corev1.PodSecurityContext, config Config) bool {
