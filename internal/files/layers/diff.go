@@ -100,6 +100,8 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 			// A new directory with mode 777 counts too, because it was probably created automatically for a subPath or workingDir.
 			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
 				header.PAXRecords = map[string]string{changeRecord: touched}
+			} else if was == (stat{}) {
+				header.PAXRecords = map[string]string{changeRecord: created}
 			}
 		case unix.S_IFLNK:
 			header.Typeflag = tar.TypeSymlink

@@ -12,8 +12,8 @@
 //     ancestors would have left on a shared volume, with the pod's FSGroup applied. Hard links become copies, and special
 //     files and extended attributes are lost.
 //  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It warns if they
-//     write the same content. The order of the inputs affects only two things: a modification time that both branches
-//     set, and the mode and owner of a directory that one of them created with mode 777.
+//     write the same content, and merges a directory that both created. The order of the inputs affects only two things:
+//     a modification time that both branches set, and the mode and owner of a directory that one of them created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
 //  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.
@@ -38,5 +38,6 @@ const changeRecord = "MILLRACE.change"
 const (
 	deleted  = "deleted"
 	appended = "appended" // the task appended to a file that it had pulled
+	created  = "created"  // the task created the directory, which a parallel task may have done too
 	touched  = "touched"  // the task did not choose the directory's mode and owner, so a parallel task may set them
 )

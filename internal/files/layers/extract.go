@@ -22,16 +22,17 @@ type extractor struct {
 	group          *FSGroup
 	takesOwnership bool // makes the current user the owner of every file
 
-	buffer    []byte
-	checksums map[string]checksum // the checksums of the regular files, by name
-	marked    int                 // the number of files of the current layer that markUntruncated has marked
+	buffer     []byte
+	checksums  map[string]checksum // the checksums of the regular files, by name
+	dirChanges map[string]string   // for each directory, the changeRecord of the entry that set its mode and owner
+	marked     int                 // the number of files of the current layer that markUntruncated has marked
 }
 
 func newExtractor(w Workspace) (*extractor, error) {
 	files, err := archive.NewExtractor(w.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: ownerDenied})
 	return &extractor{
 		Extractor: files, group: w.Group, takesOwnership: w.IgnoreOwners && os.Geteuid() != 0,
-		buffer: make([]byte, archive.BufferSize), checksums: map[string]checksum{},
+		buffer: make([]byte, archive.BufferSize), checksums: map[string]checksum{}, dirChanges: map[string]string{},
 	}, err
 }
 
@@ -104,19 +105,16 @@ func isMissingDir(err error) bool {
 }
 
 func (e *extractor) applyEntry(header *tar.Header, content io.Reader) error {
-	switch record := header.PAXRecords[changeRecord]; {
-	case record == deleted:
+	switch {
+	case header.PAXRecords[changeRecord] == deleted:
 		if err := e.Remove(header.Name); !isMissingDir(err) { // a missing parent directory means that the entry is already gone
 			return err
 		}
 		return nil
 	case isFile(header):
 		return e.createFile(header, content)
-	case header.Typeflag == tar.TypeDir && record == touched:
-		if earlier, ok := e.AddedDir(header.Name); ok { // an existing directory keeps its mode and owner
-			earlier.ModTime = header.ModTime
-			header = &earlier
-		}
+	case header.Typeflag == tar.TypeDir:
+		header = e.dirAttributes(header)
 	}
 	return e.Add(header, content)
 }

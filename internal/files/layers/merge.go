@@ -17,7 +17,7 @@ import (
 type change struct {
 	layer                    int
 	isDir, touched, appended bool
-	hasContent               bool
+	created, hasContent      bool
 	sum                      checksum // the zero value for a deletion
 	err                      error    // why it could not be applied: its directory was missing
 }
@@ -30,11 +30,24 @@ func newChange(header *tar.Header, content checksum) change {
 		kind = tar.TypeReg
 	}
 	sum := sha256.Sum256(fmt.Appendf(content[:], "%d %o %d %d %s", kind, header.Mode, header.Uid, header.Gid, header.Linkname))
-	return change{isDir: kind == tar.TypeDir, touched: record == touched, appended: record == appended, hasContent: header.Size > 0, sum: checksum(sum[:])}
+	return change{
+		isDir: kind == tar.TypeDir, touched: record == touched, appended: record == appended, created: record == created,
+		hasContent: header.Size > 0, sum: checksum(sum[:]),
+	}
 }
 
 func (c change) agreesWith(other change) bool {
-	return c.sum == other.sum || c.isDir && other.isDir && (c.touched || other.touched)
+	return c.sum == other.sum || c.isDir && other.isDir && (c.touched || other.touched || c.created && other.created)
+}
+
+// relaxCreations lets a branch set the mode and owner of a directory that a parallel branch has only created. It changes nothing
+// if a task removed the directory, because the result on a shared volume would then depend on timing.
+func relaxCreations(changes []change) {
+	if !slices.ContainsFunc(changes, func(c change) bool { return !c.isDir }) {
+		for i, c := range changes {
+			changes[i].touched = c.touched || c.created
+		}
+	}
 }
 
 // A merge collects the changes of a history's layers, which must be recorded in order.
@@ -85,6 +98,7 @@ func (m *merge) check() (warning string, _ error) {
 			continue
 		}
 		slices.SortStableFunc(all, func(a, b change) int { return cmp.Compare(a.layer, b.layer) })
+		relaxCreations(all)
 		last := m.lastChanges(all, func(c change) bool { return !c.touched })
 		kept := last[len(last)-1]
 		if i := slices.IndexFunc(last, func(c change) bool { return !c.touched }); i >= 0 && kept.touched {

@@ -2,6 +2,7 @@ package layers
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -40,6 +41,8 @@ func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
 		{a: "echo 1 >f THEN echo 2 >f", b: "echo 1 >f", conflict: differently},
 		{a: "mkdir f THEN rmdir f THEN mkdir f", b: "mkdir f; touch f/g", conflict: `changed "f/g" differently`},
 		{base: "mkdir f", a: "chmod 700 f THEN touch f/a", b: "chmod 750 f THEN touch f/b", conflict: differently},
+		{a: "mkdir f THEN chmod 700 f", b: "mkdir f THEN chmod 750 f", conflict: differently},
+		{base: "mkdir f", a: "rmdir f THEN mkdir f", b: "chmod 700 f", conflict: differently},
 		{base: "mkdir f; echo 0 >f/g", a: "rm -r f", b: "echo 1 >f/g", conflict: `changed "f/g" differently`},
 		{a: "echo a | tee f g h", b: "echo b | tee f g h", conflict: `changed "f" (and 2 more) differently`},
 
@@ -70,6 +73,35 @@ func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
 				}
 			} else if warning := r.pulled.Warning; files != test.files || !strings.Contains(warning, test.warning) || (warning == "") != (test.warning == "") {
 				t.Errorf("%+v: got the files %q and the warning %q", test, files, warning)
+			}
+		}
+	}
+}
+
+func TestDirectoryThatParallelTasksCreateIsMerged(t *testing.T) {
+	t.Parallel()
+	type test struct{ a, b, format, want string }
+	tests := []test{
+		{"mkdir -m 775 d", "mkdir -m 755 d", "%a", "775"},
+		{"mkdir -m 775 d", "mkdir -m 700 d", "%a", "700"},
+		{"mkdir -m 777 d", "mkdir -m 750 d", "%a", "750"},
+		{"mkdir -m 700 d THEN chmod 755 d", "mkdir -m 750 d", "%a", "755"},
+		{"mkdir -m 700 d THEN touch d/a", "mkdir -m 755 d THEN touch d/b", "%a", "700"},
+	}
+	if os.Geteuid() == 0 { // only root can act as several users
+		tests = append(tests,
+			test{"install -d -o 1000 -g 3000 d", "install -d d", "%a %u:%g", "755 1000:3000"},
+			test{"install -d -o 1000 -g 3000 d", "install -d -o 2000 -m 775 d", "%a %u:%g", "775 1000:3000"},
+			test{"install -d -o 1000 d THEN chown 2000 d", "install -d -o 1000 d", "%u", "2000"})
+	}
+	for _, test := range tests {
+		r := newTestRegistry(t)
+		heads := r.branches("", test.a+"; echo a >d/a", test.b+"; echo b >d/b")
+		for range 2 {
+			slices.Reverse(heads)
+			_, got, err := r.script("join", "{ stat -c '"+test.format+"' d; cat d/*; } | xargs", heads...)
+			if err != nil || got != test.want+" a b" {
+				t.Errorf("%+v: got %q and the error %v", test, got, err)
 			}
 		}
 	}

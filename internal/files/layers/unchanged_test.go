@@ -36,7 +36,7 @@ func TestJoinIgnoresWhatATaskDidNotChoose(t *testing.T) {
 		{`ln file link; chown "$(id -u)" file`, "echo 1 >file", "cat file link | xargs", "1 0"},
 		{"echo 2 >file; touch -d @1000 file", "echo 1 >file", "", `changed "file" differently`},
 		{"mkdir -m 777 out; touch out/a", "mkdir -m 750 out; touch out/b", "stat -c %a out; ls out", "750\na\nb"},
-		{"mkdir -m 755 out", "mkdir -m 750 out", "", `changed "out" differently`},
+		{"mkdir -m 755 out", "mkdir -m 750 out", "stat -c %a out", "750"},
 		{"mkdir -m 777 out", "touch out", "", `changed "out" differently`},
 	} {
 		r := newTestRegistry(t)
