@@ -15,7 +15,7 @@ func TestTranscriptsEndTheSameIfAnyRequestFails(t *testing.T) {
 		t.Helper()
 		return newHarness(t).Cluster
 	}
-	reconciletest.PlayWithFaults(t, "testdata/faults/*.txt", start, "lost-request", "lost-response")
+	reconciletest.PlayWithFaults(t, "testdata/faults/*.txt", start, "lost-request", "lost-response", "internal")
 	// These three errors can change how the other transcripts end, so inject them into this one only. For example, a forbidden cleanup is not retried.
 	reconciletest.PlayWithFaults(t, "testdata/faults/one-child-per-task.txt", start, "conflict", "overloaded", "forbidden")
 }

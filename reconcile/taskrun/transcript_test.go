@@ -34,7 +34,7 @@ func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
 		})
 		return w.Cluster
 	}
-	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded")
+	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded", "internal")
 }
 
 // A conflictReporter is a client whose DeletePod passes Conflict errors on. APIClient ignores a Conflict, because it assumes that the pod was
