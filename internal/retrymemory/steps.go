@@ -25,6 +25,8 @@ type Step struct {
 	// CappedBy names the LimitRange or ResourceQuota that allowed no higher limit at the last raise.
 	CappedBy string `json:"cappedBy,omitempty"`
 	Killed   bool   `json:"killed,omitempty"`
+	// Probable is set with Killed if only the exit code suggests that the step ran out of memory.
+	Probable bool `json:"probable,omitempty"`
 }
 
 // IsRaised reports whether the step has more memory than it started with.
@@ -48,7 +50,7 @@ func (s Steps) StoredIn(status crds.TaskRunStatus) crds.TaskRunStatus {
 	}
 	raw, err := json.Marshal(s)
 	if err != nil {
-		panic(err) // unreachable: a Step has only quantities, a string and a bool
+		panic(err) // unreachable: a Step has only quantities, a string and bools
 	}
 	status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusStepMemory: string(raw)})
 	return status
@@ -78,7 +80,7 @@ func (s Steps) WithPod(pod *corev1.Pod, isStep func(container string) bool) Step
 	return steps
 }
 
-// WithKills marks the steps that ran out of memory. It ignores exit codes: any SIGKILL gives 137, and under cgroup v1 a step
+// WithKills marks the steps that Kubernetes reports as out of memory. It ignores exit codes, because under cgroup v1 a step
 // can exit with any code after the kernel has killed one of its processes.
 func (s Steps) WithKills(states []crds.StepState) Steps {
 	steps := s.clone()
@@ -91,13 +93,26 @@ func (s Steps) WithKills(states []crds.StepState) Steps {
 	return steps
 }
 
+// WithProbableKill marks a step that was killed for no reported reason.
+func (s Steps) WithProbableKill(container string) Steps {
+	steps, step := s.clone(), s[container]
+	step.Killed, step.Probable = true, true
+	steps[container] = step
+	return steps
+}
+
+// HasProbableKill reports whether WithProbableKill has marked a step since the last raise.
+func (s Steps) HasProbableKill() bool {
+	return len(s.Names(func(step Step) bool { return step.Probable })) > 0
+}
+
 // Raised returns the memory for the next pod. It raises the limit of each killed step and clears the mark, so a second call
 // changes nothing. It never lowers a limit.
 func (s Steps) Raised(policy Policy, ranges []corev1.LimitRange) Steps {
 	steps := s.clone()
 	for _, name := range s.Names(func(step Step) bool { return step.Killed }) {
 		step := steps[name]
-		step.Killed, step.CappedBy = false, ""
+		step.Killed, step.Probable, step.CappedBy = false, false, ""
 		limit := roundUp(float64(step.Limit.Value())*policy.Factor, policy.Max)
 		for _, r := range ranges {
 			for _, item := range r.Spec.Limits {
@@ -155,6 +170,9 @@ func (s Steps) ExplainKills(value string, hasRetryLeft bool) string {
 	policy, err := Parse(value)
 	for _, name := range s.Names(func(step Step) bool { return step.Killed }) {
 		step := s[name]
+		if step.Probable {
+			fmt.Fprintf(&text, "; %q probably ran out of memory, although Kubernetes did not report OOMKilled", name)
+		}
 		if step.Limit.IsZero() {
 			fmt.Fprintf(&text, "; %q has no memory limit for %s to raise: set a memory request and limit in computeResources", name, key)
 			continue

@@ -52,7 +52,11 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		memory := StepMemory{strings.TrimPrefix(container, "step-"), byContainer[container]}
 		var limits []string
 		for _, attempt := range memory.Attempts {
-			limits = append(limits, attempt.Limit.String())
+			limit := attempt.Limit.String()
+			if attempt.Probable {
+				limit += " (probably exceeded)"
+			}
+			limits = append(limits, limit)
 		}
 		t.Memory = append(t.Memory, memory)
 		t.Detail = joinNonEmpty("; ", t.Detail, fmt.Sprintf("memory of step %s: %s", memory.Step, strings.Join(limits, " → ")))

@@ -46,6 +46,9 @@ func TestMemoryOfEachAttemptIsShownAndTheLimitThatWorkedIsSuggested(t *testing.T
 	})
 	require.Equal(t, root.Tasks[1].Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi → 128Mi")
 
+	probable := describe("probable", "{}", attempt("second", corev1.ConditionFalse, "StepFailed", `{"step-a":{"limit":"128Mi","killed":true,"probable":true}}`))
+	require.Equal(t, probable.Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi → 128Mi (probably exceeded)")
+
 	withoutPod := describe("cancelled", "{}", attempt("", corev1.ConditionFalse, "TaskRunCancelled", killed))
 	require.Equal(t, withoutPod.Detail, "attempt 2 of 2, after StepOOM; memory of step a: 64Mi")
 }

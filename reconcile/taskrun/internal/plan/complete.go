@@ -88,7 +88,7 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	policy := retryPolicyOf(&pl.Observation)
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	if retried {
-		if why := policy.rejection(condition); why != "" {
+		if why := policy.rejection(runStatus, condition); why != "" {
 			retried = false
 			condition.Message += "; not retried: " + why
 		}

@@ -28,11 +28,17 @@ func withKilledSteps(o *Observation, runStatus crds.TaskRunStatus, condition crd
 	if !ok || condition.Status != corev1.ConditionFalse {
 		return runStatus, condition
 	}
-	// SidecarOOM is also the reason if both a sidecar and a step were killed.
-	if cause := retryPolicyOf(o).cause(condition); cause.Evicted || cause.Reason != crds.TaskRunReasonStepOOM && cause.Reason != crds.TaskRunReasonSidecarOOM {
+	cause, steps := retryPolicyOf(o).cause(condition), retrymemory.Of(runStatus)
+	if cause.Evicted {
 		return runStatus, condition
 	}
-	steps := retrymemory.Of(runStatus).WithKills(runStatus.Steps)
+	// SidecarOOM is also the reason if both a sidecar and a step were killed.
+	if cause.Reason == crds.TaskRunReasonStepOOM || cause.Reason == crds.TaskRunReasonSidecarOOM {
+		steps = steps.WithKills(runStatus.Steps)
+	}
+	if container := status.UnexplainedKill(o.Pod); container != "" {
+		steps = steps.WithProbableKill(container)
+	}
 	return steps.StoredIn(runStatus), status.Failed(crds.TaskRunReason(condition.Reason), condition.Message+steps.ExplainKills(value, o.Run.IsRetriable()))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/retrymemory"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/retrywait"
@@ -49,8 +50,12 @@ func (r retryPolicy) settings() controls.RetryPolicy {
 }
 
 // rejection returns why the policy does not retry a failure, or "" if it may be retried.
-func (r retryPolicy) rejection(failed crds.Condition) string {
+func (r retryPolicy) rejection(attempt crds.TaskRunStatus, failed crds.Condition) string {
 	cause := r.cause(failed)
+	// An attempt that failed before it had a pod has no exit code, but may still have the marks of the attempt before.
+	if cause.ExitCode != 0 && retrymemory.Of(attempt).HasProbableKill() && r.settings().Rejection(controls.Cause{Reason: crds.TaskRunReasonStepOOM}) == "" {
+		return ""
+	}
 	return r.settings().Rejection(cause)
 }
 

@@ -49,6 +49,21 @@ func firstFailedStep(pod *corev1.Pod) *corev1.ContainerStateTerminated {
 // exitCodeKilled is the exit code of a container that received SIGKILL.
 const exitCodeKilled = 137
 
+// UnexplainedKill returns the container of the first failed step if it exited with the code of SIGKILL, and neither the runtime, the
+// entrypoint nor the pod's status says why. Otherwise it returns "". Such a step probably ran out of memory: under the systemd cgroup
+// driver, the cgroup can vanish before containerd has read its OOM counter.
+func UnexplainedKill(pod *corev1.Pod) string {
+	status, failed := find(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return stepFailed(s.State.Terminated) })
+	if !failed || pod.Status.Reason != "" && !hasStopDeadline(pod) { // the controller itself stops the pod after such a kill
+		return ""
+	}
+	step := status.State.Terminated
+	if report := parseStepReport(step.Message); step.ExitCode != exitCodeKilled || step.Reason != "Error" || report.reason != "" || report.receivedSignal {
+		return ""
+	}
+	return status.Name
+}
+
 // KilledStepWait is like [EvictionWait], for a step that failed after its container received a
 // signal. It returns how long the kubelet may still report that it evicted the pod.
 func KilledStepWait(pod *corev1.Pod, now time.Time) time.Duration {
