@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"millrace/crds"
 	"millrace/crds/expression"
 	"millrace/crds/reference"
@@ -174,6 +176,20 @@ func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpre
 		holds = holds && ok
 	}
 	return holds, expanded, nil
+}
+
+// SkippedWhen returns the when expressions to report for a skipped task. As in Tekton, they show the values of results if every
+// result that the task uses exists, even if the task was skipped before that. It may add to NeededResults.
+func (d *DAG) SkippedWhen(t *Task) crds.WhenExpressions {
+	if len(t.WhenRefs) == 0 || !equality.Semantic.DeepEqual(t.EvaluatedWhen, t.When) {
+		return t.EvaluatedWhen
+	}
+	if refs := slices.Concat(t.WhenRefs, t.Refs); d.LoadResults(refs) && len(d.unresolvedRefs(refs)) == 0 {
+		if expanded, err := expand.When(d.Scope.Vars, t.When); err == nil {
+			return expanded
+		}
+	}
+	return t.EvaluatedWhen
 }
 
 func expressionHolds(w crds.WhenExpression) (bool, error) {

@@ -211,7 +211,7 @@ func (b *Builder) skippedTasks() []crds.SkippedTask {
 	var all []crds.SkippedTask
 	for _, t := range b.DAG.Tasks {
 		if t.State == dag.Skipped {
-			all = append(all, crds.SkippedTask{Name: t.Name, Reason: t.SkipReason, WhenExpressions: t.EvaluatedWhen})
+			all = append(all, crds.SkippedTask{Name: t.Name, Reason: t.SkipReason, WhenExpressions: b.DAG.SkippedWhen(t)})
 		}
 	}
 	return all
