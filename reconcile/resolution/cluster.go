@@ -23,7 +23,7 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 	key := types.NamespacedName{Namespace: namespace}
 	for _, param := range ref.Params {
 		value := param.Value
-		if value.Type != crds.ParamTypeString && value.Type != "" {
+		if (param.Name == "name" || param.Name == "namespace") && value.Type != crds.ParamTypeString && value.Type != "" {
 			return key, fmt.Errorf("cluster resolver: param %q must be a string", param.Name)
 		}
 		switch param.Name {

@@ -21,6 +21,8 @@ func params(pairs ...string) crds.ResolverRef {
 func TestClusterResolverParamsAreParsedAndValidated(t *testing.T) {
 	array := params()
 	array.Params = crds.Params{{Name: "name", Value: crds.NewArray("x")}}
+	unused := params("name", "build")
+	unused.Params = append(unused.Params, crds.Param{Name: "tags", Value: crds.NewArray("x")})
 	for _, c := range []struct {
 		ref  crds.ResolverRef
 		want string
@@ -31,6 +33,7 @@ func TestClusterResolverParamsAreParsedAndValidated(t *testing.T) {
 		{params("kind", "pipeline", "name", "build"), `cluster resolver: param kind must be Task, not "pipeline"`},
 		{params("namespace", "shared"), "missing required cluster resolver params"},
 		{params("name", "x", "namespace", "", "kind", ""), "own/x"},
+		{unused, "own/build"},
 		{array, `param "name" must be a string`},
 	} {
 		key, err := resolution.Cluster(c.ref, crds.KindTask, "own")

@@ -8,32 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/remote/resolver"
 )
-
-// resolverParams returns the params of a built-in resolver, which ignores all others. It returns nil
-// for any other resolver.
-func resolverParams(resolver string) (required, optional []string) {
-	switch resolver {
-	case crds.ResolverCluster:
-		return []string{"name"}, []string{"kind", "namespace", "cache"}
-	case "bundles":
-		return []string{"bundle", "name"}, []string{"kind", "secret", "serviceAccount", "cache"}
-	case "http":
-		return []string{"url"}, []string{"digest", "http-username", "http-password-secret", "http-password-secret-key", "kind", "cache"}
-	case "hub":
-		return []string{"name", "version"}, []string{"kind", "catalog", "type", "url", "cache"}
-	case "git":
-		return []string{"pathInRepo"}, []string{
-			"url", "revision", "org", "repo", "scmType", "serverURL", "token", "tokenKey", "gitToken", "gitTokenKey", "configKey", "kind", "cache",
-		}
-	default:
-		return nil, nil
-	}
-}
 
 // checkResolverParams checks the names of the params in the reference at a path.
 func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
-	required, optional := resolverParams(ref.Resolver)
+	required, optional := resolver.Params(ref.Resolver)
 	if required == nil {
 		return
 	}

@@ -13,12 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"millrace/crds"
 	"millrace/internal/network/egress"
 	"millrace/reconcile/resolution"
 )
-
-const maxParamBytes = 4096
 
 // A request holds the params of one remote reference, such as a taskRef, and its resolver's
 // settings.
@@ -32,16 +29,13 @@ type request struct {
 }
 
 func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request, error) {
-	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace(), params: map[string]string{}}
+	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace()}
 	flags, err := s.loadSettings(ctx, featureFlagsConfigMap)
 	if err = cmp.Or(err, checkEnabled(flags, r.resolver)); err != nil {
 		return nil, err
 	}
-	for _, p := range q.Ref.Params {
-		if cmp.Or(p.Value.Type, crds.ParamTypeString) != crds.ParamTypeString || len(p.Value.StringVal) > maxParamBytes {
-			return nil, fmt.Errorf("param %.63q must be a string of at most %d bytes", p.Name, maxParamBytes)
-		}
-		r.params[p.Name] = p.Value.StringVal
+	if r.params, err = paramValues(q.Ref); err != nil {
+		return nil, err
 	}
 	r.kind = strings.ToLower(cmp.Or(r.params["kind"], q.Kind))
 	r.settings, err = s.loadSettings(ctx, map[string]string{

@@ -156,7 +156,7 @@ internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, in
   internal/retrymemory, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/gitdir: [test/util/require]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
-  reconcile/variables, test/util/cputime, test/util/require, webhook]
+  internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/gitdir, internal/cli/logs, internal/cli/terminal, internal/files/uploads,
   reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/filetest, test/util/require,
