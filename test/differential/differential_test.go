@@ -77,6 +77,20 @@ func TestGeneratedMountsAreValidAndUseEveryKindOfVolumeAndCredential(t *testing.
 	}
 }
 
+func TestGeneratedFieldsAreValidAndIncludeEveryField(t *testing.T) {
+	var choices []string
+	for seed := 1; seed <= 300; seed++ {
+		in := Generate(seed, Options{Profile: Fields, Claims: seed%4 == 0})
+		checkValid(t, in)
+		choices = append(choices, in.choices...)
+	}
+	for _, f := range new(fieldRun).fields() {
+		if !slices.Contains(choices, "/"+f.name) {
+			t.Errorf("no input has the field %s", f.name)
+		}
+	}
+}
+
 func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	first := Generate(1, Options{}).YAML
 	if !bytes.Equal(first, Generate(1, Options{}).YAML) || bytes.Equal(first, Generate(2, Options{}).YAML) {

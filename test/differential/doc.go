@@ -9,10 +9,14 @@
 //     both clusters for the test.
 //   - PROFILE=mounts varies volumes, workspaces, users, credentials, sidecars and name lengths, instead
 //     of params and results. Each container prints its mounts and files, with owners and modes.
+//   - PROFILE=fields puts params, an earlier task's results and $(NAME) references into every field that takes them. It
+//     includes fields that only Millrace expands, so use it to test an option, and not against Tekton.
 //   - RELEASE=1: the reference runs an earlier Millrace release. Values may differ, but a run that
 //     succeeds there must also succeed on the current cluster.
 //   - PRESTART=1 turns on prestart, which starts a task's pod while earlier tasks run. Without
 //     REFERENCE, the reference is the current cluster with prestart off.
+//   - ANNOTATE: KEY=VALUE pairs to put on every run, such as millrace.dev/mask-secrets=true. Without
+//     REFERENCE, the reference is the current cluster without them.
 //   - CLI=1 starts each input with "millrace run". Without REFERENCE, the reference is the current
 //     cluster, where the input's objects are created as kubectl creates them.
 //   - REPOSITORY: an OCI repository that stores the workspaces, instead of PVCs. It must need no

@@ -13,11 +13,13 @@ import (
 type Profile string
 
 // The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default. Mounts varies volumes, workspaces,
-// users, credentials, sidecars and name lengths, instead of params and results.
+// users, credentials, sidecars and name lengths, instead of params and results. Fields puts params, results and $(NAME) references
+// into every field that takes them.
 const (
 	Default Profile = "default"
 	Alpha   Profile = "alpha"
 	Mounts  Profile = "mounts"
+	Fields  Profile = "fields"
 )
 
 // FeatureFlags returns the feature-flags ConfigMap entries that must be set to run the YAML generated for this profile.
@@ -31,7 +33,7 @@ func (p Profile) FeatureFlags() map[string]string {
 // Options configure Generate.
 type Options struct {
 	Profile       Profile
-	PipelinesOnly bool // never generate a standalone TaskRun
+	PipelinesOnly bool // never generate a standalone TaskRun, and let tasks run long enough for the next to be prestarted
 	GenerateName  bool // give the run a generateName instead of a name, as millrace run does
 	Claims        bool // bind a writable volumeClaimTemplate workspace, and add the KeepsClaims annotation to the run
 }
@@ -64,6 +66,8 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	switch {
 	case options.Profile == Mounts:
 		g.mountRun(c)
+	case options.Profile == Fields:
+		g.fieldRun(c)
 	case options.PipelinesOnly || c.hash("pipeline")%100 < 60:
 		g.pipelineRun(c)
 	default:

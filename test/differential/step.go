@@ -13,6 +13,8 @@ const (
 	printEnvironment = `printf '<%s>' args "$@"; echo
 printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
 `
+	// awaitPrestart keeps a task running while the pods of the next tasks start.
+	awaitPrestart = "sleep 3\n"
 )
 
 // step generates a step, and adds its results to the task.
@@ -43,6 +45,9 @@ func (t *task) step(c chooser, name string) object {
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
+	if t.pipelinesOnly && t.spec["steps"] == nil {
+		script += awaitPrestart
+	}
 	if !guarded { // A step with a when expression writes no results: Tekton and Millrace differ on the results of a skipped step.
 		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
 	}

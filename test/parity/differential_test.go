@@ -70,6 +70,7 @@ func TestDifferential(t *testing.T) {
 			mu.Lock()
 			defer mu.Unlock()
 			counts[c.summary()]++
+			counts["prestarted pods"] += c.prestarted
 			if len(c.differences) > 0 {
 				t.Errorf("%s:\n%s", save(t, name+".yaml", input, c.want), strings.Join(c.differences, "\n"))
 			}
@@ -81,6 +82,7 @@ func TestDifferential(t *testing.T) {
 type comparison struct {
 	want        map[string]any // the outcome on the reference cluster, which the cluster under test must match
 	differences []string
+	prestarted  int
 }
 
 func (c comparison) summary() string {
@@ -119,7 +121,7 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 			}
 		}
 	}
-	c := comparison{want: outcomes[0], differences: differences(outcomes[0], outcomes[1])}
+	c := comparison{want: outcomes[0], differences: differences(outcomes[0], outcomes[1]), prestarted: executions[1].prestarted}
 	if len(c.differences) > 0 {
 		c.differences = append(c.differences, notes...)
 	}

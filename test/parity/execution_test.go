@@ -72,9 +72,10 @@ type execution struct {
 	text      []byte
 	lax       bool
 
-	rejected bool
-	created  []createdRun // the runs that the input file created, in file order
-	runs     []run        // the latest list of the namespace's runs, including child TaskRuns
+	rejected   bool
+	prestarted int          // the number of adopted pods; set by outcome
+	created    []createdRun // the runs that the input file created, in file order
+	runs       []run        // the latest list of the namespace's runs, including child TaskRuns
 }
 
 type createdRun struct{ path, kind, name string }
@@ -235,7 +236,7 @@ func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 		}
 	}
 	if e.client.prestart {
-		checkWaitingPods(t, o.pods)
+		e.prestarted = checkWaitingPods(t, o.pods)
 	}
 	return o.normalized(e.namespace)
 }

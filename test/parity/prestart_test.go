@@ -44,9 +44,9 @@ func withAnnotation(t *testing.T, text []byte, key, value string, kinds ...strin
 	return bytes.Join(documents, []byte("\n---\n"))
 }
 
-// checkWaitingPods fails if an unused prestarted pod remains after the runs complete, and logs how many prestarted
+// checkWaitingPods fails if an unused prestarted pod remains after the runs complete, and returns how many prestarted
 // pods were used.
-func checkWaitingPods(t *testing.T, pods typedcorev1.PodInterface) {
+func checkWaitingPods(t *testing.T, pods typedcorev1.PodInterface) (adopted int) {
 	t.Helper()
 	if err := wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
 		waiting, err := pods.List(ctx, metav1.ListOptions{LabelSelector: crds.LabelWaiting})
@@ -56,11 +56,11 @@ func checkWaitingPods(t *testing.T, pods typedcorev1.PodInterface) {
 	}
 	all, err := pods.List(t.Context(), metav1.ListOptions{})
 	check(t, err)
-	adopted := 0
 	for _, pod := range all.Items {
 		if pod.Annotations["millrace.dev/late-values"] != "" {
 			adopted++
 		}
 	}
 	t.Logf("%d of %d pods were prestarted", adopted, len(all.Items))
+	return adopted
 }

@@ -17,13 +17,13 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default, alpha or mounts")
+var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default, alpha, mounts or fields")
 
 func selectedProfile(t *testing.T) differential.Profile {
 	t.Helper()
 	p := differential.Profile(*profile)
-	if p != differential.Default && p != differential.Alpha && p != differential.Mounts {
-		t.Fatalf("unknown profile %q; use default, alpha or mounts", p)
+	if p != differential.Default && p != differential.Alpha && p != differential.Mounts && p != differential.Fields {
+		t.Fatalf("unknown profile %q; use default, alpha, mounts or fields", p)
 	}
 	return p
 }
