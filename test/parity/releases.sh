@@ -19,7 +19,7 @@ install_tree() (
 
 # upgrade_from COMMIT installs this checkout. If COMMIT can pass files through a registry, a test does so across the upgrade.
 upgrade_from() {
-  if [ ! -d ".build/releases/$1/internal/layers" ]; then
+  if [ ! -d ".build/releases/$1/entrypoint/transfer" ]; then
     install_tree .
     return
   fi

@@ -51,6 +51,7 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
+		"0.5.0": "",
 		"0.4.0": "registry",
 		"0.3.0": "binding binding-a | prestarted | registry",
 		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure",

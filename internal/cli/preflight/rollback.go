@@ -17,13 +17,15 @@ const (
 	firstRelease = "0.1.0"
 	// releaseWithoutControls predates parallelism limits. It treats a matrix as fully started once status.childReferences lists any of its children.
 	releaseWithoutControls = "0.2.0"
-	// previousRelease can finish any run that the current release started, unless the run keeps its workspace files in a registry.
-	previousRelease = "0.4.0"
+	// releaseWithOlderLayers can finish any run that the current release started, unless the run keeps its workspace files in a registry.
+	releaseWithOlderLayers = "0.4.0"
+	// previousRelease can finish any run that the current release started, and has all of its modes.
+	previousRelease = "0.5.0"
 )
 
 // RollbackReleases returns the releases that Options.RollbackTo accepts, oldest first.
 func RollbackReleases() []string {
-	return []string{firstRelease, releaseWithoutControls, "0.3.0", previousRelease}
+	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, previousRelease}
 }
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
@@ -57,6 +59,9 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
+	if c.RollbackTo == previousRelease {
+		return
+	}
 	// The Deployments show Millrace's mode. Failing to list them is a blocker only if a run has crds.LabelEngine, a sign that Millrace runs beside Tekton.
 	unreadable := impact{warns: allSteps}
 	if labelledRuns {
@@ -72,9 +77,10 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime != nil, release == previousRelease && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
+	case r.Status.CompletionTime != nil, release == previousRelease,
+		release == releaseWithOlderLayers && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
 		return ""
-	case release == previousRelease:
+	case release == releaseWithOlderLayers:
 		return release + " cannot read every newer workspace layer, and would ignore lost files and the settings for TLS"
 	case release == firstRelease:
 		return release + " cannot start or stop newer sidecars, and names some matrix children differently"

@@ -254,5 +254,8 @@ func TestRollbackIsBlockedInAModeThatOlderReleasesLack(t *testing.T) {
 		if diff := cmp.Diff(want, problems(check(t, cluster, Options{RollbackTo: "0.4.0"}))); diff != "" {
 			t.Errorf("%s(-want +got):\n%s", cluster, diff)
 		}
+		if got := problems(check(t, cluster, Options{RollbackTo: "0.5.0"})); len(got) > 0 {
+			t.Errorf("%s: got %q for a release that has every mode", cluster, got)
+		}
 	}
 }
