@@ -31,7 +31,8 @@ type Config struct {
 	// CompressAfter is how long an object stays uncompressed after a change. The default is one minute. It is compressed
 	// sooner if 10,000 other changes follow, so that a mass update does not multiply the cache's memory.
 	CompressAfter time.Duration
-	// DecodedBytes limits the memory of the recently used objects that stay decoded, for each kind. The default is 32 MiB.
+	// DecodedBytes limits the memory of the recently used objects that stay decoded, for each kind. The default is
+	// enough for a twelfth of the objects, but at least 256 KiB and at most 32 MiB.
 	DecodedBytes int
 }
 
@@ -51,7 +52,7 @@ func (c Config) For(kinds ...client.Object) cache.NewCacheFunc {
 			return nil, err
 		}
 		b := &byteCache{
-			config:    Config{cmp.Or(c.CompressAfter, time.Minute), cmp.Or(c.DecodedBytes, 32<<20)},
+			config:    Config{cmp.Or(c.CompressAfter, time.Minute), c.DecodedBytes},
 			rest:      rest.CopyConfig(config),
 			opts:      opts,
 			kinds:     map[schema.GroupKind]bool{},

@@ -204,9 +204,11 @@ func TestRemovedInformerStopsAndIsRecreatedOnRequest(t *testing.T) {
 // Guarantee 5: a reconciler would take the missing object for a deleted one.
 func TestCacheDoesNotSyncWhileATransformFails(t *testing.T) {
 	for name, broken := range map[string]toolscache.TransformFunc{
-		"error":        func(any) (any, error) { return nil, errors.New("broken") },
-		"another type": func(any) (any, error) { return &metav1.PartialObjectMetadata{}, nil },
-		"another name": func(any) (any, error) { return &corev1.Pod{}, nil },
+		"error":                       func(any) (any, error) { return nil, errors.New("broken") },
+		"no object":                   func(any) (any, error) { return "text", nil },
+		"nil":                         func(any) (any, error) { return (*corev1.Pod)(nil), nil },
+		"another type without a name": func(any) (any, error) { return &metav1.PartialObjectMetadata{}, nil },
+		"no name":                     func(any) (any, error) { return &corev1.Pod{}, nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"millrace/wire"
@@ -46,14 +45,16 @@ type informerKey struct {
 type codec struct {
 	informerKey
 	goType reflect.Type // a struct
+	// standard is true for Kubernetes' own types. They decode every field, always in the same way, and copy themselves exactly.
+	standard bool
 }
 
 func newCodec(key informerKey, scheme *runtime.Scheme) (codec, error) {
 	switch key.form {
 	case unstructuredForm:
-		return codec{key, reflect.TypeFor[unstructured.Unstructured]()}, nil
+		return codec{key, reflect.TypeFor[unstructured.Unstructured](), true}, nil
 	case metadataForm:
-		return codec{key, reflect.TypeFor[metav1.PartialObjectMetadata]()}, nil
+		return codec{key, reflect.TypeFor[metav1.PartialObjectMetadata](), true}, nil
 	default:
 		object, err := scheme.New(key.gvk)
 		if err != nil {
@@ -62,13 +63,14 @@ func newCodec(key informerKey, scheme *runtime.Scheme) (codec, error) {
 		if _, ok := object.(client.Object); !ok {
 			return codec{}, fmt.Errorf("crcache: %T has no metadata; embed metav1.ObjectMeta", object)
 		}
-		return codec{key, reflect.TypeOf(object).Elem()}, nil
+		goType := reflect.TypeOf(object).Elem()
+		return codec{key, goType, strings.HasPrefix(goType.PkgPath(), "k8s.io/api/")}, nil
 	}
 }
 
 // format returns protobuf if the Go type is known to support it, and the client is not configured for another content type.
 func (c codec) format(contentType string) wire.Format {
-	if c.form == metadataForm || strings.HasPrefix(c.goType.PkgPath(), "k8s.io/api/") && (contentType == "" || contentType == runtime.ContentTypeProtobuf) {
+	if c.form == metadataForm || c.form == typedForm && c.standard && (contentType == "" || contentType == runtime.ContentTypeProtobuf) {
 		return wire.Protobuf
 	}
 	return wire.JSON
@@ -79,63 +81,33 @@ func (c codec) newObject() client.Object {
 	return object
 }
 
-// A version is an object's bytes and its decoded value. Readers and handlers share the value, so it is never modified.
-type version struct {
-	bytes *wire.Object
-	value client.Object
-}
-
-// decode decodes o. If before is another version of the same object, the result shares their unchanged fields.
-func (c codec) decode(o *wire.Object, before version) (_ version, err error) {
+func (c codec) decode(o *wire.Object) (_ client.Object, err error) {
 	value := c.newObject()
 	if u, ok := value.(*unstructured.Unstructured); ok {
 		err = o.DecodeInto(&u.Object)
-	} else if before.value != nil {
-		reflect.ValueOf(value).Elem().Set(reflect.ValueOf(before.value).Elem())
-		err = o.DecodeChangesInto(value, before.bytes)
 	} else {
 		err = o.DecodeInto(value)
 	}
 	if err != nil {
-		return version{}, err
+		return nil, err
 	}
 	if c.form == typedForm {
 		value.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // as client-go does
 	} else {
 		value.GetObjectKind().SetGroupVersionKind(c.gvk)
 	}
-	return version{o, value}, nil
+	return value, nil
 }
 
-// transform returns the bytes to store for o, which may be borrowed. It encodes the result of change, so that the
-// fields that change removes take no memory.
-func (c codec) transform(o *wire.Object, change toolscache.TransformFunc, scanner *wire.Scanner) (*wire.Object, error) {
-	if change == nil {
-		return o.Own(), nil
-	}
-	decoded, err := c.decode(o, version{})
-	if err != nil {
-		return o.Own(), nil //nolint:nilerr // As without a transform, the reads of this object report the error.
-	}
-	changed, err := change(decoded.value)
-	if err != nil {
-		return nil, fmt.Errorf("transform %s: %w", o.Key(), err)
-	}
-	if reflect.TypeOf(changed) != reflect.PointerTo(c.goType) {
-		return nil, fmt.Errorf("transform %s: got %T, want %T; return the same type, or remove this kind from crcache.For", o.Key(), changed, decoded.value)
-	}
-	raw, err := c.encode(changed, o.Format())
-	if err != nil {
-		return nil, fmt.Errorf("encode %s after its transform: %w", o.Key(), err)
-	}
-	result, err := scanner.Scan(o.Format(), raw)
-	if err == nil && (result.Key() != o.Key() || result.ResourceVersion() != o.ResourceVersion() && result.ResourceVersion() != "") {
-		err = fmt.Errorf("transform %s: it changed the namespace, name or resourceVersion; keep them, or remove this kind from crcache.For", o.Key())
-	}
-	return result, err
-}
-
-func (c codec) encode(object any, format wire.Format) ([]byte, error) {
+// encode calls methods that the stock cache never calls, so it tolerates their panics. It marshals a copy, because
+// marshaling may modify a value, as that of resource.Quantity does.
+func (c codec) encode(value client.Object, format wire.Format) (_ []byte, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("encoding panicked: %v", v)
+		}
+	}()
+	object := value.DeepCopyObject()
 	message, ok := object.(interface{ Marshal() ([]byte, error) })
 	if !ok || format == wire.JSON {
 		return json.Marshal(object)

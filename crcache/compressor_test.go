@@ -14,7 +14,7 @@ import (
 
 func TestMassUpdateIsCompressedBeforeThePeriodEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		i := &informer{store: indexer.New("pods"), decoded: &decodedCache{}}
+		i := &informer{store: indexer.New("pods"), pinned: newPinnedStore(), decoded: &decodedCache{}}
 		i.compressor = newCompressor(i.store, time.Hour, i.decoded)
 		go func() { require.NoError(t, i.compressor.run(t.Context())) }()
 		var scanner wire.Scanner
@@ -23,7 +23,7 @@ func TestMassUpdateIsCompressedBeforeThePeriodEnds(t *testing.T) {
 				raw := fmt.Appendf(nil, `{"metadata":{"name":"%s-%d","resourceVersion":"%d"},"spec":%q}`, name, n%objects, n+1, strings.Repeat("text ", 100))
 				o, err := scanner.Scan(wire.JSON, raw)
 				require.NoError(t, err)
-				i.applyLocked(o.Key(), version{}, version{bytes: o}, false)
+				i.applyLocked(o.Key(), i.lookup(o.Key()), object{bytes: o}, false)
 			}
 			synctest.Wait()
 		}

@@ -1,102 +1,93 @@
 package crcache
 
 import (
+	"cmp"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
-
-	"millrace/indexer"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// An object refers to one version of an object, which is either in a snapshot of the store or held directly. It may be empty.
-type object struct {
-	stored indexer.Glance
-	version
-}
+// By default, one in decodedShare objects stays decoded, within these limits. An object that hardly compresses then takes
+// three times the stock cache's memory: compressed, uncompressed and decoded. The share keeps the total below 1.2 times.
+const (
+	decodedShare    = 12
+	minDecodedBytes = 256 << 10
+	maxDecodedBytes = 32 << 20
+)
 
-func (o object) exists() bool { return o != object{} }
-
-func (o object) key() types.NamespacedName {
-	if o.bytes != nil {
-		return o.bytes.Key()
-	}
-	return o.stored.Key()
-}
-
-// load returns o decoded. If shared is false, the value was decoded just now, and nothing else refers to it.
-func (i *informer) load(o object) (v version, shared bool, err error) {
-	if o.value != nil {
-		return o.version, true, nil
-	}
-	if o.bytes == nil {
-		if v, ok := i.decoded.get(o.stored); ok {
-			return v, true, nil
-		}
-		o.bytes = o.stored.Peek()
-	}
-	v, err = i.decode(o.bytes, version{})
-	return v, false, err
-}
-
-// decodedCache keeps recently used objects decoded. It has two generations: using an object moves it to the current one,
-// and age drops the previous one.
+// decodedCache keeps recently used objects of the store decoded. It has two generations: using an object moves it to the
+// current one, and age drops the previous one. All sizes are sums of object.decodedSize.
 type decodedCache struct {
-	maxBytes int
+	maxBytes int // 0 selects the default
 
 	mu                sync.Mutex
-	current, previous map[types.NamespacedName]version
+	current, previous map[types.NamespacedName]object
 	currentBytes      int
+	storeBytes        int // the size of the whole store
 }
 
-// get returns the decoded form of exactly the version g.
-func (c *decodedCache) get(g indexer.Glance) (version, bool) {
+// get returns the value of exactly the stored version o, or nil.
+func (c *decodedCache) get(o object) client.Object {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	v, isCurrent := c.current[g.Key()]
+	found, isCurrent := c.current[o.key()]
 	if !isCurrent {
-		v = c.previous[g.Key()]
+		found = c.previous[o.key()]
 	}
-	if v.bytes == nil || v.bytes.ResourceVersion() != g.ResourceVersion() || v.bytes.UID() != g.UID() {
-		return version{}, false
+	if found.stored != o.stored { // a transform may change the resourceVersion, so that does not identify a version
+		return nil
 	}
 	if !isCurrent {
-		c.putLocked(v)
+		c.putLocked(found)
 	}
-	return v, true
+	return found.value
 }
 
-func (c *decodedCache) put(v version) {
-	if v.bytes.ResourceVersion() == "" { // a transform has removed it, so get could not tell the versions apart
-		return
-	}
+func (c *decodedCache) put(o object) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.putLocked(v)
+	c.putLocked(o)
 }
 
-func (c *decodedCache) putLocked(v version) {
-	c.forgetLocked(v.bytes.Key())
-	size := decodedSize(v.bytes.Size())
-	if size > c.maxBytes/2 {
+// replace records a change of the store. Either version may be empty or pinned.
+func (c *decodedCache) replace(key types.NamespacedName, old, next object) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.storeBytes += next.decodedSize() - old.decodedSize()
+	if next.isStored() && next.value != nil {
+		c.putLocked(next)
+	} else {
+		c.forgetLocked(key)
+	}
+}
+
+// fits reports whether objects of this total size can stay decoded together.
+func (c *decodedCache) fits(size int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.fitsLocked(size)
+}
+
+func (c *decodedCache) fitsLocked(size int) bool {
+	return size <= cmp.Or(c.maxBytes, min(max(c.storeBytes/decodedShare, minDecodedBytes), maxDecodedBytes))/2
+}
+
+func (c *decodedCache) putLocked(o object) {
+	c.forgetLocked(o.key())
+	size := o.decodedSize()
+	if !c.fitsLocked(size) {
 		return
 	}
-	if c.current == nil || c.currentBytes+size > c.maxBytes/2 {
+	if c.current == nil || !c.fitsLocked(c.currentBytes+size) {
 		c.ageLocked()
 	}
-	c.current[v.bytes.Key()] = v
+	c.current[o.key()] = o
 	c.currentBytes += size
 }
 
-func (c *decodedCache) forget(key types.NamespacedName) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.forgetLocked(key)
-}
-
 func (c *decodedCache) forgetLocked(key types.NamespacedName) {
-	if old, ok := c.current[key]; ok {
-		c.currentBytes -= decodedSize(old.bytes.Size())
-	}
+	c.currentBytes -= c.current[key].decodedSize()
 	delete(c.current, key)
 	delete(c.previous, key)
 }
@@ -108,8 +99,5 @@ func (c *decodedCache) age() {
 }
 
 func (c *decodedCache) ageLocked() {
-	c.previous, c.current, c.currentBytes = c.current, map[types.NamespacedName]version{}, 0
+	c.previous, c.current, c.currentBytes = c.current, map[types.NamespacedName]object{}, 0
 }
-
-// decodedSize estimates the memory of an object's bytes and struct together.
-func decodedSize(encoded int) int { return 4 * encoded }

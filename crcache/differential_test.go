@@ -134,6 +134,9 @@ func (d *differential) randomConfig() (c cache.Config) {
 			object, _ := o.(client.Object)
 			object.SetAnnotations(nil)
 			object.SetLabels(labels.Merge(object.GetLabels(), labels.Set{"size": fmt.Sprint(n)}))
+			if object.GetGeneration() == 1 { // so that objects move between the two stores
+				object.SetAnnotations(map[string]string{})
+			}
 			if n == 0 {
 				object.SetResourceVersion("")
 			}

@@ -25,19 +25,21 @@ type informer struct {
 	namespaced bool
 	sources    map[string]*source // by namespace; see watchConfigs
 	store      *indexer.Indexer
+	pinned     toolscache.ThreadSafeStore // the objects that bytes cannot represent; no key is in both stores
+	logPinned  sync.Once
 	compressor *compressor
 	decoded    *decodedCache
 	synced     chan struct{}
 	stop       context.CancelFunc // nil before start; guarded by byteCache.mu
 	running    sync.WaitGroup
 
-	// mu makes a change of the store atomic with the queueing of its events. Readers hold it only to take a snapshot.
+	// mu makes a change of the stores atomic with the queueing of its events. Readers hold it only to take a snapshot.
 	mu        sync.RWMutex
 	started   atomic.Bool
 	stopped   bool
 	listeners map[*listener]bool
 	indexes   map[string]*indexer.Index[string]
-	applying  [2]version // the old and the new version of the object that is being stored, decoded once for all indexes
+	applying  [2]object // the old and the new version of the object that is being stored, decoded once for all indexes
 }
 
 func (b *byteCache) newInformer(key informerKey) (*informer, error) {
@@ -50,6 +52,7 @@ func (b *byteCache) newInformer(key informerKey) (*informer, error) {
 		namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace,
 		sources:    map[string]*source{},
 		store:      indexer.New(mapping.Resource.Resource),
+		pinned:     newPinnedStore(),
 		decoded:    &decodedCache{maxBytes: b.config.DecodedBytes},
 		synced:     make(chan struct{}),
 		listeners:  map[*listener]bool{},
@@ -131,8 +134,12 @@ func (i *informer) markSyncedLocked(s *source) {
 			return
 		}
 	}
+	if err := i.compressor.finishInitialList(); err != nil {
+		i.log.Error(err, "Cannot compress the initial list")
+	}
 	close(i.synced)
-	i.log.Info("Byte cache has synced", "objects", i.store.Stats().Objects)
+	pinned := len(i.pinned.List())
+	i.log.Info("Byte cache has synced", "objects", i.store.Stats().Objects+pinned, "pinned", pinned)
 	for l := range i.listeners {
 		l.markSyncedLocked()
 	}

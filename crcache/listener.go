@@ -19,6 +19,7 @@ type event struct {
 	old, new  object
 	initial   bool // the addition is part of the handler's initial list
 	tombstone bool // the deletion was inferred, so old may be stale
+	resync    bool // the handler receives one value as both versions
 }
 
 // A listener runs one handler on a goroutine of its own, with an unbounded queue. It is the handler's registration.
@@ -70,7 +71,7 @@ func (l *listener) attachLocked(s *source) {
 		l.informer.mu.Lock()
 		defer l.informer.mu.Unlock()
 		if !isClosed(l.removed) {
-			l.push(s.replay(func(o object) (event, bool) { return event{old: o, new: o}, true }))
+			l.push(s.replay(func(o object) (event, bool) { return event{old: o, new: o, resync: true}, true }))
 			timer.Reset(period)
 		}
 	})
@@ -115,10 +116,9 @@ func (l *listener) run() {
 // continues from the last version that it received.
 func (l *listener) deliver(e event) {
 	key := cmp.Or(e.new, e.old).key()
-	old := l.decode(e.old)
-	value := old
-	if e.new != e.old {
-		value = l.decode(e.new)
+	old, value, err := l.decode(e)
+	if err != nil {
+		l.log.Error(err, "Cannot decode an object for an event handler; check that the Go type matches the CRD")
 	}
 	if old == nil {
 		old, e.tombstone = l.lastDecodable[key], true
@@ -139,14 +139,21 @@ func (l *listener) deliver(e event) {
 	}
 }
 
-// decode returns nil if o is empty or cannot be decoded.
-func (l *listener) decode(o object) client.Object {
-	if !o.exists() {
-		return nil
+// decode returns nil for a version that is empty or cannot be decoded. The cache shares no memory with old.
+func (l *listener) decode(e event) (old, value client.Object, err error) {
+	if e.resync {
+		old, err = l.informer.loadPrivate(e.old)
+		return old, old, err
 	}
-	v, _, err := l.informer.load(o)
-	if err != nil {
-		l.log.Error(err, "Cannot decode an object for an event handler; check that the Go type matches the CRD")
+	if e.new.exists() {
+		value, _, err = l.informer.load(e.new)
 	}
-	return v.value
+	var oldErr error
+	if e.old == e.new { // a relist has found no change, so the old version is still cached
+		e.old.value = value
+		old, oldErr = l.informer.loadPrivate(e.old)
+	} else if e.old.exists() {
+		old, _, oldErr = l.informer.load(e.old)
+	}
+	return old, value, cmp.Or(err, oldErr)
 }

@@ -17,8 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"millrace/indexer"
 )
 
 func (i *informer) get(ctx context.Context, key client.ObjectKey, out client.Object, opts *client.GetOptions) error {
@@ -33,19 +31,20 @@ func (i *informer) get(ctx context.Context, key client.ObjectKey, out client.Obj
 		return err
 	}
 	i.mu.RLock()
-	g, ok := i.store.Glance(key)
+	o := i.lookup(key)
 	i.mu.RUnlock()
-	if !ok {
+	if !o.exists() {
 		return apierrors.NewNotFound(schema.GroupResource{Group: i.gvk.Group, Resource: i.gvk.Kind}, key.Name)
 	}
-	if reflect.TypeOf(out) != reflect.PointerTo(i.goType) {
-		return fmt.Errorf("cache had type *%s, but %T was asked for", i.goType, out)
+	value, err := i.read(o, true, opts.UnsafeDisableDeepCopy)
+	if err != nil {
+		return err
 	}
-	value, err := i.read(g, true, opts.UnsafeDisableDeepCopy)
-	if err == nil {
-		reflect.ValueOf(out).Elem().Set(reflect.ValueOf(value).Elem())
+	if reflect.TypeOf(out) != reflect.TypeOf(value) {
+		return fmt.Errorf("cache had type %T, but %T was asked for", value, out)
 	}
-	return err
+	reflect.ValueOf(out).Elem().Set(reflect.ValueOf(value).Elem())
+	return nil
 }
 
 func (i *informer) awaitReadable(ctx context.Context, synced <-chan struct{}) error {
@@ -56,19 +55,19 @@ func (i *informer) awaitReadable(ctx context.Context, synced <-chan struct{}) er
 }
 
 // read returns an object for a caller of Get or List. If keep is true, the object stays decoded for later reads.
-func (i *informer) read(g indexer.Glance, keep bool, noCopy *bool) (runtime.Object, error) {
-	v, shared, err := i.load(object{stored: g})
+func (i *informer) read(o object, keep bool, noCopy *bool) (runtime.Object, error) {
+	decoded, shared, err := i.load(o)
 	if err != nil {
 		return nil, err
 	}
 	if keep && !shared {
-		i.decoded.put(v)
+		i.decoded.put(object{stored: o.stored, value: decoded})
 	}
-	var value runtime.Object = v.value
-	if noCopy != nil && *noCopy || *i.sourceOf(g.Key().Namespace).config.UnsafeDisableDeepCopy {
+	var value runtime.Object = decoded
+	if noCopy != nil && *noCopy || *i.sourceOf(o.key().Namespace).config.UnsafeDisableDeepCopy {
 		return value, nil
 	}
-	if keep || shared {
+	if keep || shared || !i.standard { // a custom type's copy may differ from the original, and the stock cache returns the copy
 		value = value.DeepCopyObject()
 	}
 	value.GetObjectKind().SetGroupVersionKind(i.gvk)
@@ -92,13 +91,13 @@ func (i *informer) list(ctx context.Context, out client.ObjectList, opts *client
 		return err
 	}
 	size := 0
-	for _, g := range selected {
-		size += decodedSize(g.PlainSize())
+	for _, o := range selected {
+		size += o.decodedSize()
 	}
+	keep := i.decoded.fits(size) // a list that does not fit would only displace the objects that are in use
 	items := make([]runtime.Object, len(selected))
-	for n, g := range selected {
-		// A list that does not fit would only displace the objects that are in use.
-		if items[n], err = i.read(g, size <= i.decoded.maxBytes/2, opts.UnsafeDisableDeepCopy); err != nil {
+	for n, o := range selected {
+		if items[n], err = i.read(o, keep, opts.UnsafeDisableDeepCopy); err != nil {
 			return err
 		}
 	}
@@ -110,7 +109,7 @@ func (i *informer) list(ctx context.Context, out client.ObjectList, opts *client
 }
 
 // selectObjects applies the list options without decompressing or decoding any object.
-func (i *informer) selectObjects(opts *client.ListOptions) (selected []indexer.Glance, _ error) {
+func (i *informer) selectObjects(opts *client.ListOptions) (selected []object, _ error) {
 	if opts.Continue != "" {
 		return nil, errors.New("continue list option is not supported by the cache")
 	}
@@ -118,12 +117,12 @@ func (i *informer) selectObjects(opts *client.ListOptions) (selected []indexer.G
 	if err != nil {
 		return nil, err
 	}
-	var labels storedLabels
-	for labels.Glance = range candidates {
+	var labels objectLabels
+	for labels.object = range candidates {
 		if opts.LabelSelector != nil && !opts.LabelSelector.Matches(&labels) {
 			continue
 		}
-		if selected = append(selected, labels.Glance); int64(len(selected)) == opts.Limit {
+		if selected = append(selected, labels.object); int64(len(selected)) == opts.Limit {
 			break
 		}
 	}
@@ -131,11 +130,11 @@ func (i *informer) selectObjects(opts *client.ListOptions) (selected []indexer.G
 }
 
 // candidates returns a snapshot of the objects in a namespace that the field indexes select.
-func (i *informer) candidates(namespace string, selector fields.Selector) (iter.Seq[indexer.Glance], error) {
+func (i *informer) candidates(namespace string, selector fields.Selector) (iter.Seq[object], error) {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
 	if selector == nil {
-		return i.store.Glances(namespace), nil
+		return i.snapshot(namespace), nil
 	}
 	terms := selector.Requirements()
 	isInexact := func(r fields.Requirement) bool {
@@ -144,16 +143,16 @@ func (i *informer) candidates(namespace string, selector fields.Selector) (iter.
 	if len(terms) == 0 || slices.ContainsFunc(terms, isInexact) {
 		return nil, errors.New("non-exact field matches are not supported by the cache")
 	}
-	var found []indexer.Glance
+	var found []object
 	for n, term := range terms {
-		index := i.indexes[fieldIndexName(term.Field)]
-		if index == nil {
-			return nil, fmt.Errorf("Index with name %s does not exist", fieldIndexName(term.Field)) //nolint:staticcheck // This is client-go's text.
+		index := fieldIndexName(term.Field)
+		if i.indexes[index] == nil {
+			return nil, fmt.Errorf("Index with name %s does not exist", index) //nolint:staticcheck // This is client-go's text.
 		}
-		if failed := index.Glances(unindexed(namespace)); len(failed) > 0 { // they may match, so a result without them would mislead
-			return nil, fmt.Errorf("cannot list by %s, because %s could not be indexed; the log has the reason", term.Field, failed[0].Key())
+		if failed := i.indexedLocked(index, unindexed(namespace)); len(failed) > 0 { // they may match, so a result without them would mislead
+			return nil, fmt.Errorf("cannot list by %s, because %s could not be indexed; the log has the reason", term.Field, failed[0].key())
 		}
-		if matches := index.Glances(fieldIndexValue(namespace, term.Value)); n == 0 {
+		if matches := i.indexedLocked(index, fieldIndexValue(namespace, term.Value)); n == 0 {
 			found = matches
 		} else {
 			found = intersect(found, matches)
@@ -165,28 +164,34 @@ func (i *informer) candidates(namespace string, selector fields.Selector) (iter.
 	return slices.Values(found), nil
 }
 
-func intersect(a, b []indexer.Glance) []indexer.Glance {
+func intersect(a, b []object) []object {
 	if len(a) > len(b) {
 		a, b = b, a
 	}
 	inA := make(map[types.NamespacedName]bool, len(a))
-	for _, g := range a {
-		inA[g.Key()] = true
+	for _, o := range a {
+		inA[o.key()] = true
 	}
-	return slices.DeleteFunc(b, func(g indexer.Glance) bool { return !inA[g.Key()] })
+	return slices.DeleteFunc(b, func(o object) bool { return !inA[o.key()] })
 }
 
-// storedLabels implements labels.Labels.
-type storedLabels struct{ indexer.Glance }
+// objectLabels implements labels.Labels.
+type objectLabels struct{ object }
 
-func (l *storedLabels) Lookup(key string) (string, bool) { return l.Label(key) }
+func (l *objectLabels) Lookup(key string) (string, bool) {
+	if l.isStored() {
+		return l.stored.Label(key)
+	}
+	value, ok := l.value.GetLabels()[key]
+	return value, ok
+}
 
-func (l *storedLabels) Has(key string) bool {
-	_, ok := l.Label(key)
+func (l *objectLabels) Has(key string) bool {
+	_, ok := l.Lookup(key)
 	return ok
 }
 
-func (l *storedLabels) Get(key string) string {
-	value, _ := l.Label(key)
+func (l *objectLabels) Get(key string) string {
+	value, _ := l.Lookup(key)
 	return value
 }

@@ -1,8 +1,10 @@
 package crcache
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"iter"
 	"net/http"
 	"slices"
@@ -28,7 +30,6 @@ type source struct {
 	namespace string
 	config    cache.Config
 	run       func(context.Context) error
-	scanner   wire.Scanner // parses transformed objects
 	synced    chan struct{}
 
 	minResyncPeriod time.Duration // fixed when the informer starts
@@ -36,9 +37,9 @@ type source struct {
 	sawUnnamed atomic.Bool
 
 	// Only the reflector uses the fields below.
-	unlisted map[types.NamespacedName]bool         // the stored keys that the current list has not returned; nil between lists
-	changed  map[types.NamespacedName]*wire.Object // what the current relist will store when it is complete
-	rejected map[types.NamespacedName]bool         // the keys that keep the source from syncing
+	unlisted map[types.NamespacedName]bool   // the stored keys that the current list has not returned; nil between lists
+	changed  map[types.NamespacedName]object // what the current relist will store when it is complete
+	rejected map[types.NamespacedName]bool   // the keys that keep the source from syncing
 }
 
 func (b *byteCache) newSource(i *informer, mapping *meta.RESTMapping, namespace string, config cache.Config) (*source, error) {
@@ -98,19 +99,19 @@ func (s *source) resyncPeriodFor(requested *time.Duration) time.Duration {
 func (s *source) replay(describe func(object) (event, bool)) iter.Seq[event] {
 	snapshot := s.snapshot()
 	return func(yield func(event) bool) {
-		for g := range snapshot {
-			if e, ok := describe(object{stored: g}); ok && !yield(e) {
+		for o := range snapshot {
+			if e, ok := describe(o); ok && !yield(e) {
 				return
 			}
 		}
 	}
 }
 
-func (s *source) snapshot() iter.Seq[indexer.Glance] {
-	all := s.informer.store.Glances(s.namespace)
-	return func(yield func(indexer.Glance) bool) {
-		for g := range all {
-			if s.informer.sourceOf(g.Key().Namespace) == s && !yield(g) {
+func (s *source) snapshot() iter.Seq[object] {
+	all := s.informer.snapshot(s.namespace)
+	return func(yield func(object) bool) {
+		for o := range all {
+			if s.informer.sourceOf(o.key().Namespace) == s && !yield(o) {
 				return
 			}
 		}
@@ -119,31 +120,40 @@ func (s *source) snapshot() iter.Seq[indexer.Glance] {
 
 // Begin implements reflector.Sink.
 func (s *source) Begin() {
-	s.unlisted, s.changed, s.rejected = map[types.NamespacedName]bool{}, map[types.NamespacedName]*wire.Object{}, map[types.NamespacedName]bool{}
+	s.unlisted, s.changed, s.rejected = map[types.NamespacedName]bool{}, map[types.NamespacedName]object{}, map[types.NamespacedName]bool{}
 	s.sawUnnamed.Store(false)
-	for g := range s.snapshot() {
-		s.unlisted[g.Key()] = true
+	for o := range s.snapshot() {
+		s.unlisted[o.key()] = true
 	}
 }
 
 // Item implements reflector.Sink. Reads wait for the first sync, so the initial list is stored and compressed as it arrives.
 func (s *source) Item(o *wire.Object) error {
-	i, key := s.informer, o.Key()
-	delete(s.unlisted, key)
-	if uid, resourceVersion, ok := i.store.Known(key); ok && uid == o.UID() && resourceVersion == o.ResourceVersion() {
+	i := s.informer
+	// As in client-go, a transform runs again on an unchanged object, because its result may depend on more than the object.
+	if uid, resourceVersion, ok := i.store.Known(o.Key()); ok && s.config.Transform == nil && uid == o.UID() && resourceVersion == o.ResourceVersion() {
+		delete(s.unlisted, o.Key())
 		return nil
 	}
-	o, err := s.transform(o)
-	switch {
-	case err != nil:
+	next, err := s.prepare(o)
+	if err != nil {
+		delete(s.unlisted, o.Key())
 		return err
-	case isClosed(s.synced):
-		s.changed[key] = o
-	default:
+	}
+	key := next.key()
+	delete(s.unlisted, key)
+	switch old := i.lookup(key); {
+	case !isClosed(s.synced):
 		i.mu.Lock()
-		i.applyLocked(key, version{}, version{bytes: o}, true)
+		i.applyLocked(key, old, next, true)
 		i.mu.Unlock()
-		i.compressor.packer.Handle(indexer.Change{Key: key, New: o, Initial: true})
+		i.compressor.packer.Handle(indexer.Change{Key: key, New: next.bytes, Initial: true})
+	case next.isPinned():
+		s.changed[key] = next
+	case old.isStored() && old.stored.ResourceVersion() == next.bytes.ResourceVersion() && bytes.Equal(old.encoded().Bytes(), next.bytes.Bytes()):
+		delete(s.changed, key)
+	default:
+		s.changed[key] = object{bytes: next.bytes} // the values of a whole list would take as much memory as the stock cache
 	}
 	return nil
 }
@@ -162,18 +172,18 @@ func (s *source) Commit(string) {
 	defer i.mu.Unlock()
 	var events []event
 	for key := range s.unlisted {
-		if old, ok := i.store.Glance(key); ok && !s.sawUnnamed.Load() {
-			events = append(events, event{old: object{stored: old}, tombstone: true})
-			i.applyLocked(key, version{}, version{}, false)
+		if old := i.lookup(key); old.exists() && !s.sawUnnamed.Load() {
+			events = append(events, event{old: old, tombstone: true})
+			i.applyLocked(key, old, object{}, false)
 		}
 	}
-	for key, o := range changed {
-		old, _ := i.store.Glance(key)
-		events = append(events, event{old: object{stored: old}, new: object{version: version{bytes: o}}})
-		i.applyLocked(key, version{}, version{bytes: o}, false)
+	for key, next := range changed {
+		old := i.lookup(key)
+		events = append(events, event{old: old, new: next})
+		i.applyLocked(key, old, next, false)
 	}
 	s.Abort()
-	s.publishLocked(slices.Values(events), s.replay(func(o object) (event, bool) { return event{old: o, new: o}, changed[o.key()] == nil }))
+	s.publishLocked(slices.Values(events), s.replay(func(o object) (event, bool) { return event{old: o, new: o}, !changed[o.key()].exists() }))
 }
 
 // Abort implements reflector.Sink.
@@ -187,50 +197,55 @@ func (s *source) Found(o *wire.Object) error { return s.Update(o) }
 
 // Update implements reflector.Sink. It decodes the change once, for all handlers and indexes, and for the reads that follow.
 func (s *source) Update(o *wire.Object) error {
-	o, err := s.transform(o)
+	next, err := s.prepare(o)
 	if err != nil {
 		return err
 	}
 	i := s.informer
-	e := i.describeChange(o)
+	e := i.describeChange(next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.applyLocked(o.Key(), e.old.version, e.new.version, false)
+	i.applyLocked(next.key(), e.old, e.new, false)
 	s.publishLocked(slices.Values([]event{e}))
 	return nil
 }
 
 // Delete implements reflector.Sink.
 func (s *source) Delete(o *wire.Object) error {
+	key := o.Key()
+	last, err := s.prepare(o)
+	delete(s.rejected, key)
+	if err == nil {
+		key = last.key()
+	}
 	if s.unlisted != nil { // a streaming list includes concurrent changes
-		s.unlisted[o.Key()] = true
-		delete(s.changed, o.Key())
-		delete(s.rejected, o.Key())
+		s.unlisted[key] = true
+		delete(s.changed, key)
 		return nil
 	}
 	var change event
-	if last, err := s.transform(o); err == nil {
+	if err == nil {
 		change = s.informer.describeChange(last)
 	}
 	if change.new.value != nil {
-		s.remove(o.Key(), change.old.version, event{old: change.new})
+		s.remove(key, change.old, event{old: change.new})
 	} else {
-		s.Gone(o.Key())
+		s.Gone(key)
 	}
 	return nil
 }
 
 // Gone implements reflector.Sink.
 func (s *source) Gone(key types.NamespacedName) {
-	old, _ := s.informer.store.Glance(key)
-	s.remove(key, version{}, event{old: object{stored: old}, tombstone: true})
+	old := s.informer.lookup(key)
+	s.remove(key, old, event{old: old, tombstone: true})
 }
 
-func (s *source) remove(key types.NamespacedName, old version, e event) {
+func (s *source) remove(key types.NamespacedName, old object, e event) {
 	delete(s.rejected, key)
 	s.informer.mu.Lock()
 	defer s.informer.mu.Unlock()
-	s.informer.applyLocked(key, old, version{}, false)
+	s.informer.applyLocked(key, old, object{}, false)
 	s.publishLocked(func(yield func(event) bool) { _ = e.old.exists() && yield(e) })
 }
 
@@ -240,9 +255,12 @@ func (*source) Bookmark(string) {}
 // Resync implements reflector.Sink. The listeners schedule their own resyncs.
 func (*source) Resync() {}
 
-// transform returns the bytes to store for a borrowed object, and records whether that failed.
-func (s *source) transform(o *wire.Object) (*wire.Object, error) {
-	result, err := s.informer.transform(o, s.config.Transform, &s.scanner)
+// prepare returns what to store for a borrowed object, and records whether that failed. A transform may change the key.
+func (s *source) prepare(o *wire.Object) (object, error) {
+	result, err := s.informer.prepare(o, s.config.Transform)
+	if err == nil && result.key() != o.Key() && s.informer.sourceOf(result.key().Namespace) != s {
+		err = fmt.Errorf("transform %s: the new namespace %q is outside this watch; keep the namespace", o.Key(), result.key().Namespace)
+	}
 	if err == nil {
 		delete(s.rejected, o.Key())
 	} else if !isClosed(s.synced) {
