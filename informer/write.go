@@ -75,6 +75,8 @@ func (i *Informer[T]) CreateOrPatch(ctx context.Context, key types.NamespacedNam
 // nothing. It returns a conflict error if the object has changed on the server since it was read. On success, it
 // updates the object's resourceVersion, so that the object can be patched again.
 //
+// Setting an omitempty field to its zero value removes the field, so its default applies again. Make such a field a pointer.
+//
 // There is no Update, because that would erase the fields that the transform stripped or that T lacks.
 func (i *Informer[T]) Patch(ctx context.Context, object *T, change func()) error {
 	return i.patch(ctx, object, nil, func() error { change(); return nil })
