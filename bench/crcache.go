@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,10 +27,10 @@ type managerBench struct {
 	sync   time.Duration // the CPU time that it took to start
 }
 
-func managerExperiment(name string, spec server.Spec, config crcache.Config, measure func(managerBench, context.Context) ([]float64, error),
+func managerExperiment(name string, spec server.Spec, options manager.Options, measure func(managerBench, context.Context) ([]float64, error),
 	metrics ...metric,
 ) experiment {
-	spec.Resource, spec.Formats, spec.Objects, spec.Seed = server.Pods, []wire.Format{wire.Protobuf}, manyPods, 2
+	spec.Resource, spec.Formats, spec.Objects, spec.Seed = cmp.Or(spec.Resource, server.Pods), []wire.Format{wire.Protobuf}, cmp.Or(spec.Objects, manyPods), 2
 	return experiment{name: name, metrics: metrics, prepare: func(ctx context.Context) (*bench, error) {
 		s, err := server.Start(ctx, spec)
 		if err != nil {
@@ -40,7 +41,7 @@ func managerExperiment(name string, spec server.Spec, config crcache.Config, mea
 			defer cancel()
 			b := managerBench{side: who, server: s, empty: retained()}
 			from := cpu()
-			if b.Controller, err = manager.Start(ctx, s.URL, map[side]*crcache.Config{us: &config}[who]); err != nil {
+			if b.Controller, err = manager.Start(ctx, s.URL, who == them, options); err != nil {
 				return nil, err
 			}
 			b.sync = cpu() - from
@@ -57,7 +58,7 @@ const compressSoon = 5 * time.Second
 
 func managerCacheReads() experiment {
 	spec := server.Spec{Replay: server.Replay{Runs: 500, Window: 7 * time.Second}}
-	return managerExperiment("crcache reads", spec, crcache.Config{CompressAfter: compressSoon}, managerBench.measureReads,
+	return managerExperiment("crcache reads", spec, manager.Options{Config: crcache.Config{CompressAfter: compressSoon}}, managerBench.measureReads,
 		metric{id: "crcache-event-cpu", unit: "µs/event", target: 1},
 		metric{id: "crcache-list-all", unit: "s", noisy: true},
 		metric{id: "crcache-select-10", unit: "ms", target: 1, noisy: true},
@@ -116,7 +117,7 @@ func (b managerBench) replay(ctx context.Context) (float64, error) {
 }
 
 func managerCacheUnderChurn() experiment {
-	return managerExperiment("crcache churn", server.Spec{Events: manyPods, Scattered: true}, crcache.Config{}, managerBench.measureChurn,
+	return managerExperiment("crcache churn", server.Spec{Events: manyPods, Scattered: true}, manager.Options{}, managerBench.measureChurn,
 		metric{id: "crcache-sync-cpu", unit: "s", noisy: true},
 		metric{id: "crcache-heap-idle", unit: "B/object", target: 0.15},
 		metric{id: "crcache-relist-peak", unit: "MiB", target: 0.3},

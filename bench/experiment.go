@@ -19,6 +19,8 @@ type metric struct {
 	// target is the highest acceptable ratio of Millrace's result to client-go's or, if the absolute field is true, the highest acceptable result.
 	target   float64
 	absolute bool
+	// allowance is a fixed amount that Millrace's result may have on top of the target ratio.
+	allowance float64
 	// noisy selects the lowest of the repeated measurements instead of the median. Use it for timings, which background load inflates.
 	noisy bool
 	// peerOf names another metric whose client-go result is the baseline for this metric. It is set when client-go lacks the measured feature.

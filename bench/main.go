@@ -70,7 +70,7 @@ func run(ctx context.Context, args []string) error {
 // experiments returns all experiments, in the order of the results table.
 func experiments() []experiment {
 	all := append(reconcileExperiments(), eventExperiments()...)
-	return append(all,
+	all = append(all,
 		allocations(),
 		syncing(),
 		restingTaskRuns(),
@@ -88,6 +88,7 @@ func experiments() []experiment {
 		managerCacheReads(),
 		managerCacheUnderChurn(),
 	)
+	return append(all, managerCacheHeaps()...)
 }
 
 // chosen returns the experiments that measure a matching row or its baseline.

@@ -77,9 +77,12 @@ func table(rows []row) benchmark.Table {
 func verdicts(rows []row) benchmark.Table {
 	var targets []benchmark.Target
 	for _, r := range rows {
-		if r.absolute {
+		switch {
+		case r.absolute:
 			targets = append(targets, benchmark.AtMost(r.id+", "+r.unit, r.ours.number, r.target))
-		} else if r.target != noTarget {
+		case r.allowance > 0:
+			targets = append(targets, benchmark.AtMost(r.id+", "+r.unit, r.ours.number, r.target*r.peer.number+r.allowance))
+		case r.target != noTarget:
 			targets = append(targets, benchmark.AtMost(r.id+", ratio", r.ratio(), r.target))
 		}
 	}

@@ -1,4 +1,4 @@
-// Package manager runs a pod controller on a controller-runtime cache, which is either the stock cache or crcache.
+// Package manager runs a controller on a controller-runtime cache, which is either the stock cache or crcache.
 package manager
 
 import (
@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -21,33 +20,50 @@ import (
 	"millrace/crcache"
 )
 
-// A Controller reads a pod from its cache once for each of the pod's events. It has no work queue, which would merge
+// A Controller reads an object from its cache once for each of the object's events. It has no work queue, which would merge
 // a different number of events for each cache.
 type Controller struct {
 	cache   cache.Cache
+	options Options
 	stop    func() error
 	calls   atomic.Int64
 	version atomic.Value // the resourceVersion of the latest event
 	err     atomic.Pointer[error]
 }
 
-// Start starts a controller and waits until it has handled the initial list. A nil config selects the stock cache.
-func Start(ctx context.Context, url string, config *crcache.Config) (*Controller, error) {
-	create := cache.New
-	if config != nil {
-		create = config.For(&corev1.Pod{})
+// Options configures a Controller.
+type Options struct {
+	Config     crcache.Config
+	ConfigMaps bool // watch ConfigMaps instead of pods
+	Transform  toolscache.TransformFunc
+}
+
+func (o Options) newObject() client.Object {
+	if o.ConfigMaps {
+		return &corev1.ConfigMap{}
+	}
+	return &corev1.Pod{}
+}
+
+// Start starts a controller on the stock cache or on crcache, and waits until it has handled the initial list.
+func Start(ctx context.Context, url string, stock bool, options Options) (*Controller, error) {
+	create := options.Config.For(options.newObject())
+	if stock {
+		create = cache.New
 	}
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Pod"), meta.RESTScopeNamespace)
-	pods, err := create(&rest.Config{Host: url, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, cache.Options{Mapper: mapper})
+	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
+	config := &rest.Config{Host: url, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+	objects, err := create(config, cache.Options{Mapper: mapper, DefaultTransform: options.Transform})
 	if err != nil {
 		return nil, err
 	}
-	informer, err := pods.GetInformer(ctx, &corev1.Pod{})
+	informer, err := objects.GetInformer(ctx, options.newObject())
 	if err != nil {
 		return nil, err
 	}
-	c := &Controller{cache: pods}
+	c := &Controller{cache: objects, options: options}
 	handler, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
 		AddFunc:    func(o any) { c.handle(ctx, o) },
 		UpdateFunc: func(_, o any) { c.handle(ctx, o) },
@@ -57,7 +73,7 @@ func Start(ctx context.Context, url string, config *crcache.Config) (*Controller
 	}
 	running, cancel := context.WithCancel(ctx)
 	done := make(chan error, 1)
-	go func() { done <- pods.Start(running) }()
+	go func() { done <- objects.Start(running) }()
 	c.stop = sync.OnceValue(func() error {
 		cancel()
 		return <-done
@@ -69,21 +85,23 @@ func Start(ctx context.Context, url string, config *crcache.Config) (*Controller
 }
 
 func (c *Controller) handle(ctx context.Context, o any) {
-	pod, _ := o.(*corev1.Pod)
-	if _, err := c.Get(ctx, client.ObjectKeyFromObject(pod)); err != nil {
-		c.err.Store(&err)
+	changed, _ := o.(client.Object)
+	key, read := client.ObjectKeyFromObject(changed), c.options.newObject()
+	if err := c.cache.Get(ctx, key, read); err != nil || read.GetName() != key.Name || len(read.GetManagedFields()) == 0 {
+		c.err.Store(new(fmt.Errorf("get the whole object %s: %w", key, err)))
 	}
 	c.calls.Add(1)
-	c.version.Store(pod.ResourceVersion)
+	c.version.Store(changed.GetResourceVersion())
 }
 
-// Get reads one pod.
-func (c *Controller) Get(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
-	var pod corev1.Pod
-	if err := c.cache.Get(ctx, key, &pod); err != nil || pod.Name != key.Name || len(pod.ManagedFields) == 0 {
-		return nil, fmt.Errorf("get the whole pod %s: %w", key, err)
+// ListAll reads all objects, and returns their number.
+func (c *Controller) ListAll(ctx context.Context) (int, error) {
+	var list client.ObjectList = &corev1.PodList{}
+	if c.options.ConfigMaps {
+		list = &corev1.ConfigMapList{}
 	}
-	return &pod, nil
+	err := c.cache.List(ctx, list)
+	return meta.LenList(list), err
 }
 
 // List reads the pods that match a selector.

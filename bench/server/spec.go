@@ -15,6 +15,7 @@ const (
 	Pods         Resource = "pods"
 	TaskRuns     Resource = "taskruns"
 	PipelineRuns Resource = "pipelineruns"
+	ConfigMaps   Resource = "configmaps" // only as an initial list
 )
 
 // A Spec describes the objects and events that a server serves.
@@ -42,8 +43,8 @@ type Spec struct {
 
 // Path returns the resource's API path.
 func (r Resource) Path() string {
-	if r == Pods {
-		return "/api/v1/pods"
+	if r == Pods || r == ConfigMaps {
+		return "/api/v1/" + string(r)
 	}
 	return "/apis/tekton.dev/v1/" + string(r)
 }
@@ -52,6 +53,8 @@ func (r Resource) kind() (kind, apiVersion string) {
 	switch r {
 	case Pods:
 		return "Pod", "v1"
+	case ConfigMaps:
+		return "ConfigMap", "v1"
 	case PipelineRuns:
 		return "PipelineRun", "tekton.dev/v1"
 	default:
@@ -121,8 +124,12 @@ func (s Spec) states(r objects.Run) int {
 }
 
 func (s Spec) append(b []byte, r objects.Run, f wire.Format, state int, version uint64) []byte {
-	if s.Resource == Pods {
+	switch s.Resource {
+	case Pods:
 		return r.AppendPod(b, f, state, version)
+	case ConfigMaps:
+		return appendConfigMap(b, f, version)
+	default:
+		return r.AppendRun(b, state, version)
 	}
-	return r.AppendRun(b, state, version)
 }
