@@ -26,11 +26,14 @@ case $call in
   go*) echo localhost/millrace-demo:new ;;
   'minikube image ls'*) echo "$LOADED" ;;
   *' apply '*) grep -E 'images|"name"' .build/install/kustomization.yaml >>"$LOG"; exit 1 ;;
-  *' namespace millrace-demo') exit 1 ;;
+  *' namespace millrace-demo') [ -n "$OUTCOME" ] ;;
+  *examples/pipeline.yaml*) echo pipelinerun/example ;;
+  *' get pipelinerun/example '*) echo "$OUTCOME" ;;
+  */proxy/metrics) [ -n "$METRICS" ] && echo "$METRICS" ;;
 esac
 `
 
-// runDemo runs a copy of the demo script with fake programs that simulate a Mac. It returns the demo's output, followed by the log of program calls.
+// runDemo runs a copy of the demo script with fake programs that simulate a Mac. It returns the demo's output, its exit status and the log of program calls.
 func runDemo(t *testing.T, env string) string {
 	t.Helper()
 	root := t.TempDir()
@@ -52,8 +55,8 @@ func runDemo(t *testing.T, env string) string {
 	}
 	demo := exec.CommandContext(t.Context(), "bash", root+"/hack/demo/demo.sh")
 	demo.Env = append(strings.Split(env, ","), "PATH="+root+"/bin:"+os.Getenv("PATH"), "LOG="+root+"/log")
-	output, _ := demo.CombinedOutput() // the fake programs always make the demo fail, so ignore the error
-	return strings.ReplaceAll(string(output)+string(must(os.ReadFile(root+"/log"))), root, "")
+	output, _ := demo.CombinedOutput() // the result includes the exit status
+	return strings.ReplaceAll(string(output)+demo.ProcessState.String()+"\n"+string(must(os.ReadFile(root+"/log"))), root, "")
 }
 
 func must[T any](value T, err error) T {
@@ -104,6 +107,22 @@ func TestDemoInstallsOnlyIntoKindMinikubeOrAnExplicitCluster(t *testing.T) {
 		for _, text := range test.unwanted {
 			if strings.Contains(got, text) {
 				t.Errorf("%s: unexpected %q in:\n%s", env, text, got)
+			}
+		}
+	}
+}
+
+func TestOnlyThePipelineDecidesWhetherTheDemoPasses(t *testing.T) {
+	for env, want := range map[string][]string{
+		`OUTCOME=True,METRICS=workqueue_depth{name="taskrun"} 7`: {"taskrun                        7\n", "exit status 0"},
+
+		"OUTCOME=True":  {"Skipped: cannot read the metrics", "get --request-timeout=5s --raw", "What to try next", "exit status 0"},
+		"OUTCOME=False": {"the example failed", "exit status 1"},
+	} {
+		got := runDemo(t, "ENTRY=kind-dev ,NODE=kind://docker/dev/dev-worker,INSTALLED=r.example/m:1,"+env)
+		for _, text := range want {
+			if !strings.Contains(got, text) {
+				t.Errorf("%s: %q is missing from:\n%s", env, text, got)
 			}
 		}
 	}

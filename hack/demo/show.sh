@@ -7,9 +7,16 @@ show_run() {
     kubectl -n "$namespace" get pipelineruns,taskruns # the user may not exec, or the installed release has no such command
 }
 
+# show_metrics needs a timeout, because Millrace's NetworkPolicy drops the API server's packets if they come from another node.
 show_metrics() {
+  local metrics path=/api/v1/namespaces/tekton-pipelines/services/millrace-controller:metrics/proxy/metrics
   title "The controller's work queues and caches, from its metrics"
-  kubectl get --raw /api/v1/namespaces/tekton-pipelines/services/millrace-controller:metrics/proxy/metrics | awk '
+  if ! metrics=$(kubectl get --request-timeout=5s --raw "$path" 2>/dev/null); then
+    echo "Skipped: cannot read the metrics through the API server's proxy, which a NetworkPolicy or RBAC may block."
+    echo 'To read them with kubectl port-forward, see docs/operate/telemetry.md.'
+    return
+  fi
+  echo "$metrics" | awk '
     function label(name) { match($0, name "=\"[^\"]*"); return substr($0, RSTART + length(name) + 2, RLENGTH - length(name) - 2) }
     /^workqueue_depth\{/ { name = label("name"); if (!(name in depth)) queues[++q] = name; depth[name] += $2 }
     /^informer_store_objects\{/ { name = label("resource"); if (!(name in objects)) caches[++c] = name; objects[name] += $2 }
