@@ -1,4 +1,4 @@
-// Package released compares the program's flags, config keys, routes and metrics with
+// Package released compares the program's flags, config keys, routes, metrics and chart values with
 // those of past releases, stored under lists/. A list has one entry on each line, and a
 // comment names the release that added the entries below it.
 package released
@@ -14,7 +14,7 @@ import (
 
 const lists = "test/util/released/lists"
 
-// Check fails the test if the program's current flags, config keys, routes or metrics differ from the named list of released ones.
+// Check fails the test if the program's current entries differ from the named list of released ones.
 // With UPDATE=1, Check appends new entries to the list instead. It never removes an entry.
 func Check(t *testing.T, name string, current []string) {
 	t.Helper()
