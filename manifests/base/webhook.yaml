@@ -20,6 +20,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: millrace-webhook
+  annotations:
+    # Otherwise AKS edits namespaceSelector, and the next server-side apply reports a conflict.
+    admissions.enforcer/disabled: "true"
 webhooks:
 - name: default.millrace.dev
   admissionReviewVersions: [v1]
@@ -71,6 +74,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
   name: millrace-webhook
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
 - name: validate.millrace.dev
   admissionReviewVersions: [v1]

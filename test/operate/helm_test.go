@@ -90,6 +90,8 @@ func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 	h.besideTekton()
 	h.removeAll("openshift-pipelines")
 	h.takeOverKustomize()
+	h.removeAll(system)
+	h.upgradeEditedWebhooks()
 	for _, b := range left {
 		t.Errorf("%s, under %q: these commands were not run:\n%s", b.page, b.heading, b.text)
 	}
@@ -187,6 +189,53 @@ func (h *helmTest) takeOverKustomize() {
 	h.wantFailure("helm install millrace CHART --namespace tekton-pipelines", "invalid ownership metadata")
 	h.during("take-over", install)
 	h.checkWebhooks("1h0m0s")
+}
+
+// upgradeEditedWebhooks upgrades from a released chart whose webhooks another field manager has edited, as on AKS.
+func (h *helmTest) upgradeEditedWebhooks() {
+	const (
+		upgrade  = "helm upgrade millrace --namespace tekton-pipelines --reuse-values --wait "
+		mutating = "mutatingwebhookconfiguration/millrace-webhook"
+		both     = mutating + " validatingwebhookconfiguration/millrace-webhook"
+		values   = "kubectl get " + both + " -o jsonpath='{.items[*].webhooks[*].namespaceSelector.matchExpressions[*].values[*]}'"
+		aks      = `{"key": "kubernetes.azure.com/managedby", "operator": "NotIn", "values": ["aks"]}`
+		conflict = `conflict with "admissionsenforcer"`
+	)
+	edit := func(objects, operation, path, value string) {
+		h.new.run(fmt.Sprintf(`kubectl patch %s --field-manager=admissionsenforcer --type=json -p '[{"op": %q, "path": %q, "value": %s}]'`,
+			objects, operation, "/webhooks/0/namespaceSelector/"+path, value))
+	}
+	tree := filepath.Join(os.Getenv("TREES"), strings.TrimSpace(os.Getenv("RELEASES")), "millrace")
+	releasedChart := filepath.Join(tree, ".build/manifests/chart")
+	h.new.run("make -C " + tree + " manifests IMAGE=REGISTRY/millrace:one VERSION=0.5.0\n" +
+		"kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers\n" +
+		"helm install millrace " + releasedChart + " --namespace tekton-pipelines --create-namespace --values values.yaml --set replicas=1 --wait")
+	h.crds = h.crdUIDs()
+	edit(both, "add", "matchExpressions/-", aks)
+	h.wantFailure(upgrade+releasedChart, conflict)
+	h.during("edited", upgrade+"CHART")
+	h.wantOutput(values, "tekton-pipelines kube-system aks tekton-pipelines kube-system aks")
+	h.wantOutput("kubectl get "+both+` -o jsonpath='{..annotations.admissions\.enforcer/disabled}'`, "true true")
+	h.checkWebhooks("2h0m0s")
+
+	edit(mutating, "add", "matchExpressions/0/values/0", `"other"`)
+	h.new.run(upgrade + "CHART")
+	h.wantOutput(values, "other tekton-pipelines kube-system aks tekton-pipelines kube-system aks")
+	h.wantFailure("helm rollback millrace --namespace tekton-pipelines", conflict)
+
+	edit(both, "replace", "matchExpressions/0/values", `["kube-system"]`)
+	h.wantFailure(upgrade+"CHART", conflict)
+	h.new.run(upgrade + "CHART --force-conflicts")
+	h.wantOutput(values, "tekton-pipelines kube-system tekton-pipelines kube-system")
+
+	edit(both, "add", "matchExpressions/-", aks)
+	// In the mode trial, the first mutating webhook has only matchLabels, and the first validating webhook has no selector.
+	h.new.run("helm upgrade millrace CHART --namespace tekton-pipelines --wait --set mode=trial")
+	edit(both, "add", "matchExpressions", "["+aks+"]")
+	h.new.run(upgrade + "CHART")
+	h.wantOutput(values, "aks millrace millrace aks")
+	edit(mutating, "replace", "matchLabels", "{}")
+	h.wantFailure(upgrade+"CHART", conflict)
 }
 
 // removeAll uninstalls the release, checks that the CRDs stay, and then deletes them.

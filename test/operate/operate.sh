@@ -119,7 +119,7 @@ release_files() {
 helm_chart() {
   local helm
   helm=$(hack/helm.sh)
-  FROM='' trees
+  FROM=675f8b8e trees # this release's chart lets AKS edit the webhooks
   cluster
   PLATFORM=linux/$(go env GOARCH)
   export PLATFORM LOAD_IMAGE=$PWD/devcluster/load-image.sh

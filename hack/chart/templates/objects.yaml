@@ -16,6 +16,8 @@
       {{- $_ := mergeOverwrite . (dict "metadata" (dict "labels" $.Values.monitoring.labels)) }}
     {{- else if and (eq .kind "Deployment") (eq .metadata.name "millrace-controller") }}
       {{- include "millrace.configureController" (list . $.Values) }}
+    {{- else if hasSuffix "WebhookConfiguration" .kind }}
+      {{- include "millrace.keepNarrowedSelectors" . }}
     {{- else if and (eq .kind "ServiceAccount") (eq .metadata.name "millrace-controller") $.Values.serviceAccount.annotations }}
       {{- $_ := mergeOverwrite .metadata (dict "annotations" $.Values.serviceAccount.annotations) }}
     {{- end }}
