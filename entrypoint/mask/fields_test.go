@@ -61,3 +61,17 @@ func TestOrdinaryWordsInsideAValueStayVisible(t *testing.T) {
 		}
 	}
 }
+
+func FuzzCredentialIsFoundAfterAnyText(f *testing.F) {
+	for _, seed := range []string{"key: |\n  YTpi\n", `A={"auth":"YTpi"}`, "https://a%2B:x@h@", `machine m password "`, `token='a\' é b`} {
+		f.Add(seed)
+	}
+	finder := newCredentialFinder()
+	f.Fuzz(func(t *testing.T, before string) {
+		var texts []string
+		for _, c := range finder.find(strings.ToValidUTF8(before, "") + "\ntoken: " + inBase64("Zq7t0ken")) {
+			texts = append(texts, c.texts...)
+		}
+		require.Contains(t, strings.Join(texts, "\n"), "Zq7t0ken")
+	})
+}
