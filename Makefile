@@ -112,6 +112,7 @@ verify: ### test all: add make lint and the slow suites: race detector, simulati
 	$(MAKE) sim-registry SEEDS=125
 	$(MAKE) sim-plans
 	$(MAKE) sim-planted
+	$(MAKE) learn-mutants
 	$(MAKE) fuzz
 	$(MAKE) e2e-faults
 	$(MAKE) e2e-helm e2e-publish

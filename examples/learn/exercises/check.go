@@ -137,9 +137,11 @@ type result struct {
 }
 
 // runChecks runs a chapter's checks until one fails. The argument patience is how much CPU time a check may use before it counts as stuck in a busy loop.
-func runChecks(ctx context.Context, binary string, c chapter, patience time.Duration) (r result, err error) {
+// The flags are passed to the test binary.
+func runChecks(ctx context.Context, binary string, c chapter, patience time.Duration, flags ...string) (r result, err error) {
 	test := fmt.Sprint("TestChapter", c.number)
 	cmd := exec.CommandContext(ctx, binary, "-test.v", "-test.failfast", "-test.run=^"+test+"$", "-patience="+patience.String())
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(os.Environ(), "GORACE=halt_on_error=1 atexit_sleep_ms=0")
 	pipe, err := cmd.StdoutPipe()
 	if err != nil {
@@ -158,6 +160,8 @@ func runChecks(ctx context.Context, binary string, c chapter, patience time.Dura
 		line = strings.TrimSpace(line)
 		if name, ok := strings.CutPrefix(line, "=== RUN   "+test+"/"); ok {
 			r.checks, r.events, other = append(r.checks, strings.ReplaceAll(name, "_", " ")), nil, nil
+		} else if strings.HasSuffix(line, " user: starts over") { // the earlier cases of this check passed
+			r.events = nil
 		} else if event, ok := strings.CutPrefix(line, "event: "); ok {
 			r.events = append(r.events, event)
 		} else if problem, ok := strings.CutPrefix(line, "problem: "); ok {

@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"go/parser"
-	"go/token"
 	"io"
 	"io/fs"
 	"os"
@@ -21,11 +19,7 @@ import (
 // currentChapterFile records the chapter that the last check stopped at. The commands "hint" and "solution" default to that chapter.
 const currentChapterFile = ".chapter"
 
-const (
-	overlayFile = "overlay.json"
-	// substitutePrefix turns the import paths sync and maps into those of the packages that replace them.
-	substitutePrefix = "millrace/" + home + "/_"
-)
+const overlayFile = "overlay.json"
 
 // A module is the learner's Go module.
 type module struct {
@@ -92,7 +86,7 @@ func (m module) started(c chapter) bool {
 	return !slices.Equal(code(filepath.Join(home, "_stubs")), code(m.dir))
 }
 
-// writeOverlay writes a build overlay that replaces the solution's files with copies of the learner's files. The copies import _sync and _maps.
+// writeOverlay writes a build overlay that replaces the solution's files with instrumented copies of the learner's files.
 func (m module) writeOverlay(temp string) error {
 	program, overlay := filepath.Join(home, "program"), map[string]string{}
 	for _, dir := range []string{program, m.dir} {
@@ -108,11 +102,15 @@ func (m module) writeOverlay(temp string) error {
 			overlay[filepath.Join(program, name)] = "" // hides the file
 			if dir == m.dir {
 				overlay[filepath.Join(program, name)] = filepath.Join(temp, name)
-				if err := copyWithSubstitutes(filepath.Join(dir, name), filepath.Join(temp, name)); err != nil {
+				if err := copyInstrumented(filepath.Join(dir, name), filepath.Join(temp, name)); err != nil {
 					return err
 				}
 			}
 		}
+	}
+	overlay[filepath.Join(program, pauseFile)] = filepath.Join(temp, pauseFile)
+	if err := os.WriteFile(filepath.Join(temp, pauseFile), []byte(pauseSource), 0o644); err != nil {
+		return err
 	}
 	text, err := json.Marshal(map[string]any{"Replace": overlay})
 	if err != nil {
@@ -121,18 +119,12 @@ func (m module) writeOverlay(temp string) error {
 	return os.WriteFile(filepath.Join(temp, overlayFile), text, 0o644)
 }
 
-func copyWithSubstitutes(from, to string) error {
+func copyInstrumented(from, to string) error {
 	text, err := os.ReadFile(from)
 	if err != nil {
 		return err
 	}
-	file, _ := parser.ParseFile(token.NewFileSet(), from, text, parser.ImportsOnly) // the compiler reports syntax errors
-	for _, spec := range slices.Backward(file.Imports) {
-		if spec.Path.Value == `"sync"` || spec.Path.Value == `"maps"` {
-			text = slices.Insert(text, int(spec.Path.Pos()), []byte(substitutePrefix)...) // positions start at 1, so this is after the quote
-		}
-	}
-	return os.WriteFile(to, text, 0o644)
+	return os.WriteFile(to, instrument(filepath.Base(from), text), 0o644)
 }
 
 // buildChecks compiles the tests in the directory "program", with the learner's files, into a binary in temp.

@@ -3,6 +3,19 @@ package main
 // dataRace is the problem of a variant that only the race detector always finds. Such a variant needs the flag -thorough.
 const dataRace = "your program has a data race"
 
+// provokedBy names the check that provokes a variant's race between goroutines. Only that check runs, because an earlier one can meet the race
+// by chance, and then fails with another message.
+var provokedBy = map[string]string{
+	"3 signals before it queues":                        "loses_no_delta",
+	"3 empties the queue in two steps":                  "loses_no_delta",
+	"3 briefly forgets an object that leaves the queue": "random_run",
+	"4 marks the key in a second step":                  "random_run",
+	"4 wakes a worker only for the first key":           "random_run",
+	"4 shuts down without the lock":                     "random_run",
+	"5 calls Done before it records the outcome":        "random_run",
+	"5 waits for reconciles instead of workers":         "any_moment",
+}
+
 // subtleVariants are mistakes that work in most runs, and that need a particular timing, fault or input to show.
 var subtleVariants = []variant{
 	{1, "keeps the version at a deletion", "version = object.GetResourceVersion()", "if event.Type != watch.Deleted { version = object.GetResourceVersion() }",
@@ -11,8 +24,10 @@ var subtleVariants = []variant{
 	{1, "leaks a failed watch", "defer w.Stop()", "", "Call Stop on a watch that you abandon"},
 	{1, "stores on a goroutine", "r.Store.Add(Delta{", "go r.Store.Add(Delta{", "while an earlier call was running"},
 	{1, "waits only after a failed list", "for err == nil {\n\t\t\tversion, err = r.watch(ctx, version)\n\t\t}",
-		"if err == nil { for err == nil { version, err = r.watch(ctx, version) }; continue }", "Wait after an error"},
+		"if err == nil { for err == nil { version, err = r.watch(ctx, version) }; continue }", "Wait about a second after every error"},
 	{1, "sleeps without ctx", "case <-ctx.Done():", "", "delays a shutdown"},
+	{1, "returns after a timeout", "\t\tpause(ctx)\n\t}", "if errors.Is(err, context.DeadlineExceeded) { return }; pause(ctx) }", "only ctx.Err() shows"},
+	{1, "keeps the greater version", "version = object.GetResourceVersion()", "version = max(version, object.GetResourceVersion())", "Do not compare versions"},
 	{1, "skips an empty list", "if err == nil {\n\t\t\tr.Store", "if len(objects) > 0 {\n\t\t\tr.Store", "even an empty one"},
 
 	{2, "skips an equal generation", "deltas = append(deltas, Delta{Object: object})",
@@ -39,21 +54,37 @@ var subtleVariants = []variant{
 		"Do not merge a deletion away"},
 	{3, "is synced when the queue is empty", "close(i.synced)",
 		"i.fifo.mu.Lock(); busy := len(i.fifo.pending) > 0; i.fifo.mu.Unlock(); if busy { i.fifo.push(d) } else { close(i.synced) }", "may never be empty"},
+	{3, "is synced at shutdown", "case <-ctx.Done():", "case <-ctx.Done(): select { case <-i.synced: default: close(i.synced) }", "Nothing else may close"},
+	{3, "briefly forgets an object that leaves the queue", "for _, d := range i.fifo.popAll() {\n\t\t\ti.process(d)",
+		"for _, d := range i.fifo.popAll() { if d.Object != nil && i.fifo.known.Get(Key(d.Object)) == d.Object " +
+			"{ i.fifo.known.Apply(Delta{Object: d.Object, Deleted: true}); i.fifo.known.Apply(d) }; i.process(d)", "was deleted"},
 	{3, "reports an unknown deletion", "old != nil {", "true {", "two nil objects"},
 	{3, "queues without the lock", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append", "f.pending = append", dataRace},
 
 	{4, "waits in an if", "for len(q.order) == 0 && !q.shutDown {", "if len(q.order) == 0 && !q.shutDown {", "in a for loop, not in an if"},
 	{4, "wakes a worker only for the first key", "q.order = append(q.order, key)\n\t\tq.cond.Signal()\n\t}\n\tq.dirty",
-		"if q.order = append(q.order, key); len(q.order) == 1 { q.cond.Signal() } }; q.dirty", "a worker is still waiting"},
+		"if q.order = append(q.order, key); len(q.order) == 1 { q.cond.Signal() } }; q.dirty", "Get is still waiting"},
 	{4, "marks the key in a second step", "q.processing[key] = true", "q.cond.L.Unlock(); q.cond.L.Lock(); q.processing[key] = true", "two workers hold"},
 	{4, "requeues at the front", "if q.dirty[key] {\n\t\tq.order = append(q.order, key)", "if q.dirty[key] { q.order = append([]string{key}, q.order...)",
 		"starves the others"},
 	{4, "cleans a requeued key", "if q.dirty[key] {", "if q.dirty[key] { delete(q.dirty, key)", "is still dirty"},
 	{4, "keeps finished keys", "delete(q.processing, key)", "q.processing[key] = false", "keeps finished keys in memory"},
-	{4, "shuts down without the lock", "q.cond.L.Lock()\n\tdefer q.cond.L.Unlock()\n\tq.shutDown", "q.shutDown", dataRace},
+	{4, "shuts down without the lock", "q.cond.L.Lock()\n\tdefer q.cond.L.Unlock()\n\tq.shutDown", "q.shutDown", "Get is still waiting"},
 
 	{5, "calls Done first", "retries.record(key, reconcile(ctx, key))\n\t\t\t\tqueue.Done(key)", "queue.Done(key); retries.record(key, reconcile(ctx, key))",
 		"Call Done only after"},
+	{5, "calls Done before it records the outcome", "retries.record(key, reconcile(ctx, key))\n\t\t\t\tqueue.Done(key)",
+		"err := reconcile(ctx, key); queue.Done(key); retries.record(key, err)", "Record the outcome before you call Done"},
+	{5, "waits for reconciles instead of workers", "running.Go(func() {",
+		"reconcile := func(ctx context.Context, key string) error { running.Add(1); defer running.Done(); return reconcile(ctx, key) }; " +
+			"go func(f func()) { f() }(func() {", "Wait for the workers themselves"},
+	{5, "keeps a retry after a success", "timer != nil {", "timer != nil && err != nil {", "A success must stop the pending retry"},
+	{5, "limits the delay before it doubles", "min(max(2*b.delays[key], 5*time.Millisecond), time.Minute)",
+		"max(2*min(b.delays[key], time.Minute), 5*time.Millisecond)", "and then limit it"},
+	{5, "keeps the earlier of two retries", "if timer := b.timers[key]; timer != nil {",
+		"if err != nil { b.delays[key] = min(max(2*b.delays[key], 5*time.Millisecond), time.Minute); if b.timers[key] == nil { var t *time.Timer; " +
+			"t = time.AfterFunc(b.delays[key], func() { b.mu.Lock(); if b.timers[key] == t { delete(b.timers, key) }; b.mu.Unlock(); b.queue.Add(key) }); " +
+			"b.timers[key] = t }; return }; if timer := b.timers[key]; timer != nil {", ""},
 	{5, "does not retry a timeout", "if err == nil {", "if err == nil || errors.Is(err, context.DeadlineExceeded) {", "never retried"},
 	{5, "does not retry a conflict", "if err == nil {", "if err == nil || apierrors.IsConflict(err) {", "every kind of error"},
 	{5, "gives up", "if err == nil {", "if err == nil || b.delays[key] == time.Minute {", "your workers gave up"},
@@ -69,6 +100,8 @@ var subtleVariants = []variant{
 		"you overwrote it"},
 	{6, "shares the cached map", "badge = badge.DeepCopy()\n\tbadge.Data = map[string]string{TextKey: text}",
 		"badge = new(*badge); if badge.Data == nil { badge.Data = map[string]string{} }; badge.Data[TextKey] = text", "A plain copy shares"},
+	{6, "updates with a UID but no version", "badge = badge.DeepCopy()", `badge = badge.DeepCopy(); badge.ResourceVersion = ""`, "Send the cached resourceVersion"},
+	{6, "creates without ctx", "api.Create(ctx,", "api.Create(context.Background(),", "Pass ctx to every call"},
 	{6, "drops labels", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Labels = nil", "removed a user's label"},
 	{6, "drops annotations", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Annotations = nil", "removed a user's label"},
 	{6, "drops finalizers", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Finalizers = nil", "removed a user's label"},
@@ -90,10 +123,16 @@ var subtleVariants = []variant{
 		`pod = pod.DeepCopy(); pod.ResourceVersion, pod.Finalizers = "", others; ` +
 			"_, err := c.Client.Pods(pod.Namespace).Update(ctx, pod, metav1.UpdateOptions{})",
 		"when you remove your finalizer too"},
+	{7, "removes with a strategic merge patch", "_, err := c.setFinalizers(ctx, pod, others)",
+		"_ = others; _, err := c.Client.Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, " +
+			"[]byte(`{\"metadata\":{\"$deleteFromPrimitiveList/finalizers\":[\"`+Finalizer+`\"]}}`), metav1.PatchOptions{}); " +
+			"if apierrors.IsNotFound(err) { err = nil }", ""},
 	{7, "takes any finalizer for its own", "if !slices.Contains(pod.Finalizers, Finalizer) {\n\t\tvar", "if len(pod.Finalizers) == 0 {\n\t\tvar",
 		"registered while it had no finalizer"},
 
-	{8, "updates in two steps", "if current != nil {", "x.mu.Unlock(); x.mu.Lock(); if current != nil {", "Keys missed it in between"},
+	{8, "updates in two steps", "if current != nil {", "x.mu.Unlock(); x.mu.Lock(); if current != nil {", "all of an update or none"},
+	{8, "scans the index", "return slices.Collect(maps.Keys(x.keys[value]))",
+		"var found []string; for v, keys := range x.keys { if v == value { found = slices.Collect(maps.Keys(keys)) } }; return found", "looks at every object"},
 	{8, "keeps empty sets", "delete(x.keys, value)", "", "Delete the empty set"},
 	{8, "trusts the generation", "if old != nil {", "if old != nil && current != nil && old.GetGeneration() > 0 && " +
 		"old.GetGeneration() == current.GetGeneration() { return }; if old != nil {", "a template that it no longer uses"},
@@ -106,9 +145,9 @@ var subtleVariants = []variant{
 	{9, "deletes from the cached conditions", "slices.Clone(pod.Status.Conditions)", "pod.Status.Conditions", "you modified the cached copy"},
 	{9, "ignores the message", "want == have", "want.Status == have.Status && want.ObservedGeneration == have.ObservedGeneration", "Compare the message too"},
 	{9, "sets the time at each failure", "want.Status != have.Status", "want.Status != have.Status || failure != nil", "the status stayed False"},
-	{9, "swallows a conflict", "\"status\")\n\treturn err", `"status"); if apierrors.IsConflict(err) { err = nil }; return err`, "Return the conflict"},
+	{9, "swallows a conflict", "\"status\")\n\treturn err", `"status"); if apierrors.IsConflict(err) { err = nil }; return err`, "return the error if that write fails"},
 	{9, "reads the first condition", "return condition\n\t\t}", "return condition }; break", "the condition was already correct"},
-	{9, "counts finalizers", "!slices.Equal(old.Finalizers, current.Finalizers)", "len(old.Finalizers) != len(current.Finalizers)", "not their number"},
+	{9, "counts finalizers", "!slices.Equal(old.Finalizers, current.Finalizers)", "len(old.Finalizers) != len(current.Finalizers)", "the replacement of your finalizer"},
 	{9, "compares only its status", "before.String() != after.String()", "before.Status != after.Status", "your own condition's message"},
-	{9, "trusts the generation", "!old.DeletionTimestamp.Equal(current.DeletionTimestamp)", "false", "Pods have no generation"},
+	{9, "trusts the generation", "!old.DeletionTimestamp.Equal(current.DeletionTimestamp)", "false", "dropped a new deletionTimestamp"},
 }

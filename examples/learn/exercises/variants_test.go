@@ -32,16 +32,16 @@ var variants = []variant{
 		"a bookmark had given it a newer one"},
 	{1, "ignores 410", `return "", apierrors.FromObject(event.Object)`, "continue", "did not list again"},
 	{1, "retries a watch that returns 410", "if err != nil {\n\t\treturn \"\", err", "if err != nil { pause(ctx); return from, ctx.Err()",
-		"Watch itself returned 410 Gone"},
+		"List after every error"},
 	{1, "replaces after a failed list", "if err == nil {\n\t\t\tr.Store", "{\n\t\t\tr.Store", "would empty the cache"},
 	{1, "does not wait after an error", "\t\tpause(ctx)\n\t}", "}", "Wait after an error"},
-	{1, "does not wait after an empty watch", "version == from", "false", "Wait after a watch that had no event"},
+	{1, "does not wait after an empty watch", "version == from", "false", "every watch without an event"},
 	{1, "ignores ctx", "for ctx.Err() == nil {", "for { ctx := context.WithoutCancel(ctx)", "did not return after ctx was cancelled"},
 	{1, "asserts the type of an error event", "object, ok := event.Object.(Object)", "object, ok := event.Object.(Object), true",
 		"crashed with panic: interface conversion: *v1.Status"},
 	{1, "resumes after errors other than 410", "version, err = r.watch(ctx, version)",
 		"next, failure := r.watch(ctx, version); if failure == nil { version = next } else if apierrors.IsResourceExpired(failure) || ctx.Err() != nil " +
-			"{ err = failure } else { pause(ctx) }", ""},
+			"{ err = failure } else { pause(ctx) }", "List after every error"},
 
 	{2, "uses the name as the key", "key := Key(d.Object)", `key := "learn/" + d.Object.GetName()`, "two namespaces have a pod named web"},
 	{2, "returns its own map", "maps.Clone(c.objects)", "c.objects", "Return a copy of the map"},
@@ -90,7 +90,7 @@ var variants = []variant{
 	{5, "keeps old timers", "timer.Stop()", "", "Stop the key's earlier timer"},
 	{5, "omits Done", "queue.Done(key)", "", "Call Done after each reconcile"},
 	{5, "does not wait for the workers", "running.Wait()", "", "returned while a reconcile was running"},
-	{5, "adds jitter", "time.AfterFunc(delay,", "time.AfterFunc(delay+delay/time.Duration(1+time.Now().UnixMilli()%5),", ""},
+	{5, "adds jitter", "time.AfterFunc(delay,", "time.AfterFunc(delay+delay/time.Duration(1+time.Now().UnixMicro()%7),", ""},
 
 	{6, "generates names", `name := "badge-" + string(pod.UID)`, `name := fmt.Sprint("badge-", time.Now().Unix(), "-", pod.ResourceVersion)
 		for _, child := range c.ConfigMaps.Cache.Snapshot() { if metav1.IsControlledBy(child, pod) { name = child.GetName() } }`,
@@ -140,7 +140,7 @@ var variants = []variant{
 	{9, "omits the generation", ", ObservedGeneration: pod.Generation", "", "observedGeneration is 0"},
 	{9, "always sets the time", "want.Status != have.Status", "true", "although the status stayed True"},
 	{9, "always writes", "want == have", "false", "the condition was already correct"},
-	{9, "patches without a version", `"resourceVersion": pod.ResourceVersion`, "", "removed the kubelet's Ready condition"},
+	{9, "patches without a version", `"resourceVersion": pod.ResourceVersion`, "", "Keep the other conditions"},
 	{9, "keeps the old message", "want.LastTransitionTime = have.LastTransitionTime",
 		"want.LastTransitionTime = have.LastTransitionTime; if failure == nil { want.Message = have.Message }", "still has the failure's message"},
 	{9, "passes every update", "return old.Generation", "return true || old.Generation", "needsReconcile passed the update"},
@@ -178,12 +178,9 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 					t.Errorf("got %q, want a data race", r.problem)
 				}
 			default:
-				// On a busy machine, a mistake that is a race can fail a check before the one that provokes it. Only then is the run
-				// repeated: a run that accepts the mistake always fails the test.
-				r := mustRun(t, binary, chapters()[v.chapter-1], 0)
-				for repeats := 0; repeats < 3 && r.problem != "" && !strings.Contains(r.problem, v.problem); repeats++ {
-					r = mustRun(t, binary, chapters()[v.chapter-1], 0)
-				}
+				only := fmt.Sprintf("-test.run=^TestChapter%d$/%s", v.chapter, provokedBy[v.id()])
+				r, err := runChecks(t.Context(), binary, chapters()[v.chapter-1], 0, only)
+				require.NoError(t, err)
 				if !strings.Contains(r.problem, v.problem) {
 					t.Errorf("got %q, want a message with %q", r.problem, v.problem)
 				}
@@ -203,7 +200,8 @@ func TestChecksNameEachMistakeAndAcceptOtherSolutions(t *testing.T) {
 const variantSwitch = "if variant == "
 
 // writeVariants writes the solutions with all variants merged in, so that one build covers them.
-// It starts each affected function with "if variant == ID { EDITED BODY }", so the variable "variant" selects one at run time.
+// It starts each affected function with "if variant == ID { EDITED BODY } else", so the variable "variant" selects one at run time.
+// The chain is one statement, so the number of variants does not affect the pauses of a random run.
 func writeVariants(t *testing.T, m module, variants []variant) {
 	t.Helper()
 	require.WriteFile(t, filepath.Join(m.dir, "variant.go"), "package main\nimport \"os\"\nvar variant = os.Getenv(\"VARIANT\")\n")
@@ -224,10 +222,10 @@ func writeVariants(t *testing.T, m module, variants []variant) {
 			if all[i].Type.Results == nil {
 				body += "; return"
 			}
-			copies[i] += fmt.Sprintf("\n%s%q {%s}\n", variantSwitch, v.id(), body)
+			copies[i] += fmt.Sprintf("\n%s%q {%s} else", variantSwitch, v.id(), body)
 		}
 		for i, function := range slices.Backward(all) {
-			source = source[:function.Body.Lbrace] + copies[i] + source[function.Body.Lbrace:]
+			source = source[:function.Body.Lbrace] + copies[i] + " {};" + source[function.Body.Lbrace:]
 		}
 		for name, path := range map[string]string{"time": "time", "slices": "slices", "errors": "errors", "apierrors": "k8s.io/apimachinery/pkg/api/errors"} {
 			if regexp.MustCompile(`\b`+name+`\.[A-Z]`).MatchString(source) && !strings.Contains(source, `"`+path+`"`) {

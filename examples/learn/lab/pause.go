@@ -18,13 +18,19 @@ func Shuffle(seed uint64) (stop func()) {
 	return func() { nextPause.Store(0) }
 }
 
-// Pause sleeps for some microseconds after a call of Shuffle. The course's mutexes call it before each Lock and after each Unlock.
+// Pause may sleep for some microseconds after a call of Shuffle. The course calls it before each of the learner's statements, before each Lock
+// and after each Unlock.
 func Pause() {
-	if n := nextPause.Load(); n != 0 {
-		nextPause.CompareAndSwap(n, n+1)
-		random := rand.New(rand.NewPCG(n, n))
-		length := time.Duration(1 + random.IntN(16<<random.IntN(12))) // mostly short, so that one goroutine sometimes falls far behind
-		time.Sleep(length)                                            //nolint:forbidigo // a mutex has no ctx, and the clock is fake
+	n := nextPause.Load()
+	if n == 0 {
+		return
+	}
+	nextPause.CompareAndSwap(n, n+1)
+	// Long pauses are rare, so that other goroutines can run many statements during one.
+	limits := [16]time.Duration{100 * time.Microsecond, 4 * time.Microsecond, time.Microsecond, 100, 100}
+	random := rand.NewPCG(n, n)
+	if limit := limits[random.Uint64()%16]; limit > 0 {
+		time.Sleep(1 + time.Duration(random.Uint64()%uint64(limit))) //nolint:forbidigo // a statement has no ctx, and the clock is fake
 	}
 }
 

@@ -2,7 +2,7 @@
 //
 //   - They wait on a Cond. The fake clock of a synctest bubble stops while a goroutine waits for a standard mutex, so a
 //     check could not block a handler that runs under one.
-//   - After a call of lab.Shuffle, they pause for a few microseconds on the fake clock before each Lock and after each Unlock.
+//   - After a call of lab.Shuffle, they may pause for a few microseconds on the fake clock before each Lock and after each Unlock.
 //     Other goroutines then run between two critical sections, in an order that depends on the seed.
 //
 // Each mutex wraps a standard one, so the race detector sees the usual synchronization.
@@ -24,10 +24,25 @@ type (
 	WaitGroup = sync.WaitGroup
 )
 
-func NewCond(l Locker) *Cond                             { return sync.NewCond(l) }
-func OnceFunc(f func()) func()                           { return sync.OnceFunc(f) }
-func OnceValue[T any](f func() T) func() T               { return sync.OnceValue(f) }
-func OnceValues[A, B any](f func() (A, B)) func() (A, B) { return sync.OnceValues(f) }
+func NewCond(l Locker) *Cond { return sync.NewCond(l) }
+
+func OnceFunc(f func()) func() {
+	var once Once
+	return func() { once.Do(f) }
+}
+
+func OnceValue[T any](f func() T) func() T {
+	var value T
+	do := OnceFunc(func() { value = f() })
+	return func() T { do(); return value }
+}
+
+func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
+	var a A
+	var b B
+	do := OnceFunc(func() { a, b = f() })
+	return func() (A, B) { do(); return a, b }
+}
 
 // A Mutex is a mutual exclusion lock.
 type Mutex struct {

@@ -3,18 +3,17 @@ package main_test
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/watch"
 
 	program "millrace/examples/learn/exercises/program"
 	"millrace/examples/learn/lab"
-	"millrace/test/simulation/apiserver"
 )
 
 // pods returns a Source for pods that fails the check if it is called in a hot loop. The scenario's HTTP transport also detects hot loops,
@@ -34,8 +33,6 @@ func (l limitedSource) limit(ctx context.Context) {
 	switch {
 	case ctx.Err() != nil:
 		l.s.limitRate("your reflector keeps sending requests after ctx was cancelled. Return when ctx is done.")
-	case l.s.emptyWatch.Load():
-		l.s.limitRate("every watch closes at once, and your reflector reconnects in a hot loop. Wait after a watch that had no event.")
 	case l.s.Count("discards its history") > 0:
 		l.s.limitRate("the server answers each watch with 410 Gone, and your reflector keeps retrying it. After a watch.Error event, list again.")
 	default:
@@ -52,29 +49,7 @@ func (l limitedSource) List(ctx context.Context) ([]program.Object, string, erro
 func (l limitedSource) Watch(ctx context.Context, version string) (watch.Interface, error) {
 	l.limit(ctx)
 	l.limit(ctx)
-	if expired := l.s.expired.Load(); expired != nil && version == *expired {
-		l.s.Printf("program: watches pods from version %q → 410 Gone", version)
-		return nil, apierrors.NewResourceExpired("too old resource version")
-	}
-	w, err := l.source.Watch(ctx, version)
-	if err != nil {
-		return nil, err
-	}
-	l.s.watches.Add(1)
-	ctx, release := context.WithCancel(ctx)
-	context.AfterFunc(ctx, func() { l.s.watches.Add(-1) })
-	return countedWatch{w, release}, nil
-}
-
-type countedWatch struct {
-	watch.Interface
-
-	release func()
-}
-
-func (w countedWatch) Stop() {
-	w.release()
-	w.Interface.Stop()
+	return l.source.Watch(ctx, version)
 }
 
 // A callLog records the calls that the learner's code makes to a store or a handler.
@@ -198,19 +173,9 @@ func TestChapter1(t *testing.T) {
 	})
 
 	check(t, "resumes after each kind of event, and after none", func(s *scenario) {
-		store, _ := s.startReflector()
-		for _, change := range []func(){func() {}, func() { s.SetImage("web", "v2") }, func() { s.Delete("web") }, func() {}} {
-			change()
-			s.settle()
-			store.take()
-			resume := fmt.Sprintf(`from version "%d"`, s.Server.Version())
-			watches := s.Count(resume)
-			s.Printf("server: closes the watch")
-			s.Server.EndWatches(apiserver.Close)
-			s.wait(20 * time.Second)
-			s.requiref(s.Count(resume) == watches+1, "your reflector did not resume %s. Every event advances the version, including a deletion. "+
-				"After a watch without events, wait about a second and use the same version again.", resume)
-			store.expect("Nothing changed while the watch was closed.")
+		m := s.newReflectorModel(rand.New(rand.NewPCG(1, 0)))
+		for n := range 30 {
+			m.closeWatch(n%3, 0)
 		}
 	})
 
@@ -234,32 +199,6 @@ func TestChapter1(t *testing.T) {
 		store.expect("Pass every list to Store.Replace, even an empty one.", "Replace([])")
 	})
 
-	check(t, "stops a watch that it abandons", func(s *scenario) {
-		s.startReflector()
-		s.Printf("server: sends an error event")
-		s.Server.EndWatches(apiserver.Expire)
-		s.wait(20 * time.Second)
-		s.requiref(s.Count("program: lists") > 1, "your reflector has not listed again 20 s after an error. Wait only about a second.")
-		s.requiref(s.watches.Load() == 1, "your reflector has %d open watches. Call Stop on a watch that you abandon, or it leaks.", s.watches.Load())
-	})
-
-	check(t, "waits if every watch fails", func(s *scenario) {
-		s.Printf("server: allows list requests, but rejects watches")
-		s.Reject("watch pods", always)
-		s.startReflector()
-		s.wait(10 * time.Second)
-		s.requiref(s.Count("program: ") < 150, "your reflector sent %d requests in 10 s. Wait after a failed watch too.", s.Count("program: "))
-	})
-
-	check(t, "lists again if Watch returns 410 Gone", func(s *scenario) {
-		s.startReflector()
-		s.expired.Store(new(fmt.Sprint(s.Server.Version())))
-		s.setTemplate("unrelated", "")
-		s.Compact()
-		s.disconnect()()
-		s.requiref(s.Count("program: lists") > 1, "Watch itself returned 410 Gone, and your reflector keeps trying the expired version. List again.")
-	})
-
 	check(t, "waits while the server is down", func(s *scenario) {
 		store, _ := s.startReflector()
 		s.Printf("server: goes down")
@@ -277,28 +216,13 @@ func TestChapter1(t *testing.T) {
 		store.expect("Your reflector gave up after an error. It must keep trying until ctx is done.", "Add(job:v1)")
 	})
 
-	check(t, "waits if every watch closes at once", func(s *scenario) {
-		s.startReflector()
-		s.Printf("proxy: starts to close every watch at once")
-		s.emptyWatch.Store(true)
-		s.Server.EndWatches(apiserver.Close)
-		s.wait(10 * time.Second)
-		s.requiref(s.Count("program: ") < 150, "your reflector sent %d requests in 10 s. Wait after a watch that had no event.", s.Count("program: "))
-	})
-
 	check(t, "stops", func(s *scenario) {
 		_, running := s.startReflector()
 		s.stop(running, "Reflector.Run")
 	})
 
-	check(t, "stops while it waits", func(s *scenario) {
-		_, running := s.startReflector()
-		s.Printf("server: goes down")
-		s.Server.Down()
-		s.wait(time.Minute + 150*time.Millisecond)
-		s.Printf("ctx is cancelled")
-		running.cancel()
-		s.wait(10 * time.Millisecond)
-		s.requiref(running.returned.Load(), "Reflector.Run keeps waiting after ctx was cancelled, which delays a shutdown. Select on a timer and ctx.Done().")
-	})
+	check(t, "waits and lists again after every kind of error", everyReflectorError)
+	check(t, "never gives up", longOutages)
+	check(t, "stops during every request and every wait", cancelReflectorInEveryState)
+	checkRandom(t, randomResponses)
 }

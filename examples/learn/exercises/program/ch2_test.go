@@ -5,13 +5,11 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
 	program "millrace/examples/learn/exercises/program"
-	"millrace/examples/learn/lab"
 )
 
 // A cacheStore connects a Reflector directly to a Cache.
@@ -107,19 +105,8 @@ func TestChapter2(t *testing.T) {
 		s.requiref(len(cache.Snapshot()) == 4, "four goroutines each stored a pod, but your cache has %d.", len(cache.Snapshot()))
 	})
 
-	check(t, "applies a delta in one step", func(s *scenario) {
-		defer lab.Shuffle(1)()
-		cache := program.NewCache()
-		var returned sync.Map
-		var repeated atomic.Bool
-		replace := func() {
-			if _, seen := returned.Swap(cache.Apply(program.Delta{Object: newPod("web", "v1")}), true); seen {
-				repeated.Store(true)
-			}
-		}
-		s.concurrently(replace, replace, replace)
-		s.requiref(!repeated.Load(), "two concurrent calls of Apply returned the same previous state. Read and write the map under one lock.")
-	})
+	check(t, "applies every delta as it is", manyDeltas)
+	check(t, "applies a delta in one step", overlappingCacheCalls)
 
 	check(t, "finds a deletion during a disconnect", func(s *scenario) {
 		store := s.relistAfter(func() { s.Delete("job") })

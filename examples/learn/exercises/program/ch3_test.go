@@ -1,18 +1,14 @@
 package main_test
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
 	program "millrace/examples/learn/exercises/program"
-	"millrace/test/simulation/apiserver"
 )
 
 // A testInformer is an informer whose handler records its calls and can be blocked.
@@ -77,30 +73,14 @@ func (i *testInformer) block() (unblock func()) {
 	})
 }
 
-func (i *testInformer) synced() bool {
-	select {
-	case <-i.Synced():
-		return true
-	default:
-		return false
-	}
-}
-
-// A fixedWatch is a Source whose watch events come from the check.
-type fixedWatch struct {
-	program.Source
-
-	events watch.Interface
-}
-
-func (f fixedWatch) Watch(ctx context.Context, _ string) (watch.Interface, error) {
-	return f.events, ctx.Err()
-}
+func (i *testInformer) synced() bool { return isClosed(i.Synced()) }
 
 func TestChapter3(t *testing.T) {
 	check(t, "calls the handler after each change", func(s *scenario) {
 		s.Create("web")
 		i := s.newInformer()
+		s.settle()
+		s.requiref(s.reads.Load() == 0, "your informer listed before Run was called. NewInformer must start nothing.")
 		s.run(i.Run)
 		i.expect("web was in the first list, so the handler must get it as a new object.", "nil → web:v1")
 		s.SetImage("web", "v2")
@@ -170,18 +150,6 @@ func TestChapter3(t *testing.T) {
 		s.requiref(slices.Contains(i.take(), "web:v1 → nil"), "web was deleted and recreated, and the handler got no deletion. Do not merge a deletion away.")
 	})
 
-	check(t, "skips the deletion of an unknown object", func(s *scenario) {
-		events := watch.NewRaceFreeFake()
-		defer events.Stop()
-		i := s.newInformer()
-		i.Informer = program.NewInformer(fixedWatch{s.pods(), events}, i.transform, i.handle)
-		s.run(i.Run)
-		s.Printf("server: sends the deletion of job, which was never listed")
-		events.Delete(newPod("job", "v1"))
-		s.settle()
-		i.expect("The cache did not have job, so nothing changed.")
-	})
-
 	check(t, "is synced after the first list has been processed", func(s *scenario) {
 		s.Create("job")
 		s.Create("web")
@@ -225,6 +193,16 @@ func TestChapter3(t *testing.T) {
 		s.requiref(i.synced(), "the first list was empty, and your informer never synced. Do not wait for an object to arrive.")
 	})
 
+	check(t, "skips the deletion of an unknown object", func(s *scenario) {
+		m := s.newInformerModel()
+		m.list(func() {})
+		s.Printf("server: sends the deletion of job, which was never listed")
+		job := newPod("job", "v2")
+		job.ResourceVersion = "2"
+		m.watch.send(watch.Deleted, job)
+		m.verify()
+	})
+
 	check(t, "stops", func(s *scenario) {
 		running := s.run(s.newInformer().Run)
 		s.stop(running, "Informer.Run")
@@ -234,28 +212,6 @@ func TestChapter3(t *testing.T) {
 	})
 
 	check(t, "loses no delta that arrives while it takes others", closeEvents)
-
-	check(t, "keeps watching while the handler is blocked", func(s *scenario) {
-		i := s.newInformer()
-		s.run(i.Run)
-		unblock := i.block()
-		s.Create("web")
-		s.settle()
-		const updates = 1200
-		s.Printf("user: updates web %d times", updates)
-		for n := range updates {
-			must(apiserver.Change(s.Server.Actor("user"), "pods", "", keyOf("web"), func(p *corev1.Pod) { p.Spec.Containers[0].Image = fmt.Sprint(n + 1) }))
-		}
-		s.disconnect()()
-		s.requiref(s.Count("program: watches") > 1,
-			"your reflector stopped reading while the handler was blocked, so its version would expire. Queue the deltas, without a limit on their number.")
-		unblock()
-		s.requiref(describe(i.Cache.Get("learn/web")) == fmt.Sprint("web:", updates),
-			"your cache has %s after the handler continued, but the server has web:%d. Keep every object's last delta, and keep its deltas in order.",
-			describe(i.Cache.Get("learn/web")), updates)
-	})
-
-	check(t, "finds the deletion of an object that is leaving the queue", relistWhileDequeuing)
-
+	check(t, "keeps watching while the handler is blocked", longBacklog)
 	checkRandom(t, randomEvents)
 }

@@ -136,11 +136,18 @@ func TestChapter4(t *testing.T) {
 	})
 
 	checkQueue("forgets finished keys", func(s *scenario, q testQueue) {
-		s.requiref(!leaks(func(key string) {
-			q.queue.Add(key)
-			q.queue.Get()
-			q.queue.Done(key)
-		}), "your queue keeps finished keys in memory, so it grows with every pod that ever existed. Delete map entries instead of setting them to false.")
+		for requeues := range 2 {
+			s.requiref(!leaks(func(key string) {
+				q.queue.Add(key)
+				q.queue.Get()
+				for range requeues {
+					q.queue.Add(key)
+					q.queue.Done(key)
+					q.queue.Get()
+				}
+				q.queue.Done(key)
+			}), "your queue keeps finished keys in memory, so it grows with every pod that ever existed. Delete map entries instead of setting them to false.")
+		}
 	})
 
 	checkQueue("is safe for concurrent use", func(s *scenario, q testQueue) {
@@ -164,5 +171,6 @@ func TestChapter4(t *testing.T) {
 		s.requiref(q.get()() != waiting, "Get waits after ShutDown.")
 	})
 
-	checkRandom(t, randomQueueCalls)
+	checkQueue("keeps the order while it grows and shrinks", growAndShrinkQueue)
+	checkRandom(t, overlappingQueueCalls)
 }

@@ -2,14 +2,12 @@ package main_test
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	program "millrace/examples/learn/exercises/program"
 )
@@ -26,13 +24,6 @@ type testWorkers struct {
 }
 
 const always = 1 << 30
-
-// failures are errors that a reconcile returns while the workers must keep running. Each needs a retry.
-var failures = []error{
-	errors.New("exceeded quota"), context.DeadlineExceeded, context.Canceled,
-	apierrors.NewConflict(schema.GroupResource{}, "web", errors.New("stale")), apierrors.NewAlreadyExists(schema.GroupResource{}, "web"),
-	apierrors.NewNotFound(schema.GroupResource{}, "web"),
-}
 
 // startWorkers starts n workers. A reconcile of the key "slow" takes an hour.
 func (s *scenario) startWorkers(n int) *testWorkers {
@@ -114,19 +105,61 @@ func TestChapter5(t *testing.T) {
 		s.requiref(delays[1] <= time.Second, "the first retry came after %s. Most errors are brief, so start with 5 ms.", delays[1])
 		s.requiref(delays[8] >= max(4*delays[1], 300*time.Millisecond), "the delay does not grow enough: %v. Double it after each failure.", delays[1:])
 		for n, delay := range delays[1:] {
-			const polling = 250 * time.Millisecond // chapter 4 accepts a Get that polls
-			want := 5 * time.Millisecond << n
+			want := retryDelay(n + 1)
 			s.requiref(want/2 <= delay && delay <= 2*want+polling,
 				"retry %d came after %s instead of about %s. Start with 5 ms, and double it.", n+1, delay, want)
 		}
 	})
 
 	check(t, "limits the delay", func(s *scenario) {
-		delays := s.startWorkers(1).add("web", always, 3*time.Hour)
+		delays := s.startWorkers(1).add("web", always, 5*time.Hour)
 		s.requiref(slices.Max(delays) <= 2*time.Minute,
 			"web waited %s for a retry, so it would stay broken long after a fix. Limit the delay to one minute.", slices.Max(delays))
-		s.requiref(len(delays) > 90, "your workers gave up after %d attempts. No event may follow, so retry until the reconcile succeeds.", len(delays))
-		s.requiref(slices.Min(delays[len(delays)/2:]) > 10*time.Second, "after many failures, the delay became short again. It has probably overflowed.")
+		var total time.Duration
+		for _, delay := range delays {
+			total += delay
+		}
+		s.requiref(total >= 5*time.Hour-3*time.Minute,
+			"your workers gave up after %d attempts. No event may follow, so retry after every kind of error, until the reconcile succeeds.", len(delays))
+		s.requiref(slices.Min(delays[20:]) > 10*time.Second, "after many failures, the delay became short again. It has probably overflowed.")
+	})
+
+	check(t, "starts at 5 ms and ends at one minute", func(s *scenario) {
+		w, latency := s.startWorkers(2), queueLatency()
+		other := w.add("job", 20, 20*time.Minute+1234567)
+		series := [][]time.Duration{w.add("web", 20, 20*time.Minute), w.add("web", 20, 20*time.Minute)}
+		jitter := !slices.Equal(other, series[0])
+		for _, delays := range series {
+			for n := 1; n < len(delays); n++ {
+				want := retryDelay(n)
+				low, high := want-min(want/4, 10*time.Second), want+min(want/4, 10*time.Second)+latency
+				if jitter {
+					low, high = want/2, 2*want+polling
+				}
+				s.requiref(low <= delays[n] && delays[n] <= high, "retry %d came after %s instead of %s. "+
+					"Start with 5 ms, double the delay, and then limit it to one minute. Forget the key after a success.", n, delays[n], want)
+			}
+		}
+	})
+
+	check(t, "backs off after every kind of error, from the end of the reconcile", func(s *scenario) {
+		for _, err := range append(slices.Clone(failures), program.ErrNoTemplate) {
+			s.Printf("user: makes each reconcile fail with %q after a second", err)
+			queue, ends := program.NewWorkQueue(), make(chan time.Time, 100)
+			queue.Add("web")
+			running := s.run(func(ctx context.Context) {
+				program.RunWorkers(ctx, queue, 1, func(context.Context, string) error { time.Sleep(time.Second); ends <- time.Now(); return err })
+			})
+			s.wait(20 * time.Second)
+			s.requiref(len(ends) > 8, "web was reconciled only %d times in 20 s. Retry after every kind of error.", len(ends))
+			for n, last := 1, <-ends; n <= 8; n++ {
+				end := <-ends
+				delay := end.Sub(last) - time.Second
+				s.requiref(delay >= retryDelay(n)/2, "retry %d came %s after the failure instead of %s. Treat all errors alike.", n, delay, retryDelay(n))
+				last = end
+			}
+			running.cancel()
+		}
 	})
 
 	check(t, "resets the delay after a success", func(s *scenario) {
@@ -162,6 +195,33 @@ func TestChapter5(t *testing.T) {
 			"web was reconciled %d times in 10 minutes. Each event started another series of retries. Stop the key's earlier timer.", attempts)
 	})
 
+	check(t, "keeps every worker busy, and no more, while many keys fail", func(s *scenario) {
+		for _, workers := range []int{1, 3, 300} {
+			queue, keys := program.NewWorkQueue(), 5*workers
+			s.Printf("user: starts %d workers for %d keys, which each fail twice; a reconcile takes a second", workers, keys)
+			var busy, finished atomic.Int32
+			attempts := map[string]*atomic.Int32{}
+			for n := range keys {
+				attempts[fmt.Sprint(n)] = new(atomic.Int32)
+				queue.Add(fmt.Sprint(n))
+			}
+			running := s.run(func(ctx context.Context) {
+				program.RunWorkers(ctx, queue, workers, func(_ context.Context, key string) error {
+					s.requiref(int(busy.Add(1)) <= workers, "more than %d reconciles run at once. A retry must go through the queue too.", workers)
+					defer busy.Add(-1)
+					if time.Sleep(time.Second); attempts[key] != nil && attempts[key].Add(1) <= 2 {
+						return failures[0]
+					}
+					finished.Add(1)
+					return nil
+				})
+			})
+			s.wait(16 * time.Second)
+			s.requiref(int(finished.Load()) == keys, "%d of %d keys have succeeded. A retry was lost or late, or a worker was idle.", finished.Load(), keys)
+			running.cancel()
+		}
+	})
+
 	check(t, "forgets a key after a success", func(s *scenario) {
 		queue, failed := program.NewWorkQueue(), false
 		s.run(func(ctx context.Context) {
@@ -194,13 +254,29 @@ func TestChapter5(t *testing.T) {
 
 	check(t, "stops after the running reconciles", func(s *scenario) {
 		s.stop(s.startWorkers(2).background, "RunWorkers")
+		for workers := 1; workers <= 3; workers++ {
+			w := s.startWorkers(workers)
+			w.add("slow", 0, time.Second)
+			s.Printf("ctx is cancelled")
+			w.cancel()
+			s.requiref(testQueue{s, w.queue}.get()() == shutDown, "ctx is done, and the queue is not shut down. Do that before you wait for the workers.")
+			s.wait(59 * time.Minute)
+			s.requiref(!w.returned.Load(), "RunWorkers returned while a reconcile was running. The process could exit in the middle of it.")
+			s.wait(time.Minute)
+			s.requiref(w.returned.Load(), "the last reconcile has finished, but RunWorkers did not return.")
+		}
+	})
+
+	check(t, "stops without waiting for a retry", func(s *scenario) {
 		w := s.startWorkers(2)
-		w.add("slow", 0, time.Second)
+		w.add("web", always, 90*time.Second)
+		w.add("web", always, time.Second)
 		s.Printf("ctx is cancelled")
 		w.cancel()
 		s.settle()
-		s.requiref(!w.returned.Load(), "RunWorkers returned while a reconcile was running. The process could exit in the middle of it.")
-		s.wait(time.Hour)
-		s.requiref(w.returned.Load(), "the last reconcile has finished, but RunWorkers did not return.")
+		s.requiref(w.returned.Load(), "no reconcile is running, but RunWorkers did not return. Do not wait for a pending retry.")
 	})
+
+	check(t, "stops at any moment", cancelWorkersAtAnyMoment)
+	checkRandom(t, randomOutcomes)
 }

@@ -1,8 +1,7 @@
 package main_test
 
 import (
-	"maps"
-	"math/rand/v2"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -14,38 +13,10 @@ import (
 	"millrace/examples/learn/lab"
 )
 
-func imageParts(pod program.Object) []string {
-	return strings.FieldsFunc(pod.(*corev1.Pod).Spec.Containers[0].Image, func(r rune) bool { return r == '+' })
-}
-
-// randomIndexUpdates compares an index with a scan of all objects.
-func randomIndexUpdates(s *scenario, random *rand.Rand) {
-	index, pods := program.NewIndex(imageParts), map[string]program.Object{}
-	s.Printf("the values of a pod are the parts of its image: web:a+b has the values a and b")
-	for range 200 {
-		var pod program.Object = newPod(pick(random, "web", "job", "other/web"), pick(random, "", "a", "b", "a+b", "b+a", "a+a", "a+b+c"))
-		key := program.Key(pod)
-		if pods[key] != nil && random.IntN(4) == 0 {
-			pod = nil
-		}
-		s.Printf("user: changes %s: Update(%s, %s)", key, describe(pods[key]), describe(pod))
-		index.Update(pods[key], pod)
-		pods[key] = pod
-		for _, value := range []string{"a", "b", "c"} {
-			want := slices.DeleteFunc(slices.Sorted(maps.Keys(pods)), func(key string) bool {
-				return pods[key] == nil || !slices.Contains(imageParts(pods[key]), value)
-			})
-			got := slices.Sorted(slices.Values(index.Keys(value)))
-			s.requiref(slices.Equal(got, want), "Keys(%q) returns %q instead of %q. Remove all entries of old, and then add each value of current once.",
-				value, got, want)
-		}
-	}
-}
-
 func TestChapter8(t *testing.T) {
 	check(t, "keeps an index up to date", func(s *scenario) {
 		index := program.NewIndex(imageParts)
-		s.Printf("the values of a pod are the parts of its image: web:a+b has the values a and b")
+		s.Printf(imagePartsLegend)
 		update := func(old, current program.Object) {
 			s.Printf("Update(%s, %s)", describe(old), describe(current))
 			index.Update(old, current)
@@ -68,28 +39,46 @@ func TestChapter8(t *testing.T) {
 		expect("a", "Remove the entries of a deleted object.")
 	})
 
-	checkRandom(t, randomIndexUpdates)
+	check(t, "agrees with a scan of all objects", manyIndexUpdates)
+	checkRandom(t, overlappingIndexCalls)
 
-	check(t, "is safe for concurrent use, and updates in one step", func(s *scenario) {
-		index, web, job, missed := program.NewIndex(imageParts), newPod("web", "a+b"), newPod("job", "a"), false
+	check(t, "is safe for concurrent use", func(s *scenario) {
+		index, web, job := program.NewIndex(imageParts), newPod("web", "a+b"), newPod("job", "a")
 		index.Update(nil, web)
-		users := []func(){
+		s.concurrently(
 			func() { index.Update(web, newPod("web", "b+c")); index.Update(newPod("web", "b+c"), web) },
 			func() { index.Update(nil, job); index.Update(job, nil) },
-			func() { missed = missed || len(index.Keys("b")) == 0 },
+			func() { index.Keys("a"); index.Keys("b") },
+			func() { index.Keys("a"); index.Keys("c") },
+		)
+	})
+
+	check(t, "finds keys without a scan", func(s *scenario) {
+		index := program.NewIndex(imageParts)
+		for n := range 1500 {
+			index.Update(nil, newPod(fmt.Sprint("pod-", n), fmt.Sprint("v", n)))
 		}
-		s.concurrently(users...)
-		defer lab.Shuffle(1)()
-		s.concurrently(users...)
-		s.requiref(!missed, "web has the value b before and after an update, but Keys missed it in between. Remove and add entries under one lock.")
+		defer lab.Shuffle(1)() // the pauses make the fake clock count statements
+		start := time.Now()
+		index.Keys("v700")
+		s.requiref(time.Since(start) < time.Millisecond, "Keys looks at every object, which is too slow for a large cluster. Keep a map from value to keys.")
 	})
 
 	check(t, "forgets unused values", func(s *scenario) {
-		index := program.NewIndex(imageParts)
-		s.requiref(!leaks(func(value string) {
-			index.Update(nil, newPod("web", value))
-			index.Update(newPod("web", value), nil)
-		}), "your index keeps a value in memory after its last key is gone, so it grows forever. Delete the empty set.")
+		for _, image := range []string{"deleted", "", "a"} {
+			index := program.NewIndex(imageParts)
+			s.requiref(!leaks(func(value string) {
+				name := strings.Clone(value[:3])
+				pod, next := newPod(name, value), program.Object(nil)
+				if image != "deleted" {
+					next = newPod(name, image)
+				}
+				index.Update(nil, pod)
+				index.Keys(value)
+				index.Update(pod, next)
+				index.Keys(value)
+			}), "your index keeps a value in memory after its last key is gone, so it grows forever. Delete the empty set.")
+		}
 	})
 
 	check(t, "fills in the template", func(s *scenario) {
@@ -144,4 +133,7 @@ func TestChapter8(t *testing.T) {
 		s.settle()
 		s.requireBadge("web", "", "A template without text exists, and gives an empty badge.")
 	})
+
+	check(t, "keeps the rest of every text", everyTemplateText)
+	check(t, "enqueues the users of every kind of template", everyTemplateEvent)
 }

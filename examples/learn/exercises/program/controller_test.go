@@ -20,34 +20,42 @@ import (
 
 // A testDirectory is a fake of the external Directory service. It keeps its entries when a check restarts the controller.
 type testDirectory struct {
-	s        *scenario
-	entries  sync.Map
-	down     atomic.Bool
-	removals atomic.Int32 // calls of Unregister
+	s       *scenario
+	entries sync.Map
+	down    atomic.Bool
 }
 
-func (d *testDirectory) Register(_ context.Context, key string) error {
+func (d *testDirectory) Register(ctx context.Context, key string) error {
+	return d.write(ctx, func() {
+		if _, existed := d.entries.Swap(key, true); !existed {
+			d.s.Printf("directory: registers %s", key)
+			pod := d.s.pod(key)
+			d.s.requiref(pod == nil || slices.Contains(pod.Finalizers, program.Finalizer),
+				"%s was registered while it had no finalizer. If it were deleted now and the controller crashed, the entry would stay forever.", key)
+		}
+	})
+}
+
+func (d *testDirectory) Unregister(ctx context.Context, key string) error {
+	return d.write(ctx, func() {
+		if _, existed := d.entries.LoadAndDelete(key); existed {
+			d.s.Printf("directory: unregisters %s", key)
+		}
+	})
+}
+
+func (d *testDirectory) write(ctx context.Context, apply func()) error {
 	if d.down.Load() {
 		return errors.New("the directory is down")
 	}
-	if _, existed := d.entries.Swap(key, true); !existed {
-		d.s.Printf("directory: registers %s", key)
-		pod := d.s.pod(key)
-		d.s.requiref(pod == nil || slices.Contains(pod.Finalizers, program.Finalizer),
-			"%s was registered while it had no finalizer. If it were deleted now and the controller crashed, the entry would stay forever.", key)
+	err := d.s.fault(ctx, "directory")
+	if err == nil || errors.Is(err, errResponseLost) {
+		apply()
 	}
-	return nil
-}
-
-func (d *testDirectory) Unregister(_ context.Context, key string) error {
-	d.removals.Add(1)
-	if d.down.Load() {
-		return errors.New("the directory is down")
+	if err != nil {
+		d.s.Printf("directory: returns the error %q", err)
 	}
-	if _, existed := d.entries.LoadAndDelete(key); existed {
-		d.s.Printf("directory: unregisters %s", key)
-	}
-	return nil
+	return err
 }
 
 func (d *testDirectory) has(name string) bool {
@@ -60,10 +68,14 @@ func (s *scenario) startController(directory *testDirectory) *background {
 	if directory == nil {
 		directory = &testDirectory{s: s}
 	}
+	return s.run(s.newController(directory).Run)
+}
+
+func (s *scenario) newController(directory *testDirectory) *program.Controller {
 	s.Printf("controller: starts")
 	c := program.NewController(s.client, "", directory, func(format string, args ...any) { s.Printf("controller: "+format, args...) })
 	s.controller.Store(c)
-	return s.run(c.Run)
+	return c
 }
 
 // requireUnmodified fails the check if the learner's code modified a cached object. It compares each object with the API server's copy,
@@ -94,10 +106,19 @@ func (s *scenario) requireUnmodified() {
 		key := program.Key(cached)
 		s.requiref(equality.Semantic.DeepEqual(cached, want), "you modified the cached copy of %s, so the cache shows a state that the server never had. "+
 			"Call DeepCopy before you change an object. A plain copy shares its maps and slices.", key)
+		if pod, ok := cached.(*corev1.Pod); ok {
+			s.requiref(!appendedTo(pod.Finalizers) && !appendedTo(pod.Status.Conditions),
+				"you appended to a slice of the cached pod. That writes to the slice's spare capacity, which every reader shares. Clone the slice first.")
+		}
 		if caches["pods"][key] != cached && caches["configmaps"][key] != cached {
 			delete(s.cached, cached)
 		}
 	}
+}
+
+func appendedTo[T comparable](slice []T) bool {
+	var zero T
+	return cap(slice) > len(slice) && slice[:cap(slice)][len(slice)] != zero
 }
 
 // reconciles calls f, and returns how many times the controller then reconciles the named pod.
@@ -156,11 +177,10 @@ func (s *scenario) holdWrites(resource string) (release func()) {
 }
 
 // createPod creates a pod that wants a badge. Its second container must never affect the badge.
-func (s *scenario) createPod(name, template string, finalizers ...string) {
+func (s *scenario) createPod(name, template string) {
 	s.Printf("user: creates %s with the image v1 and the badge annotation %q", name, template)
 	pod := newPod(name, "v1")
 	pod.Annotations = map[string]string{program.BadgeAnnotation: template}
-	pod.Finalizers = finalizers
 	pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "sidecar", Image: "sidecar"})
 	_, err := s.Client.Pods(pod.Namespace).Create(s.ctx, pod, metav1.CreateOptions{})
 	lab.Check(err)
@@ -170,6 +190,14 @@ func (s *scenario) createPod(name, template string, finalizers ...string) {
 func (s *scenario) changePod(name, event string, change func(*corev1.Pod)) {
 	s.Printf("%s", event)
 	must(apiserver.Change(s.Server.Actor("user"), "pods", "", keyOf(name), change))
+}
+
+// putPod changes any fields of the pod "web", and no others, not even its generation.
+func (s *scenario) putPod(event string, change func(*corev1.Pod)) {
+	s.Printf("%s", event)
+	pod := s.pod("web").DeepCopy()
+	change(pod)
+	s.Server.Put("pods", pod)
 }
 
 // annotate changes a pod's annotations, which must cause a reconcile.

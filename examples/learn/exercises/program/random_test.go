@@ -14,7 +14,7 @@ import (
 
 var seeds = flag.Uint64("seeds", 2, "how many random runs each chapter has")
 
-// checkRandom runs a scenario once for each seed. The seed selects the scenario's steps, and how long the learner's goroutines pause around each mutex.
+// checkRandom runs a scenario once for each seed. The seed selects the scenario's steps, and how long the learner's goroutines pause between statements.
 // A random run asserts only what holds in every order of the goroutines, so a correct program always passes.
 func checkRandom(t *testing.T, run func(*scenario, *rand.Rand)) {
 	t.Helper()
@@ -28,7 +28,7 @@ func checkRandom(t *testing.T, run func(*scenario, *rand.Rand)) {
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-// microseconds returns a duration that is comparable to a pause around a mutex.
+// microseconds returns a duration that is comparable to the pauses in a few statements.
 func microseconds(random *rand.Rand) time.Duration { return time.Duration(random.IntN(20_000)) }
 
 // concurrently calls each function 50 times, on its own goroutine. The functions must not print or share a lock: the race detector then

@@ -5,9 +5,12 @@
 package main_test
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"sync"
@@ -17,6 +20,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -31,6 +35,12 @@ import (
 // reconnectTime is long enough for a reflector with exponential backoff to recover.
 const reconnectTime = 2 * time.Minute
 
+// polling is the longest interval at which a solution may poll instead of blocking.
+const polling = 250 * time.Millisecond
+
+// startsOver is the event that separates the cases of a check. The learner sees only the events of the case that failed.
+const startsOver = "user: starts over"
+
 // longestCheck is more time on the fake clock than any check needs.
 const longestCheck = 24 * time.Hour
 
@@ -38,16 +48,15 @@ const longestCheck = 24 * time.Hour
 type scenario struct {
 	*lab.Lab
 
-	t          *testing.T
-	ctx        context.Context //nolint:containedctx // it ends with the scenario
-	start      time.Time
-	client     typedv1.CoreV1Interface            // the program's client
-	controller atomic.Pointer[program.Controller] // the one that started last
-	lossy      atomic.Bool                        // if true, the server executes writes, but their responses are lost
-	emptyWatch atomic.Bool                        // if true, every watch closes immediately, with no events
-	expired    atomic.Pointer[string]             // the version for which Source.Watch returns 410 Gone
-	watches    atomic.Int32                       // how many watches the program has neither stopped nor cancelled
-	over       atomic.Bool
+	t           *testing.T
+	ctx         context.Context //nolint:containedctx // it ends with the scenario
+	start       time.Time
+	client      typedv1.CoreV1Interface            // the program's client
+	controller  atomic.Pointer[program.Controller] // the one that started last
+	lossy       atomic.Bool                        // if true, the server executes writes, but their responses are lost
+	reads       atomic.Int32                       // how many gets and lists the program has sent
+	beforeWrite atomic.Pointer[func(ctx context.Context, target string) error]
+	over        atomic.Bool
 
 	mu      sync.Mutex
 	instant time.Time
@@ -173,22 +182,15 @@ func (r recorder) RoundTrip(request *http.Request) (*http.Response, error) {
 	switch query := request.URL.Query(); {
 	case query.Has("watch"):
 		r.s.Printf("program: watches %s from version %q", path, query.Get("resourceVersion"))
-		if r.s.emptyWatch.Load() {
-			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody}, nil
-		}
 		return r.next.RoundTrip(request)
 	case verb == "gets" && (strings.HasSuffix(path, "pods") || strings.HasSuffix(path, "configmaps")):
 		verb = "lists"
 	case verb != "gets":
 		r.s.requireUnmodified() // after the write, its event would replace a modified object
 	}
-	response, err := r.next.RoundTrip(request)
-	if err == nil && request.Method != http.MethodGet && r.s.lossy.Load() {
-		r.s.Printf("program: %s %s → the response is lost", verb, path)
-		return nil, errors.Join(errors.New("the response is lost"), response.Body.Close())
-	}
+	response, err := r.send(request)
 	if err != nil {
-		r.s.Printf("program: %s %s → no connection", verb, path)
+		r.s.Printf("program: %s %s → %.80v", verb, path, err)
 		return nil, err
 	}
 	status := response.Status
@@ -197,6 +199,45 @@ func (r recorder) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 	r.s.Printf("program: %s %s → %s", verb, path, status)
 	return response, nil
+}
+
+// send sends a request, unless the check injects a fault.
+func (r recorder) send(request *http.Request) (*http.Response, error) {
+	if request.Method == http.MethodGet {
+		r.s.reads.Add(1)
+		return r.next.RoundTrip(request)
+	}
+	target := "pods"
+	if strings.Contains(request.URL.Path, "/configmaps") {
+		target = "configmaps"
+	} else if strings.HasSuffix(request.URL.Path, "/status") {
+		target = "pods/status"
+	}
+	fault := r.s.fault(request.Context(), target)
+	if apierrors.ReasonForError(fault) != "" {
+		body, err := json.Marshal(statusOf(fault))
+		header := http.Header{"Content-Type": {"application/json"}}
+		return &http.Response{StatusCode: int(statusOf(fault).Code), Status: fault.Error(), Header: header, Body: io.NopCloser(bytes.NewReader(body))}, err
+	}
+	if fault != nil && !errors.Is(fault, errResponseLost) {
+		return nil, fault
+	}
+	response, err := r.next.RoundTrip(request)
+	if err == nil && (fault != nil || r.s.lossy.Load()) {
+		return nil, errors.Join(errResponseLost, response.Body.Close())
+	}
+	return response, err
+}
+
+// errResponseLost is the only fault after which a write has had its effect.
+var errResponseLost = errors.New("the response is lost")
+
+// fault returns the error that the check injects into a write, or nil.
+func (s *scenario) fault(ctx context.Context, target string) error {
+	if hook := s.beforeWrite.Load(); hook != nil {
+		return (*hook)(ctx, target)
+	}
+	return nil
 }
 
 // disconnect closes the watches of pods, and delays the next ones until reconnect is called.
