@@ -6,14 +6,13 @@ const dataRace = "your program has a data race"
 // provokedBy names the check that provokes a variant's race between goroutines. Only that check runs, because an earlier one can meet the race
 // by chance, and then fails with another message.
 var provokedBy = map[string]string{
-	"3 signals before it queues":                        "loses_no_delta",
-	"3 empties the queue in two steps":                  "loses_no_delta",
-	"3 briefly forgets an object that leaves the queue": "random_run",
-	"4 marks the key in a second step":                  "random_run",
-	"4 wakes a worker only for the first key":           "random_run",
-	"4 shuts down without the lock":                     "random_run",
-	"5 calls Done before it records the outcome":        "random_run",
-	"5 waits for reconciles instead of workers":         "any_moment",
+	"3 signals before it queues":                 "loses_no_delta",
+	"3 empties the queue in two steps":           "loses_no_delta",
+	"4 marks the key in a second step":           "random_run",
+	"4 wakes a worker only for the first key":    "random_run",
+	"4 shuts down without the lock":              "random_run",
+	"5 calls Done before it records the outcome": "random_run",
+	"5 waits for reconciles instead of workers":  "any_moment",
 }
 
 // subtleVariants are mistakes that work in most runs, and that need a particular timing, fault or input to show.
@@ -45,6 +44,7 @@ var subtleVariants = []variant{
 	{2, "clones without the lock", "c.mu.RLock()\n\tdefer c.mu.RUnlock()\n\treturn maps", "return maps", dataRace},
 
 	{3, "transforms tombstones", "!d.Tombstone", "true", "you called transform on the cached copy"},
+	{3, "does not transform deletions", "!d.Tombstone", "!d.Deleted", "DELETED events without the transform"},
 	{3, "signals before it queues", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append(f.pending, d)",
 		"defer func() { f.mu.Lock(); defer f.mu.Unlock(); f.pending = append(f.pending, d) }()", "finds the queue empty"},
 	{3, "empties the queue in two steps", "deltas := f.pending", "deltas := f.pending; f.mu.Unlock(); f.mu.Lock()", "was lost"},
@@ -55,9 +55,6 @@ var subtleVariants = []variant{
 	{3, "is synced when the queue is empty", "close(i.synced)",
 		"i.fifo.mu.Lock(); busy := len(i.fifo.pending) > 0; i.fifo.mu.Unlock(); if busy { i.fifo.push(d) } else { close(i.synced) }", "may never be empty"},
 	{3, "is synced at shutdown", "case <-ctx.Done():", "case <-ctx.Done(): select { case <-i.synced: default: close(i.synced) }", "Nothing else may close"},
-	{3, "briefly forgets an object that leaves the queue", "for _, d := range i.fifo.popAll() {\n\t\t\ti.process(d)",
-		"for _, d := range i.fifo.popAll() { if d.Object != nil && i.fifo.known.Get(Key(d.Object)) == d.Object " +
-			"{ i.fifo.known.Apply(Delta{Object: d.Object, Deleted: true}); i.fifo.known.Apply(d) }; i.process(d)", "was deleted"},
 	{3, "reports an unknown deletion", "old != nil {", "true {", "two nil objects"},
 	{3, "queues without the lock", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append", "f.pending = append", dataRace},
 

@@ -29,7 +29,7 @@ var variants = []variant{
 	{1, "lists after every watch", "for err == nil {", "if err == nil {", "listed every pod again"},
 	{1, "stores bookmarks", "event.Type != watch.Bookmark", "true", "passed a bookmark to the store"},
 	{1, "ignores bookmarks", "version = object.GetResourceVersion()", "if event.Type != watch.Bookmark { version = object.GetResourceVersion() }",
-		"a bookmark had given it a newer one"},
+		"including a deletion and a bookmark"},
 	{1, "ignores 410", `return "", apierrors.FromObject(event.Object)`, "continue", "did not list again"},
 	{1, "retries a watch that returns 410", "if err != nil {\n\t\treturn \"\", err", "if err != nil { pause(ctx); return from, ctx.Err()",
 		"List after every error"},

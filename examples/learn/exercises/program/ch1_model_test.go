@@ -43,23 +43,27 @@ func (m *reflectorModel) request() *sourceRequest {
 	r := m.source.next(m.last + ", and your reflector sent no further request. Keep trying after every kind of error. " +
 		"A request can time out or be cancelled on its own, so only ctx.Err() shows that Run must return.")
 	waited := time.Since(start).Round(time.Millisecond)
+	time.Sleep(10 * time.Millisecond)
+	m.store.expect("Pass on every list, even an empty one, and every change, in order. A failed request changes nothing.", m.calls...)
+	m.requireVerbAndVersion(r)
 	m.requiref(!m.mustWait || waited >= time.Second/4, "%s, and the next request came after %s. "+
 		"Wait about a second after every error and every watch without an event, or a lasting fault causes a hot loop.", m.last, waited)
 	m.requiref(waited <= min(2*time.Second<<min(m.setbacks, 5), time.Minute), // a reflector may back off during an outage
 		"%s, and the next request came after %s. Wait only about a second, because the cache is stale meanwhile.", m.last, waited)
-	time.Sleep(10 * time.Millisecond)
-	m.store.expect("Pass on every list, even an empty one, and every change, in order. A failed request changes nothing.", m.calls...)
 	m.calls, m.mustWait = nil, false
+	return r
+}
+
+func (m *reflectorModel) requireVerbAndVersion(r *sourceRequest) {
 	if m.version == 0 {
 		m.requiref(r.from == nil, "%s, and your reflector did not list again. List after every error: 410 is not the only answer to a bad version.", m.last)
-		return r
+		return
 	}
 	m.requiref(r.from != nil, "%s, and your reflector listed every pod again. Watch from version %d instead.", m.last, m.version)
 	m.requiref(*r.from == strconv.Itoa(m.version), "%s, and your reflector did not resume from version %d. "+
 		"Every list and every event replaces the version, including a deletion and a bookmark. "+
 		"A watch without events keeps it. Do not compare versions.", m.last, m.version)
 	m.requiref(m.failed == nil || isClosed(m.failed.done), "the watch that sent an error is still open. Call Stop on a watch that you abandon, or it leaks.")
-	return r
 }
 
 func (m *reflectorModel) ended(how string, mustWait bool) {
@@ -126,7 +130,7 @@ func (m *reflectorModel) closeWatch(events int, quiet time.Duration) {
 	if time.Sleep(quiet); events > 0 {
 		m.setbacks = 0
 	}
-	m.ended(fmt.Sprintf("a watch closed after %d events", events), events == 0 && !isClosed(w.done))
+	m.ended(fmt.Sprintf("a watch closed after %d event(s)", events), events == 0 && !isClosed(w.done))
 	close(w.sent)
 }
 

@@ -265,3 +265,22 @@ func longBacklog(s *scenario) {
 	s.wait(4 * time.Minute)
 	m.verify()
 }
+
+// queueOnlyTransformedObjects sends objects with a large field that the transform strips, while the handler is blocked.
+func queueOnlyTransformedObjects(s *scenario) {
+	source := s.newSource()
+	s.run(program.NewInformer(source, func(o program.Object) { o.SetAnnotations(nil) }, func(_, _ program.Object) { <-s.ctx.Done() }).Run)
+	source.next("your informer did not list.").list("1", newPod("web", "v1"))
+	w, version := source.next(stoppedReading).open(), 1
+	for _, kind := range []watch.EventType{watch.Added, watch.Modified, watch.Deleted} {
+		s.Printf("server: sends %s events while the handler is blocked", kind)
+		first := version
+		s.requiref(!leaks(func(large string) {
+			version++
+			pod := newPod(fmt.Sprint("pod-", version-first), "v1")
+			pod.ResourceVersion, pod.Annotations = strconv.Itoa(version), map[string]string{"large": large}
+			s.requiref(w.send(kind, pod), stoppedReading)
+			s.wait(time.Millisecond)
+		}), "your queue holds the objects of %s events without the transform, which wastes memory. Only a tombstone's object is already transformed.", kind)
+	}
+}

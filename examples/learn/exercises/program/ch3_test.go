@@ -213,5 +213,6 @@ func TestChapter3(t *testing.T) {
 
 	check(t, "loses no delta that arrives while it takes others", closeEvents)
 	check(t, "keeps watching while the handler is blocked", longBacklog)
+	check(t, "queues only transformed objects", queueOnlyTransformedObjects)
 	checkRandom(t, randomEvents)
 }

@@ -139,11 +139,16 @@ func everyChangeOfOwner(s *scenario) {
 			expect(slices.Concat(old.keys, current.keys), func() {
 				s.changeConfigMap("other/extra", "user: updates it, so that it has "+current.name, func(c *corev1.ConfigMap) {
 					if c.OwnerReferences = current.refs; old.name == current.name {
-						c.Data[program.TextKey] = "changed"
+						c.Labels = map[string]string{"team": "a"}
 					}
 				})
 			})
 			expect(current.keys, func() { s.deleteConfigMap("other/extra") })
 		}
 	}
+	s.holdEvents("pods")
+	s.createPod("db", "")
+	got := r.enqueued(func() { s.createConfigMap("extra", "", controllerRef(s.pod("db"))) })
+	s.requiref(slices.Equal(got, []string{"learn/db"}), "db controls a new ConfigMap, and was not enqueued. "+
+		"Two watches have no common order, so do not require the owner to be cached.")
 }

@@ -166,6 +166,9 @@ func everyTemplateEvent(s *scenario) {
 				func() {
 					s.changeConfigMap(template, "user: removes its data", func(c *corev1.ConfigMap) { c.Data = nil })
 				},
+				func() {
+					s.changeConfigMap(template, "user: labels it", func(c *corev1.ConfigMap) { c.Labels = map[string]string{"team": "a"} })
+				},
 				func() { s.deleteConfigMap(template) },
 			} {
 				got := slices.DeleteFunc(r.enqueued(change), func(key string) bool { return owners != nil && keyOf(key).Name == controller.Name })

@@ -14,10 +14,11 @@ type history[S comparable] struct {
 	s      *scenario
 	random *rand.Rand
 
-	mu    sync.Mutex
-	log   []string
-	open  []string  // the calls that have not returned
-	calls []call[S] // in the order of their returns
+	mu      sync.Mutex
+	log     []string
+	open    []string  // the calls that have not returned
+	settled int       // the position in the log before which no open call has taken effect
+	calls   []call[S] // in the order of their returns
 }
 
 type call[S any] struct {
@@ -39,7 +40,7 @@ func (h *history[S]) start(name string, f func() (string, effect[S])) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		i := slices.Index(h.open, name)
-		h.calls, h.open = append(h.calls, call[S]{start, len(h.log), effect}), slices.Delete(h.open, i, i+1)
+		h.calls, h.open = append(h.calls, call[S]{max(start, h.settled), len(h.log), effect}), slices.Delete(h.open, i, i+1)
 		h.log = append(h.log, name+" returns"+result)
 	}()
 	time.Sleep(1 + pick(h.random, 0, microseconds(h.random)))
@@ -57,6 +58,7 @@ func (h *history[S]) settle(mayWait map[string]effect[S]) {
 		h.calls = append(h.calls, call[S]{len(h.log), len(h.log), mayWait[name]})
 		h.log = append(h.log, name+" is still waiting")
 	}
+	h.settled = len(h.log)
 }
 
 // verify searches for an order of the calls in which the model gives the same results.
