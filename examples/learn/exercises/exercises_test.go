@@ -135,7 +135,7 @@ func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T
 
 func TestCorrectProgramsPassManyRandomRuns(t *testing.T) {
 	if !*thorough {
-		t.Skip("takes a minute; run make learn WHAT=mutants")
+		t.Skip("is slow; run make learn WHAT=mutants")
 	}
 	m := newModule(t, 0)
 	for _, folder := range []string{"program", "testdata/other"} {

@@ -30,7 +30,8 @@ func manyDeltas(s *scenario) {
 		pod.DeletionTimestamp = pick(random, nil, new(metav1.Now()))
 		key, d := program.Key(pod), program.Delta{Object: pod.DeepCopy(), Deleted: random.IntN(3) == 0}
 		d.Tombstone = d.Deleted && random.IntN(2) == 0
-		s.Printf("user: applies %s as %s (UID %s, version %s, Deleted: %t, Tombstone: %t)", key, describe(pod), pod.UID, pod.ResourceVersion, d.Deleted, d.Tombstone)
+		s.Printf("user: applies %s as %s (UID %s, version %s, Deleted: %t, Tombstone: %t)",
+			key, describe(pod), pod.UID, pod.ResourceVersion, d.Deleted, d.Tombstone)
 		old := cache.Apply(d)
 		s.requiref(same(old, model[key]), "Apply returned %s, but the cache held %s.", describe(old), describe(model[key]))
 		if model[key] = pod; d.Deleted {

@@ -89,8 +89,9 @@ func (m *informerModel) handle(old, current program.Object) {
 	defer m.mu.Unlock()
 	m.requiref(versionOf(old) == versionOf(m.handled[key]), "the handler last saw %s as %s, but old is %s. "+
 		"Pass what Cache.Apply returns as old, and keep each object's changes in order.", key, describe(m.handled[key]), describe(old))
+	m.requiref(current != nil || m.server[key] == nil || m.server[key].GetUID() != old.GetUID(), "%s still exists, but the handler got its deletion. "+
+		"Compare a list with the latest state of each object, even of one that has left the queue but is not yet in the cache.", key)
 	if m.handled[key] = current; current == nil {
-		m.requiref(m.server[key] == nil || m.server[key].GetUID() != old.GetUID(), "%s still exists, but the handler got its deletion.", key)
 		delete(m.handled, key)
 	}
 	delete(m.unsynced, key)

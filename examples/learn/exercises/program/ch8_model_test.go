@@ -127,7 +127,8 @@ func everyTemplateText(s *scenario) {
 		for _, text := range []string{"", "plain", "{image}{image}{{image}}", " \"100%\" <$1> \\ é {Image} { image } {name} image\n{image}\n"} {
 			s.setTemplate("style.v2", text)
 			r.reconcile("", nil)
-			s.requireBadge("web", strings.ReplaceAll(text, "{image}", image), `Replace each "{image}", and change nothing else. Even an empty text needs a badge.`)
+			s.requireBadge("web", strings.ReplaceAll(text, "{image}", image),
+				`Replace each "{image}", and change nothing else. Even an empty text needs a badge.`)
 			s.requiref(r.reconcile("", nil).writes["configmaps"] == 0, "the badge was already correct, and you wrote it again.")
 		}
 	}

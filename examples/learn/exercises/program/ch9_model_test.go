@@ -95,7 +95,7 @@ func loseTemplate(r *stepper)    { otherTemplate.put(r) }
 
 func surroundCondition(r *stepper) {
 	r.changeStatus("web", "kubelet: adds conditions before and after yours", func(status *corev1.PodStatus) {
-		ready := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: "Starting", Message: "soon", LastTransitionTime: metav1.Now()}
+		ready := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: "Init", Message: "soon", LastTransitionTime: metav1.Now()}
 		status.Conditions = slices.Concat([]corev1.PodCondition{ready}, status.Conditions, []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionTrue, ObservedGeneration: 1}, {Type: "example.com/BadgeReady", Status: corev1.ConditionUnknown},
 		})

@@ -51,11 +51,11 @@ type scenario struct {
 	t           *testing.T
 	ctx         context.Context //nolint:containedctx // it ends with the scenario
 	start       time.Time
-	client      typedv1.CoreV1Interface            // the program's client
-	controller  atomic.Pointer[program.Controller] // the one that started last
-	lossy       atomic.Bool                        // if true, the server executes writes, but their responses are lost
-	reads       atomic.Int32                       // how many gets and lists the program has sent
-	beforeWrite atomic.Pointer[func(ctx context.Context, target string) error]
+	client      typedv1.CoreV1Interface                                        // the program's client
+	controller  atomic.Pointer[program.Controller]                             // the one that started last
+	lossy       atomic.Bool                                                    // if true, the server executes writes, but their responses are lost
+	reads       atomic.Int32                                                   // how many gets and lists the program has sent
+	beforeWrite atomic.Pointer[func(ctx context.Context, target string) error] // see fault
 	over        atomic.Bool
 
 	mu      sync.Mutex
