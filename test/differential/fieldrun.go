@@ -10,7 +10,8 @@ import (
 const word = "live"
 
 // printAll prints what a step sees. The Secret's value is altered, so that masking leaves the log unchanged.
-const printAll = `{ printf '<%s>' "$0" "$@"; echo; env; grep live /etc/hosts /etc/resolv.conf
+// MILLRACE_MASK is left out, because masking is meant to set it.
+const printAll = `{ printf '<%s>' "$0" "$@"; echo; env | grep -v ^MILLRACE_MASK=; grep live /etc/hosts /etc/resolv.conf
 find /m /workspace ! -path '*/..*' -exec stat -c '%n %F' {} +; find -L /m /workspace ! -path '*/..*' -type f -exec grep -H . {} +
 } 2>/dev/null | sort | sed s/hidden/shown/g
 `
