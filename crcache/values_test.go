@@ -195,7 +195,8 @@ func TestEditToAnOldObjectDoesNotReachTheCache(t *testing.T) {
 					s.Apply(v.resource+"/ns/a", fmt.Sprintf("metadata: {labels: {k: v}, annotations: {time: t%d}}", time.Now().Unix()))
 				}
 				update()
-				c := startView(t, s, crcache.Config{CompressAfter: time.Hour}.For(v.object), cache.Options{DefaultTransform: transform, SyncPeriod: new(time.Hour)}, v)
+				opts := cache.Options{DefaultTransform: transform, SyncPeriod: new(time.Hour)}
+				c := startView(t, s, crcache.Config{CompressAfter: time.Hour}.For(v.object), opts, v)
 				r := record(t, c, v.object)
 				pass(time.Second)
 				r.take()
@@ -217,7 +218,8 @@ func TestEditToAnOldObjectDoesNotReachTheCache(t *testing.T) {
 func TestTransformCannotMoveAnObjectOutOfItsWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		move := editing(func(o client.Object) { o.SetNamespace("other") })
-		c := startCache(t, serverWithPods(t, apiserver.Config{}), bytesCache, cache.Options{DefaultNamespaces: map[string]cache.Config{"ns": {Transform: move}}})
+		s := serverWithPods(t, apiserver.Config{})
+		c := startCache(t, s, bytesCache, cache.Options{DefaultNamespaces: map[string]cache.Config{"ns": {Transform: move}}})
 		require.Contains(t, fmt.Sprint(c.List(within(t, time.Minute), &corev1.PodList{})), "failed waiting for *v1.Pod Informer to sync")
 	})
 }
