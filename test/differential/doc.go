@@ -20,7 +20,8 @@
 //   - CLI=1 starts each input with "millrace run". Without REFERENCE, the reference is the current
 //     cluster, where the input's objects are created as kubectl creates them.
 //   - REPOSITORY: an OCI repository that stores the workspaces, instead of PVCs. It must need no
-//     login. Without REFERENCE, the reference is the current cluster with PVCs.
+//     login. Without REFERENCE, the reference is the current cluster with PVCs. With PRESTART=1, only
+//     every fourth input has such a workspace.
 //   - SHRINK=0 skips shrinking, which runs an input dozens of times.
 //
 // Every random choice has a path, such as "build/s1/env/A", and depends only on the seed and that

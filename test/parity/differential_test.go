@@ -36,7 +36,7 @@ func TestDifferential(t *testing.T) {
 	if *reference == "" {
 		t.Skip("run make differential")
 	}
-	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", Claims: *repository != ""}
+	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != ""}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
 	// This label assigns a namespace's runs to Millrace. So one cluster with both Tekton and Millrace can serve as both sides of the comparison.
@@ -52,6 +52,8 @@ func TestDifferential(t *testing.T) {
 		name := fmt.Sprint(*profile, "-", seed)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			options := options
+			options.Claims = *repository != "" && (!*prestart || seed%4 == 0) // a task with a registry workspace is never prestarted
 			input := differential.Generate(seed, options)
 			if *onlyPromises && input.HidesWorkspace {
 				t.Skip("the release's success was wrong")
