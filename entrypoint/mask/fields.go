@@ -17,7 +17,7 @@ type credential struct {
 
 // A credentialFinder finds credentials in configuration files, URLs and connection strings.
 type credentialFinder struct {
-	secretName, publicName, assignment, netrc, login, userName *regexp.Regexp
+	secretName, publicName, assignment, netrc, login, userName, slashedPassword, namedValue *regexp.Regexp
 
 	depth int // how many encodings and JSON strings enclose the text
 }
@@ -33,6 +33,9 @@ func newCredentialFinder() credentialFinder {
 		assignment: regexp.MustCompile(`([\w.-]+)["']?[ \t]*(=|:[ \t]|>)[ \t]*`), // .env, INI and connection strings; YAML; XML
 		netrc:      regexp.MustCompile(`\spassword\s+(\S+)`),
 		login:      regexp.MustCompile(`^(?:(?i:bearer|basic|token) |(?:[^:\s]+:){4}|[^:\s]+:)([^/\s]\S*)$`), // a header, .pgpass or user:password
+
+		slashedPassword: regexp.MustCompile(`^[\w.%-]*:((?:\d*[^\d/@\s][^/@\s]*)?/[^@\s]*)@`),      // in a URL, unescaped; digits alone are a port
+		namedValue:      regexp.MustCompile(`name: +["']?([\w.-]+)["']?,?\s+value: +(\S[^\r\n]*)`), // as in a kubeconfig's exec.env
 	}
 }
 
@@ -94,6 +97,11 @@ func (f credentialFinder) findInText(text string) (found []credential) {
 			found = append(found, credential{texts: []string{user}})
 		}
 	}
+	for _, match := range f.namedValue.FindAllStringSubmatch(text, -1) {
+		if f.isSecretName(match[1]) {
+			found = f.appendCredential(found, match[1], readingsOf(match[2], false)...)
+		}
+	}
 	for line := range strings.Lines(text) {
 		text = text[len(line):]
 		found = f.appendLine(found, strings.Trim(line, whitespace), text)
@@ -147,6 +155,9 @@ func (f credentialFinder) appendJSON(found []credential, name string, node any) 
 	switch node := node.(type) {
 	case map[string]any:
 		for name, child := range node {
+			if variable, ok := node["name"].(string); ok && name == "value" {
+				name = variable
+			}
 			found = f.appendJSON(found, name, child)
 		}
 	case []any:

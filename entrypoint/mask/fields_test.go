@@ -26,6 +26,7 @@ func TestEachEncodingOfANestedCredentialIsMasked(t *testing.T) {
 		"Authorization: Bearer " + secret, "extraheader = AUTHORIZATION: basic " + inBase64("ci:"+secret), "_auth=" + inBase64(secret+":"),
 		docker("ci:" + secret), "CONFIG='" + docker("ci:"+secret) + "'", docker(`_json_key:{"private_key":"` + secret + `"}`),
 		`[{"a":1},{"token":"` + secret + `"}]`, `{"db": "host=db password=` + secret + ` port=1"}`,
+		"env:\n- name: API_TOKEN\n  value: " + secret + "\n", `{"env": [{"name": "API_TOKEN", "value": "` + secret + `"}]}`,
 		"<password>" + strings.ReplaceAll(secret, "&", "&amp;") + "</password>", `token: "` + strings.ReplaceAll(secret, "&", `\u0026`) + `"`,
 	} {
 		for _, value := range []string{value, inBase64(value), "data:\n  config: " + inBase64(value), `{"config": ` + strconv.Quote(value) + `}`} {
@@ -42,16 +43,24 @@ func TestEachEncodingOfANestedCredentialIsMasked(t *testing.T) {
 	}
 }
 
+func TestURLPasswordWithAnUnescapedSlashIsMasked(t *testing.T) {
+	for _, password := range []string{"Zqab/cd+ef12", "/Zqabcd", "12Zq/a/bcd=="} {
+		require.Equal(t, maskWhole(matcherFor("https://me:"+password+"@host/x"), "f="+password), "f=***")
+	}
+}
+
 func TestOrdinaryWordsInsideAValueStayVisible(t *testing.T) {
 	for value, words := range map[string][]string{
-		"https://WORD@host/app.git":    {"git", "x-access-token", "gitlab-ci-token", "oauth2accesstoken", "jenkins", "Contoso", "ci-bot2", "__token__"},
-		"https://WORD:hunter22@host/":  {"x-access-token", "postgres", "x-bitbucket-api-token-auth", "first.last@example.com", "MyUser"},
-		"https://Zq7t0ken:WORD@host/":  {"x-oauth-basic"},
-		"ssh://WORD@host/app.git":      {"continuous-integration"},
-		"https://WORD/@scope/a@1":      {"registry.example.com"},
-		"WORD:5432":                    {"database.example.com"},
-		`{"image": "debian:WORD"}`:     {"bookworm"},
-		"ca: " + inBase64("public-ca"): {"public-ca"},
+		"https://WORD@host/app.git":     {"git", "x-access-token", "gitlab-ci-token", "oauth2accesstoken", "jenkins", "Contoso", "ci-bot2", "__token__"},
+		"https://WORD:hunter22@host/":   {"x-access-token", "postgres", "x-bitbucket-api-token-auth", "first.last@example.com", "MyUser"},
+		"https://Zq7t0ken:WORD@host/":   {"x-oauth-basic"},
+		"ssh://WORD@host/app.git":       {"continuous-integration"},
+		"https://WORD/@scope/a@1":       {"registry.example.com"},
+		"https://host:WORD@1":           {"8443/package"},
+		"- name: REGION\n  value: WORD": {"eu-west-1"},
+		"WORD:5432":                     {"database.example.com"},
+		`{"image": "debian:WORD"}`:      {"bookworm"},
+		"ca: " + inBase64("public-ca"):  {"public-ca"},
 	} {
 		for _, word := range words {
 			known := newSecrets("")

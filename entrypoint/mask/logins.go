@@ -29,6 +29,9 @@ func (f credentialFinder) appendURLLogins(found []credential, line string) []cre
 	parts := strings.Split(line, "://")
 	for i, rest := range parts[1:] {
 		authority, _, _ := strings.Cut(rest, "/")
+		if match := f.slashedPassword.FindStringSubmatch(rest); match != nil {
+			found = f.appendCredential(found, "password", match[1])
+		}
 		// An @ may also be in the password, or in text after the URL.
 		for _, end := range []int{strings.IndexByte(authority, '@'), strings.LastIndexByte(authority, '@')} {
 			user, password, _ := strings.Cut(authority[:max(0, end)], ":")

@@ -21,11 +21,13 @@ func shellForms(text string) []string {
 		forms = append(forms, strings.Trim(ashQuoted(text), "'"), strings.Trim(zshQuoted(text), "'"), strings.ReplaceAll(text, `'`, `'"'"'`))
 	}
 	for _, l := range localesFor(text) {
-		for _, style := range []escapeStyle{bashPattern, bashRegexp, bashDeclare, bashANSIC, zshPattern, zshPrintf, zshANSIC} {
+		for _, style := range []escapeStyle{bashPattern, bashRegexp, bashDeclare, zshPattern, zshPrintf, zshANSIC} {
 			forms = append(forms, l.escape(text, style))
 		}
 		printed := l.escape(text, bashPrintf)
-		forms = append(forms, printed, strings.ReplaceAll(strings.ReplaceAll(printed, ":~", `:\~`), "=~", `=\~`))
+		for _, form := range []string{printed, strings.ReplaceAll(strings.ReplaceAll(printed, ":~", `:\~`), "=~", `=\~`), l.escape(text, bashANSIC)} {
+			forms = append(forms, form, bashQuoted(form)) // the trace of x=$(printf %q "$V") quotes it again
+		}
 	}
 	return slices.DeleteFunc(append(forms, splitForms(text)...), func(form string) bool { return form == text || !isMaskable(form) })
 }

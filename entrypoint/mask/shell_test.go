@@ -37,7 +37,7 @@ func printInShell(t *testing.T, shell, value string) (outputs []string) {
 		plain = append(plain, `unset PWD OLDPWD SHLVL LC_ALL PATH; export -p`)
 	}
 	if shell == "bash" {
-		plain = append(plain, `echo "${V@Q}"`)
+		plain, traced = append(plain, `echo "${V@Q}"`), append(traced, `x=$(printf %q "$V")`)
 	}
 	for _, command := range traced {
 		plain = append(plain, "set -x; "+command)
