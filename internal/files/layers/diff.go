@@ -98,7 +98,7 @@ func diff(before, after snapshot) (entries []*tar.Header) {
 		case unix.S_IFDIR:
 			// Mark the directory as "touched" if the task did not choose its mode and owner, so that a parallel task may set them.
 			// A new directory with mode 777 counts too, because it was probably created automatically for a subPath or workingDir.
-			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && is.Mode&0o1777 == 0o777 {
+			if header.Typeflag = tar.TypeDir; was.sameAccess(is) || was == (stat{}) && isOpen(header.Mode) {
 				header.PAXRecords = map[string]string{changeRecord: touched}
 			} else if was == (stat{}) {
 				header.PAXRecords = map[string]string{changeRecord: created}

@@ -13,7 +13,7 @@
 //     files and extended attributes are lost.
 //  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It warns if they
 //     write the same content, and merges a directory that both created. The order of the inputs affects only two things:
-//     a modification time that both branches set, and the mode and owner of a directory that one of them created with mode 777.
+//     a modification time that both branches set, and the owner of a directory that both created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
 //  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.

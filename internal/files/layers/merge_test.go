@@ -84,6 +84,9 @@ func TestDirectoryThatParallelTasksCreateIsMerged(t *testing.T) {
 	tests := []test{
 		{"mkdir -m 775 d", "mkdir -m 755 d", "%a", "775"},
 		{"mkdir -m 775 d", "mkdir -m 700 d", "%a", "700"},
+		{"mkdir -m 777 d", "mkdir -m 755 d", "%a", "777"},
+		{"mkdir -m 777 d", "mkdir -m 1777 d", "%a", "1777"},
+		{"mkdir -m 777 d THEN chmod 755 d", "mkdir -m 777 d", "%a", "755"},
 		{"mkdir -m 777 d", "mkdir -m 750 d", "%a", "750"},
 		{"mkdir -m 700 d THEN chmod 755 d", "mkdir -m 750 d", "%a", "755"},
 		{"mkdir -m 700 d THEN touch d/a", "mkdir -m 755 d THEN touch d/b", "%a", "700"},
@@ -92,6 +95,7 @@ func TestDirectoryThatParallelTasksCreateIsMerged(t *testing.T) {
 		tests = append(tests,
 			test{"install -d -o 1000 -g 3000 d", "install -d d", "%a %u:%g", "755 1000:3000"},
 			test{"install -d -o 1000 -g 3000 d", "install -d -o 2000 -m 775 d", "%a %u:%g", "775 1000:3000"},
+			test{"install -d -o 1000 -m 777 d", "install -d d", "%a %u", "777 0"},
 			test{"install -d -o 1000 d THEN chown 2000 d", "install -d -o 1000 d", "%u", "2000"})
 	}
 	for _, test := range tests {
