@@ -186,7 +186,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationWorkspaceRepository:
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {
-			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a tag, in lower case and without spaces, or %q; the only variable is %s",
+			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a scheme or tag, in lower case and without spaces, or %q; the only variable is %s",
 				crds.NoWorkspaceRepository, crds.RepositoryNamespaceVariable)
 		}
 	case crds.AnnotationWorkspaceExclude:

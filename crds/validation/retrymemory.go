@@ -13,7 +13,7 @@ func (r *validationReport) warnRetryMemoryExcluded(annotations map[string]string
 	const exitCodeKilled = 137
 	on, err := crds.ParseRetryOn(annotations[crds.AnnotationRetryOn])
 	if err == nil && !slices.Contains(on.Reasons, crds.TaskRunReasonStepOOM) && !slices.Contains(on.ExitCodes, exitCodeKilled) {
-		r.warnf(fldPath, "has no effect, because a step that runs out of memory is not retried: add %s to %s",
+		r.warnf(fldPath, "has no effect on an OOMKilled step, because that failure is not retried: add %s to %s",
 			crds.TaskRunReasonStepOOM, crds.AnnotationRetryOn)
 	}
 }

@@ -21,7 +21,7 @@ func TestRetryMemoryIsReportedIfItIsInvalidOrCannotTakeEffect(t *testing.T) {
 		{valid + `, millrace.dev/retry-on: "137"`, retried, "[] []"},
 		{
 			valid + ", millrace.dev/retry-on: PodEvicted", retried,
-			"[] [" + path + "has no effect, because a step that runs out of memory is not retried: add StepOOM to millrace.dev/retry-on]",
+			"[] [" + path + "has no effect on an OOMKilled step, because that failure is not retried: add StepOOM to millrace.dev/retry-on]",
 		},
 		{
 			"millrace.dev/retry-memory: 4Gi", retried,

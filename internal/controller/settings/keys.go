@@ -251,7 +251,7 @@ func formatMinutes(d time.Duration) string {
 
 func parseRepository(text string) (string, error) {
 	if text != "" && !validation.IsRepository(text) {
-		return "", errors.New("want REGISTRY/PATH without a tag; the only variable is " + crds.RepositoryNamespaceVariable)
+		return "", errors.New("want REGISTRY/PATH without a scheme or tag; the only variable is " + crds.RepositoryNamespaceVariable)
 	}
 	return text, nil
 }
