@@ -28,7 +28,7 @@ export CGO_ENABLED ?= 0
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
 # The releases whose Go API and recorded runs must keep working, and that the install test upgrades from.
-RELEASED := 383e0e7 a227d94 08948e1 0a8e3eb0
+RELEASED := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.
@@ -139,7 +139,7 @@ lint-go: $(BUILD)/bin/golangci-lint ### lint go: run golangci-lint on the main m
 lint-docs: ### lint docs: check the import rules, and the links, commands and quoted code in the docs
 	$(GO) test ./test/lint
 
-interfaces: ### lint interfaces: compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
+interfaces: ### lint interfaces: compare flags, config keys, chart values, routes and metrics with the committed lists (UPDATE=1: record additions)
 	$(GO) test -run '^TestReleased' ./internal/cli ./internal/controller/config ./internal/controller/metrics ./internal/controller/prune ./test/lint
 
 # Releases had fields of these three internal types, which no other module could name. The types are now public.
@@ -150,14 +150,17 @@ MERGED_PROGRAMS := \,^- package millrace/test/(acceptance|latency/pipeline): rem
 
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
-	@for release in $(RELEASED); do \
-		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
+	@cd crcache && ../$< -m -w ../$(BUILD)/api.crcache millrace/crcache
+	@for release in $(RELEASED); do for module in '' .crcache; do \
+		[ -e $(BUILD)/api-$$release$$module ] || continue; \
+		changes=$$($< -m -incompatible $(BUILD)/api-$$release$$module $(BUILD)/api$$module 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
 		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
-	done
+	done; done
 
 $(BUILD)/api-%: $(BUILD)/bin/apidiff
 	@git cat-file -e $* || { echo "apidiff needs commit $*; run git fetch --unshallow"; exit 1; }
 	mkdir -p $@.src && git archive $* | tar -x -C $@.src
+	[ ! -d $@.src/crcache ] || { cd $@.src/crcache && ../../bin/apidiff -m -w $(CURDIR)/$@.crcache millrace/crcache; }
 	cd $@.src && ../bin/apidiff -m -w $(CURDIR)/$@ millrace
 	rm -rf $@.src
 
@@ -321,7 +324,7 @@ parity-recorded: ### parity recorded: compare with the committed outcomes, or th
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh
 
-differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha or mounts, RELEASE=1, PRESTART=1, ANNOTATE=key=value, CLI=1, SHRINK=0)
+differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha, mounts or fields, RELEASE=1, PRESTART=1, ANNOTATE=key=value, CLI=1, SHRINK=0)
 	@[ -n '$(REFERENCE)$(PRESTART)$(ANNOTATE)$(CLI)$(REPOSITORY)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton or an earlier release"; exit 1; }
 	@$(if $(CLI),$(GO) build -o $(BUILD)/differential/millrace .)
 	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel $(if $(CLI),2,4) -v ./test/parity -run '^TestDifferential$$' -run-timeout 3m -out $(CURDIR)/$(BUILD)/differential \
