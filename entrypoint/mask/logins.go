@@ -1,6 +1,9 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // minTokenBytes is more than most user names have, and less than most tokens.
 const minTokenBytes = 16
@@ -13,7 +16,7 @@ func (f credentialFinder) isToken(user string, withoutPassword bool) bool {
 
 // isPlaceholder reports whether password is one that servers expect when the user is a token.
 func isPlaceholder(password string) bool {
-	return password == "" || password == "x-oauth-basic" || strings.EqualFold(password, "x")
+	return slices.Contains([]string{"", "x", "X", "x-oauth-basic"}, password)
 }
 
 // appendLogin appends the secret of a header, a .pgpass line or user:password.

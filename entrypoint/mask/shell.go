@@ -98,7 +98,7 @@ func bashANSIC(char string) string {
 
 // zshPattern is for the trace of [[ x == $V ]] and of a pattern in case.
 func zshPattern(char string) string {
-	if strings.Contains("\t\n\r\f\v", char) {
+	if strings.ContainsAny(char, "\t\n\r\f\v") {
 		return zshPrintf(char)
 	}
 	return backslashIf(char, ` $\*?[]^~#|<>()`)
@@ -199,7 +199,8 @@ func (l locale) bashWord(word string) string {
 }
 
 func ashWord(word string) string {
-	keyword := strings.Contains(" case do done elif else esac fi for function if in then until while ", " "+word+" ")
+	const keywords = " case do done elif else esac fi for function if in then until while "
+	keyword := strings.Contains(keywords, " "+word+" ")
 	if !keyword && !strings.ContainsFunc(word, func(r rune) bool { return !isAlphanumeric(r) && !strings.ContainsRune("+,-./:@]^_", r) }) {
 		return word
 	}

@@ -90,7 +90,7 @@ func overlappingCacheCalls(s *scenario) {
 
 // randomRelists changes a model of the server, and requires that Diff and Apply make the cache equal to the model.
 func randomRelists(s *scenario, random *rand.Rand) {
-	cache, server, version := program.NewCache(), map[string]program.Object{}, 0
+	cache, server := program.NewCache(), map[string]program.Object{}
 	names, order := []string{"web", "job", "other/web"}, random.Perm(5000) // versions can go back, as after a restore from a backup
 	for round := range 100 {
 		known := maps.Clone(server)
@@ -98,7 +98,8 @@ func randomRelists(s *scenario, random *rand.Rand) {
 			names = append(names, fmt.Sprint(pick(random, "a/", "a-b/", "/"), "pod-", round))
 		}
 		for range random.IntN(2 * len(names)) {
-			version, order = order[0]+1, order[1:]
+			version := order[0] + 1
+			order = order[1:]
 			pod := newPod(pick(random, names...), "v1")
 			pod.DeletionTimestamp = pick(random, nil, nil, new(metav1.Now()))
 			key := program.Key(pod)

@@ -112,10 +112,10 @@ func randomOutcomes(s *scenario, random *rand.Rand) {
 	running := s.run(func(ctx context.Context) {
 		program.RunWorkers(ctx, queue, 4, func(_ context.Context, key string) error {
 			s.requiref(models[key] != nil, "your workers reconciled %q, which was never added. Stop when Get returns false.", key)
-			if ctx.Err() != nil {
-				return nil
+			if ctx.Err() == nil {
+				return models[key].reconcile()
 			}
-			return models[key].reconcile()
+			return nil
 		})
 	})
 	for range 1500 {
@@ -135,7 +135,7 @@ func cancelWorkersAtAnyMoment(s *scenario) {
 		queue, returned, duration := program.NewWorkQueue(), make(chan struct{}), pick(random, microseconds(random), time.Millisecond)
 		queue.Add("web")
 		queue.Add("job")
-		ctx, cancel := context.WithTimeout(s.ctx, pick[time.Duration](random, 0, 2, 5, 10)*microseconds(random))
+		ctx, cancel := context.WithTimeout(s.ctx, time.Duration(pick(random, 0, 2, 5, 10))*microseconds(random))
 		go func() {
 			defer close(returned)
 			program.RunWorkers(ctx, queue, 3, func(context.Context, string) error {
