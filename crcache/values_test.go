@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -29,7 +30,7 @@ import (
 
 // Guarantee 6: each seed generates a type and its objects, and reads them under one transform, also in the other forms.
 func TestValuesEqualTheStockCachesForGeneratedTypes(t *testing.T) {
-	others := append(views()[:5], customView[fieldMap](), customView[struct{}](), view{"widgets", &selfLabeled{}, &listOf[selfLabeled]{}})
+	others := slices.Concat(views()[:5], []view{customView[fieldMap](), customView[struct{}](), {"widgets", &selfLabeled{}, &listOf[selfLabeled]{}}})
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		for n, v := range append([]view{customView[generated]()}, others...) {
 			t.Run(fmt.Sprint(seed, "/", n), func(t *testing.T) {
