@@ -300,7 +300,9 @@ func (o *observation) isFinalPlan(p plan.Plan) bool {
 	if !o.Run.IsDone() || len(p.Actions) > 0 || plan.NeedsRead(p) || p.Requeue > 0 || o.PodUncached {
 		return false
 	}
-	return !o.OwnsPod() || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
+	// The kubelet can report a stopped pod's final phase before the exit of a sidecar, which the run must still record.
+	sidecarRuns := slices.ContainsFunc(o.Run.Status.Sidecars, func(s crds.SidecarState) bool { return s.Running != nil })
+	return !o.OwnsPod() || !sidecarRuns && (o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed)
 }
 
 // missingPodName returns the name of the run's pod if that pod is deleted or not cached yet. If another
