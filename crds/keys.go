@@ -173,7 +173,11 @@ const (
 	LabelEngine = "millrace.dev/engine"
 
 	EngineMillrace = "millrace" // the value of LabelEngine that selects Millrace
+	EngineTekton   = "tekton"
 )
+
+// LabelTakeover holds a run's UID while package adopt sets LabelEngine on the objects that the run owns.
+const LabelTakeover = "millrace.dev/takeover"
 
 // The "millrace run" command writes these labels.
 const (
@@ -237,6 +241,8 @@ const (
 	// StatusStepMemory holds the memory of an attempt's steps, as JSON, if the TaskRun has AnnotationRetryMemory. Package taskrun
 	// writes and reads it, and "millrace describe" reads it.
 	StatusStepMemory = "millrace.dev/step-memory"
+	// StatusTakenOver is set on a TaskRun that Tekton started, and names the engine that stored status.taskSpec. Package taskrun writes and reads it.
+	StatusTakenOver = "millrace.dev/task-stored-by"
 )
 
 // Package pipelinerun writes and reads these status annotations. A key that ends with a dot is completed by a task's or workspace's name.

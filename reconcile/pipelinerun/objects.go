@@ -99,7 +99,7 @@ func (m pvcAndAssistantManager) createAssistant(ctx context.Context, o *observat
 // observeTektonObjects finds the PVCs and affinity assistants of a run that Tekton started.
 func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *observation) error {
 	run := o.Run
-	if m.parts.Objects == nil || run.IsDone() || !runinfo.IsLegacy(run) || o.noTektonObjects {
+	if m.parts.Objects == nil || run.IsDone() || o.noTektonObjects {
 		return nil
 	}
 	var flags map[string]any
@@ -131,9 +131,8 @@ func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *obs
 			annotations[crds.StatusClaimOf+b.Name] = assistantClaim
 		}
 	}
-	o.noTektonObjects = len(flags)+len(annotations) == 0
-	if !o.noTektonObjects {
-		annotations[crds.StatusSubstituted] = "true"
+	// Every release of Millrace sets observedGeneration, and Tekton never does.
+	if o.noTektonObjects = len(flags)+len(annotations) == 0 && (run.Status.ObservedGeneration > 0 || run.Generation == 0); !o.noTektonObjects {
 		o.Takeover = annotations
 	}
 	return nil

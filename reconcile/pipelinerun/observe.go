@@ -137,12 +137,15 @@ func (r *Reconciler) listChildrenFromAPIServer(ctx context.Context, key types.Na
 }
 
 // observePipeline loads the Pipeline of a run that has not started. For a run that Tekton started,
-// it finds the PVCs and affinity assistants instead.
+// it finds the PVCs and affinity assistants.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
-	if o.Run.Status.PipelineSpec != nil {
-		return r.pvcsAndAssistants.observeTektonObjects(ctx, o)
+	// Only Tekton creates a child before it stores the pipeline.
+	if runinfo.IsLegacy(o.Run) || o.Run.Status.PipelineSpec == nil && len(o.Children) > 0 {
+		if err := r.pvcsAndAssistants.observeTektonObjects(ctx, o); err != nil {
+			return err
+		}
 	}
-	if o.Run.IsDone() || o.Unreadable != nil {
+	if o.Run.Status.PipelineSpec != nil || o.Run.IsDone() || o.Unreadable != nil {
 		return nil //nolint:nilerr // the plan reports an unreadable run
 	}
 	if err := r.observeConcurrency(ctx, o); err != nil || o.Wait != nil {

@@ -222,7 +222,11 @@ func (r *Reconciler) observeConcurrencySlot(ctx context.Context, o *observation)
 
 // detectTektonPVCs checks whether Tekton created the run's PVCs. If so, new pods mount those.
 func (r *Reconciler) detectTektonPVCs(ctx context.Context, o *observation) (err error) {
-	if claims := taskspec.Claims(o.Run, o.config.workspaceConfig(true)); len(claims) > 0 {
+	run := *o.Run
+	if run.Status.TaskSpec == nil && run.Status.Annotations[crds.StatusTakenOver] != "" { // the task is being resolved again
+		run.Status.TaskSpec = taskspec.Written(o.Run, o.Task)
+	}
+	if claims := taskspec.Claims(&run, o.config.workspaceConfig(true)); len(claims) > 0 {
 		o.usesTektonPVCNames, err = r.deps.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})
 	}
 	return err

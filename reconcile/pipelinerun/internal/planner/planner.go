@@ -54,7 +54,7 @@ type Observation struct {
 	Wait        *Wait     // set while the run is queued in its concurrency group
 	Arrival     string    // the resourceVersion that orders the run in the queue, if it joins a concurrency group
 
-	Takeover map[string]string // status annotations to add to a run that Tekton started
+	Takeover map[string]string // for a run that Tekton started, the status annotations that name its PVCs and assistants
 }
 
 // HasRunningChildren reports whether any child has not completed.
@@ -121,7 +121,7 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	case run.Status.PipelineSpec == nil:
 		return p.withMetadataPatch(p.startRun())
 	case o.Takeover != nil && runinfo.IsLegacy(run):
-		return p.addStatusAnnotations("Tekton started the run", o.Takeover)
+		return p.addStatusAnnotations("Tekton started the run", startAnnotations(&o, config))
 	default:
 		return p.withCleanup(p.withSigningDisabled(p.advanceRun()))
 	}

@@ -70,23 +70,32 @@ func (p *planner) startRun() Plan {
 
 // runWithInitialStatus returns a copy of the run with its inherited metadata and its first status.
 func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRun {
-	run, inherited, placement := *p.Run, p.inheritedMetadata(), &p.config.Children.Coschedule
+	run, inherited := *p.Run, p.inheritedMetadata()
 	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
 	run.Status = p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
 	run.Status.StartTime = pure.StartTime(p.now, run.CreationTimestamp)
 	run.Status.PipelineSpec = p.config.specForStatus(spec)
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
-	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{crds.StatusSubstituted: "true"})
+	run.Status.Annotations = pure.Merged(run.Status.Annotations, startAnnotations(&p.Observation, p.config))
 	controls.Freeze(&run)
 	delete(run.Status.Annotations, crds.StatusSourcePipeline)
 	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {
 		run.Status.Annotations = frozen.Keep(run.Status.Annotations, p.config.DefaultTimeout)
 	}
-	if placement.PerRun && p.config.CanManageObjects && !runinfo.IsNested(p.Run) {
-		run.Status.Annotations[crds.StatusAssistants] = placement.AssistantName(run.Name, "")
-	}
 	return &run
+}
+
+// startAnnotations returns the status annotations of a run that starts or is taken over. If Tekton has already placed the run, it keeps
+// that placement.
+func startAnnotations(o *Observation, config *Config) map[string]string {
+	annotations, placement := map[string]string{crds.StatusSubstituted: "true"}, &config.Children.Coschedule
+	maps.Copy(annotations, o.Takeover)
+	placed := len(o.Takeover)+len(o.Children)+len(o.Run.Status.ChildReferences) > 0 && o.Takeover != nil
+	if placement.PerRun && config.CanManageObjects && !runinfo.IsNested(o.Run) && !placed {
+		annotations[crds.StatusAssistants] = placement.AssistantName(o.Run.Name, "")
+	}
+	return annotations
 }
 
 // validateAndSubstitute validates spec, then stores its substituted copy in p.Run and loads that copy.

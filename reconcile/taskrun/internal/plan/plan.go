@@ -64,6 +64,7 @@ func NeedsRead(p Plan) bool {
 func New(o Observation, now time.Time, c Config) Plan {
 	pl := planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
 	run := o.Run
+	takeover, takesOver := planTakeover(&pl)
 	switch {
 	case run.DeletionTimestamp != nil:
 		return Plan{Why: "the run is being deleted, and its pod with it"}
@@ -85,6 +86,8 @@ func New(o Observation, now time.Time, c Config) Plan {
 		return awaitSavedFiles(pl)
 	case run.IsCancelled():
 		return pl.stopAttempt(crds.TaskRunReasonCancelled, cancelMessage(run))
+	case takesOver:
+		return takeover
 	case holdsFailedAttempt(run): // the attempt has already failed, so its timeout no longer applies
 		return awaitRetryOfHeldAttempt(&pl)
 	case pl.clock.timedOut(o.Pod):

@@ -31,11 +31,12 @@ type Config struct {
 
 // A Set holds a task's workspaces and a run's bindings, both with variables substituted.
 type Set struct {
-	volumeSeed string // see volumeSeed
-	Declared   []crds.WorkspaceDeclaration
-	Registry   crds.RegistryWorkspaces // the workspaces that are stored in an OCI registry; each is an emptyDir in the pod
-	bindings   []crds.WorkspaceBinding // for a volumeClaimTemplate binding, PersistentVolumeClaim is also set
-	bindingErr error                   // the error for the first binding that does not have exactly one volume source
+	volumeSeed    string            // see volumeSeed
+	tektonVolumes map[string]string // see tektonVolumeNames
+	Declared      []crds.WorkspaceDeclaration
+	Registry      crds.RegistryWorkspaces // the workspaces that are stored in an OCI registry; each is an emptyDir in the pod
+	bindings      []crds.WorkspaceBinding // for a volumeClaimTemplate binding, PersistentVolumeClaim is also set
+	bindingErr    error                   // the error for the first binding that does not have exactly one volume source
 }
 
 // Resolve binds and validates a task's workspaces, and adds the $(workspaces.*) variables to p. An
@@ -89,6 +90,7 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 		return w, err
 	}
 	w.bindings, w.volumeSeed = bindVolumeClaimTemplates(run.UID, w.bindings, c), volumeSeed(run, w.bindings)
+	w.tektonVolumes = tektonVolumeNames(run, w.bindings)
 	return w, nil
 }
 
@@ -156,7 +158,7 @@ func (w Set) volumesByName() map[string]corev1.Volume {
 	volumes := make(map[string]corev1.Volume, len(w.bindings))
 	claims := map[string]corev1.Volume{}
 	for _, b := range w.bindings {
-		volume := corev1.Volume{Name: volumeName(w.volumeSeed, b.Name), VolumeSource: corev1.VolumeSource{
+		volume := corev1.Volume{Name: cmp.Or(w.tektonVolumes[b.Name], volumeName(w.volumeSeed, b.Name)), VolumeSource: corev1.VolumeSource{
 			PersistentVolumeClaim: b.PersistentVolumeClaim,
 			EmptyDir:              b.EmptyDir,
 			ConfigMap:             b.ConfigMap,
@@ -292,7 +294,7 @@ func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.W
 	return bindings
 }
 
-// volumeName returns a workspace's volume name. Unlike Tekton's, the name is deterministic, so
+// volumeName returns a workspace's volume name. The name is deterministic, so
 // $(workspaces.x.volume) is stable. It has ten hex digits, because Tekton's five would collide in
 // one of 20,000 runs with ten workspaces.
 func volumeName(seed, workspace string) string {
