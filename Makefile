@@ -296,8 +296,8 @@ e2e-publish: ### e2e publish: run the release workflow's scripts against a regis
 e2e-beside: ### e2e beside: test the trial and controller-only overlays, with a stand-in for Tekton's ServiceAccount
 	@NAME=beside PORT=16447 test/operate/operate.sh beside
 
-e2e-migration: ### e2e migration: take each migration step and go back, on the running devcluster NAME with the real Tekton (TEKTON=its release.yaml)
-	@test/operate/operate.sh migration
+e2e-migration: ### e2e migration: walk through the migration at random, on the running devcluster NAME with the real Tekton (TEKTON=its release.yaml, FROM, ROUNDS)
+	@FROM=$(FROM) test/operate/operate.sh migration
 
 e2e-kill: ### e2e kill: kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times
 	@test/operate/operate.sh kill

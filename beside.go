@@ -51,10 +51,11 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	tekton := adopt.Workloads{Namespace: a.Config.Namespace, Caches: []*indexer.Indexer{deployments.Indexer, statefulSets.Indexer}, Replicas: replicas}
 
 	c := &adopt.Adopter{
-		Tekton: a.API.Tekton, TektonBeta: a.API.TektonBeta, Core: a.API.Core,
+		Tekton: a.API.Tekton, TektonBeta: a.API.TektonBeta, Core: a.API.Core, Apps: a.API.Apps, Recorder: a.API.Recorder,
 		TaskRuns: runs.NewActive(taskRuns.Indexer, succeeded), PipelineRuns: runs.NewActive(pipelineRuns.Indexer, succeeded),
 		OwnPipelineRuns: a.activePipelineRuns, ManagedByFacet: managedBy, Queue: queue, ManagedBy: a.Config.ManagedBy,
 		DefaultRepository: func() string { return a.API.Settings.Now().WorkspaceRepository },
+		TektonNamespace:   a.Config.Namespace,
 		TektonStopped: func() bool {
 			return a.Config.Mode == config.ModeControllerOnly && tekton.Stopped("tekton-pipelines-controller")
 		},

@@ -20,9 +20,10 @@ import (
 type admissionRequest struct {
 	kind         schema.GroupVersionKind
 	name         string
+	user         string
 	isUpdate     bool
 	object       []byte
-	oldObject    []byte // set only for an update
+	oldObject    []byte // set only for an update or a delete
 	fromV1Beta1  bool   // the client sent v1beta1, which the API server converted to v1
 	strictFields bool   // the client requested strict field validation
 }
@@ -36,7 +37,8 @@ type admissionResult struct {
 }
 
 // handleAdmission responds to an AdmissionReview. Any error is an *httpError.
-func handleAdmission(body []byte, decide func(admissionRequest) admissionResult) (any, error) {
+// Deletes and writes to subresources reach decide only if everyWrite is true.
+func handleAdmission(body []byte, decide func(admissionRequest) admissionResult, everyWrite bool) (any, error) {
 	var review admissionv1.AdmissionReview
 	if err := decodeReview(body, admissionv1.SchemeGroupVersion.String(), "AdmissionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -46,7 +48,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult)
 		return nil, badRequest("the AdmissionReview has no request")
 	}
 	var d admissionResult
-	if req, needsDecision := parseRequest(request); needsDecision {
+	if req, needsDecision := parseRequest(request); needsDecision || everyWrite {
 		d = decide(req)
 	}
 	review.Request, review.Response = nil, buildResponse(request, d)
@@ -56,7 +58,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult)
 // parseRequest extracts an admissionRequest. needsAdmission is false for deletes and subresources.
 func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsAdmission bool) {
 	req = admissionRequest{
-		kind: schema.GroupVersionKind(r.Kind), name: r.Name, isUpdate: r.Operation == admissionv1.Update,
+		kind: schema.GroupVersionKind(r.Kind), name: r.Name, user: r.UserInfo.Username, isUpdate: r.Operation == admissionv1.Update,
 		object: r.Object.Raw, oldObject: r.OldObject.Raw,
 		fromV1Beta1: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
 	}

@@ -34,20 +34,28 @@ func setEngine(req admissionRequest, millrace bool) admissionResult {
 	}
 }
 
-// guardDependent stops Tekton's controller from creating a PVC, ResolutionRequest or Event for a run that Millrace executes.
-// An admission policy cannot do this, because only the run has the label crds.LabelEngine. These objects do not inherit it.
+// guardDependent stops Tekton's controller from writing an object of a run that Millrace executes. The admission policy covers only
+// objects with the label crds.LabelEngine. New PVCs, ResolutionRequests and Events lack it, as does whatever an affinity assistant's
+// StatefulSet creates after the takeover.
 func guardDependent(req admissionRequest, getRun func(kind string, key types.NamespacedName) (metav1.Object, error)) admissionResult {
 	var object struct {
 		metav1.ObjectMeta `json:"metadata"`
 
 		InvolvedObject corev1.ObjectReference `json:"involvedObject"`
 	}
-	if err := json.Unmarshal(req.object, &object); err != nil {
+	raw := req.oldObject
+	if len(raw) == 0 {
+		raw = req.object
+	}
+	if err := json.Unmarshal(raw, &object); err != nil {
 		return admissionResult{}
 	}
 	owner := metav1.OwnerReference{Kind: object.InvolvedObject.Kind, Name: object.InvolvedObject.Name, UID: object.InvolvedObject.UID}
 	if len(object.OwnerReferences) > 0 {
 		owner = object.OwnerReferences[0]
+	}
+	if object.Labels["app.kubernetes.io/component"] == "affinity-assistant" && (owner.Kind == "" || owner.Kind == "StatefulSet") {
+		owner = metav1.OwnerReference{Kind: crds.KindPipelineRun, Name: object.Labels["tekton.dev/pipelineRun"]}
 	}
 	if getRun == nil || owner.Kind != crds.KindTaskRun && owner.Kind != crds.KindPipelineRun {
 		return admissionResult{}
@@ -56,7 +64,7 @@ func guardDependent(req admissionRequest, getRun func(kind string, key types.Nam
 	if err != nil { // a rejection could fail one of Tekton's runs
 		return admissionResult{}
 	}
-	if _, labelled := run.GetLabels()[crds.LabelEngine]; !labelled || run.GetUID() != owner.UID {
+	if _, labelled := run.GetLabels()[crds.LabelEngine]; !labelled || owner.UID != "" && run.GetUID() != owner.UID {
 		return admissionResult{}
 	}
 	return admissionResult{failureStatus: &metav1.Status{

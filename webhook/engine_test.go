@@ -57,3 +57,17 @@ func TestGuardRejectsOnlyTheDependentsOfMillracesRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestGuardFindsTheRunOfAnAssistantsPodOrPVC(t *testing.T) {
+	h := NewHandler(Config{GetRun: func(_ string, key types.NamespacedName) (metav1.Object, error) {
+		return &metav1.ObjectMeta{UID: "u", Labels: map[string]map[string]string{"ours": {crds.LabelEngine: crds.EngineMillrace}}[key.Name]}, nil
+	}})
+	const format = `{"metadata":{"labels":{"app.kubernetes.io/component":"affinity-assistant","tekton.dev/pipelineRun":%q},"ownerReferences":[%s]}}`
+	for _, run := range []string{"ours", "theirs"} {
+		for _, owner := range []string{"", `{"kind":"StatefulSet","name":"s","uid":"s"}`} {
+			if answer := admit(t, h, pathGuard, review{operation: "DELETE", old: fmt.Sprintf(format, run, owner)}); answer.Allowed != (run == "theirs") {
+				t.Errorf("%s, with the owner %q: allowed is %t", run, owner, answer.Allowed)
+			}
+		}
+	}
+}

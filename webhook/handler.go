@@ -34,6 +34,7 @@ const (
 	pathChooseMillrace = "/engine/millrace"
 	pathChooseTekton   = "/engine/tekton"
 	pathGuard          = "/engine/guard"
+	pathKeepSpec       = "/engine/keep-spec"
 )
 
 // Config configures NewHandler. The zero value is usable.
@@ -53,7 +54,7 @@ type Config struct {
 	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
 	SidecarPolicyInstalled func() bool
 	// GetRun reads a run's metadata from the API server. If Tekton is installed too, the webhook uses GetRun to stop Tekton from
-	// creating objects, such as PVCs, for a run that Millrace executes. If GetRun is nil, those objects are admitted.
+	// writing the objects, such as PVCs, of a run that Millrace executes. If GetRun is nil, those objects are admitted.
 	GetRun func(kind string, key types.NamespacedName) (metav1.Object, error)
 	// Trace holds optional hooks.
 	Trace Trace
@@ -100,7 +101,7 @@ func NewHandler(cfg Config) http.Handler {
 		mux.Handle(path, &reviewHandler{path: path, maxBytes: limit, smallRequestSlots: small, largeRequestSlots: large, trace: cfg.Trace, handle: handle})
 	}
 	deciding := func(decide func(admissionRequest) admissionResult) func([]byte) (any, error) {
-		return func(body []byte) (any, error) { return handleAdmission(body, decide) }
+		return func(body []byte) (any, error) { return handleAdmission(body, decide, false) }
 	}
 	add(PathDefault, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) }))
 	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) }))
@@ -109,7 +110,10 @@ func NewHandler(cfg Config) http.Handler {
 		return withDefaultRepository(setEngine(req, true), req, cfg.Options())
 	}))
 	add(pathChooseTekton, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return setEngine(req, false) }))
-	add(pathGuard, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return guardDependent(req, cfg.GetRun) }))
+	add(pathGuard, cfg.Limit, small, large, func(body []byte) (any, error) {
+		return handleAdmission(body, func(req admissionRequest) admissionResult { return guardDependent(req, cfg.GetRun) }, true)
+	})
+	add(pathKeepSpec, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return keepSpec(req, cfg.Options().Defaults) }))
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
 }

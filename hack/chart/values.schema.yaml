@@ -15,6 +15,7 @@ definitions:
 properties:
   global: {type: object} # Helm sets it in a subchart
   mode: {enum: [full, trial, controller-only]}
+  migrated: {type: boolean}
   image:
     type: object
     additionalProperties: false

@@ -2,6 +2,8 @@
 
 # full replaces Tekton. trial and controller-only run beside Tekton, in Tekton's namespace.
 mode: full
+# true leaves Tekton's namespaces and user roles as they are. Set it if the mode full replaces Tekton.
+migrated: false
 
 # The default is the image of this chart's version.
 image:

@@ -115,6 +115,15 @@ rules:
   resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
   resourceNames: [millrace-sidecars]
   verbs: [list, watch]
+# To wait at startup while Tekton is running.
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [mutatingwebhookconfigurations]
+  resourceNames: [webhook.pipeline.tekton.dev]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [deployments]
+  resourceNames: [tekton-pipelines-controller, tekton-pipelines-webhook]
+  verbs: [get]
 # To keep the caBundle of the webhooks up to date.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]

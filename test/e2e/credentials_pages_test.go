@@ -18,7 +18,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -31,10 +30,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 	"golang.org/x/crypto/bcrypt"
 	"golang.org/x/crypto/ssh"
-	"golang.org/x/sync/errgroup"
-	"golang.org/x/sys/unix"
 
 	"millrace/test/util/remotes"
+	"millrace/test/util/testcluster"
 )
 
 // Two docs pages need a git server and a registry. The test starts those servers and runs the pages' commands. The servers use plain
@@ -100,29 +98,6 @@ func fakeHub() http.Handler {
 	return mux
 }
 
-// inNodeNetwork calls the function open in the Linux network namespace of the test cluster's node. The returned socket stays in that namespace.
-func inNodeNetwork[T any](open func() (T, error)) (socket T, err error) {
-	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
-	if err != nil {
-		return socket, err
-	}
-	netns, err := os.Open("/proc/" + strings.Fields(string(pid))[0] + "/ns/net")
-	if err != nil {
-		return socket, err
-	}
-	defer netns.Close()
-	var thread errgroup.Group
-	thread.Go(func() (err error) {
-		runtime.LockOSThread() // never unlocked, so the thread exits with the goroutine
-		if err = unix.Setns(int(netns.Fd()), unix.CLONE_NEWNET); err == nil {
-			socket, err = open()
-		}
-		return err
-	})
-	err = thread.Wait()
-	return socket, err
-}
-
 // startRegistryWithBundle starts a password-protected registry and returns its address. It copies the Tekton bundle "tasks" from the
 // fake server host into the new registry, as ci/tasks:1.
 func startRegistryWithBundle(t *testing.T, host *remotes.Host) string {
@@ -145,7 +120,7 @@ func startRegistryWithBundle(t *testing.T, host *remotes.Host) string {
 	bundle, err := remote.Image(from)
 	noError(t, err)
 	transport := &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-		return inNodeNetwork(func() (net.Conn, error) { return new(net.Dialer).DialContext(ctx, network, address) })
+		return testcluster.InNodeNetwork(func() (net.Conn, error) { return new(net.Dialer).DialContext(ctx, network, address) })
 	}}
 	defer transport.CloseIdleConnections()
 	eventually(t, "the registry to listen", func() bool {
@@ -176,7 +151,7 @@ func serveGitOverSSH(t *testing.T, repository string) (address, dir string) {
 		return &ssh.Permissions{}, nil
 	}}
 	config.AddHostKey(hostKey)
-	listener, err := inNodeNetwork(func() (net.Listener, error) { return new(net.ListenConfig).Listen(t.Context(), "tcp", nodeIP+":0") })
+	listener, err := testcluster.InNodeNetwork(func() (net.Listener, error) { return new(net.ListenConfig).Listen(t.Context(), "tcp", nodeIP+":0") })
 	noError(t, err)
 	var running sync.WaitGroup
 	running.Go(func() {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"millrace/test/util/remotes"
+	"millrace/test/util/testcluster"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 // reach, and returns host:port.
 func serveOnNode(tb testing.TB, handler http.Handler, certificates ...tls.Certificate) string {
 	tb.Helper()
-	listener, err := inNodeNetwork(func() (net.Listener, error) { return new(net.ListenConfig).Listen(tb.Context(), "tcp", nodeIP+":0") })
+	listener, err := testcluster.InNodeNetwork(func() (net.Listener, error) { return new(net.ListenConfig).Listen(tb.Context(), "tcp", nodeIP+":0") })
 	if err != nil {
 		tb.Fatal(err)
 	}

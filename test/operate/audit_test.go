@@ -5,10 +5,12 @@ package operate
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"millrace/reconcile/coschedule"
 	"millrace/test/util/audit"
 )
 
@@ -98,6 +100,21 @@ func (w *auditRecorder) writersOf(ns, run string) (users []string) {
 		}
 	}
 	return slices.Compact(users)
+}
+
+// tektonsWritesAfterTakeover returns Tekton's writes to a run, its children, pods, PVCs and assistants, between Millrace's first and last
+// writes of the run's status.
+func (w *auditRecorder) tektonsWritesAfterTakeover(ns, run string) []audit.Request {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	own := slices.DeleteFunc(slices.Clone(w.writes), func(r audit.Request) bool {
+		return r.Namespace != ns || r.Name != run || !strings.HasSuffix(r.Resource, "/status")
+	})
+	names := []string{run, coschedule.AssistantName(run, ""), coschedule.AssistantName(run, "files")}
+	return slices.DeleteFunc(slices.Clone(w.byTekton), func(r audit.Request) bool {
+		return len(own) == 0 || r.Namespace != ns || r.Received.Before(own[0].Received) || r.Received.After(own[len(own)-1].Received) ||
+			!slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(r.Name+"-", name+"-") })
+	})
 }
 
 // next finds the new leader, which is the first eligible pod to renew the Lease after the given time. It returns that renewal, the

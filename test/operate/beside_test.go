@@ -12,16 +12,13 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-// standIn is a script that installs a fake Tekton, which reconciles nothing. Its Deployments have the names of Tekton's Deployments.
-// The script also makes Tekton's ServiceAccount a cluster administrator.
-const standIn = `kubectl apply -k ../../crds
-kubectl wait --for=condition=Established crds --all
-kubectl create namespace tekton-pipelines
-kubectl create clusterrolebinding tekton --clusterrole=cluster-admin --serviceaccount=tekton-pipelines:tekton-pipelines-controller
-for name in pipelines events; do kubectl -n tekton-pipelines create deployment tekton-$name-controller --image=busybox -- sleep 9999; done`
-
 // besideTest tests Millrace when it is installed alongside Tekton. To send a request as Tekton, the test impersonates Tekton's ServiceAccount.
-type besideTest struct{ *migration }
+type besideTest struct {
+	*migration
+
+	audited   *auditRecorder
+	templates templates
+}
 
 func (b besideTest) create(ns, flags, text string) commandResult {
 	return shell(b.t, b.dir, fmt.Sprintf("kubectl -n %s create %s -f - <<'END'\n%s\nEND", ns, flags, text))
@@ -30,7 +27,7 @@ func (b besideTest) create(ns, flags, text string) commandResult {
 // start creates a PipelineRun, and returns the value of its millrace.dev/engine label.
 func (b besideTest) start(ns, name, metadata, spec string) string {
 	b.t.Helper()
-	text := strings.NewReplacer("{name: NAME}", "{name: "+name+", "+metadata+"}", "NAME", name).Replace(b.teams[0].pipelineRun) + spec
+	text := strings.NewReplacer("{name: NAME}", "{name: "+name+", "+metadata+"}", "NAME", name).Replace(b.templates.pipelineRun) + spec
 	created := b.create(ns, `-o jsonpath='{.metadata.labels.millrace\.dev/engine}'`, text)
 	if created.err != nil {
 		b.t.Fatal(created.stderr)
@@ -66,7 +63,7 @@ func (b besideTest) untouched(ns, name string) {
 func (b besideTest) awaitEngine(ns, engine string) {
 	b.t.Helper()
 	testcluster.Eventually(b.t, patience, "new runs in "+ns+" to get the engine "+engine, func() bool {
-		text := strings.ReplaceAll(b.teams[0].taskRun, "NAME", "probe")
+		text := strings.ReplaceAll(b.templates.taskRun, "NAME", "probe")
 		probe := b.create(ns, `--dry-run=server -o jsonpath='{.metadata.labels.millrace\.dev/engine}'`, text)
 		return probe.err == nil && probe.out == engine &&
 			shell(b.t, b.dir, "kubectl label --dry-run=server namespace default millrace.dev/engine=typo").err != nil
@@ -74,12 +71,17 @@ func (b besideTest) awaitEngine(ns, engine string) {
 }
 
 func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
-	sh(t, "", standIn)
-	b := besideTest{newMigration(t)}
+	b := besideTest{migration: newMigration(t, installStandIn(t)), templates: templatesWithPVC()}
+	b.audited = newAuditRecorder(t, b.c, "team-a", "team-b")
+	for _, ns := range b.audited.namespaces {
+		newWorkloadOf(t, b.c, ns, 0, b.templates) // creates the namespace and its Task
+	}
+	sh(t, b.dir, operatorsChanges)
+	settings := b.settings()
 	const copied, pending = "labels: {millrace.dev/engine: millrace}", "  status: PipelineRunPending\n"
-	b.follow(trialSection)
+	b.follow(trialSection, "apply")
 	b.start("team-a", "before", "", "")
-	b.follow(trialSection)
+	b.follow(trialSection, "engine=millrace")
 	b.awaitEngine("team-a", crds.EngineMillrace)
 	engines := []string{b.start("team-a", "labelled", "", ""), b.start("team-a", "waiting", "", pending), b.start("team-b", "other", "", ""),
 		b.start("team-b", "copy", copied, pending), b.start("team-a", "third", "", "  managedBy: example.com/other\n")}
@@ -92,37 +94,45 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	b.checkTektonsWrites()
 	b.checkUsersMistakes()
 
-	b.follow(trialSection) // list the runs
-	b.follow(trialSection)
+	b.follow(trialSection, "get pipelineruns")
+	b.follow(trialSection, "engine-")
 	b.awaitEngine("team-a", "")
 	sh(t, b.dir, `kubectl -n team-a patch pipelinerun waiting --type=merge -p '{"spec":{"status":null}}'`)
 	b.succeeds("team-a", "waiting")
 
-	b.follow(controllerSection)
+	b.follow(controllerSection, "apply")
 	b.start("team-b", "barrier", "", "  managedBy: millrace.dev/controller\n")
 	b.succeeds("team-b", "barrier") // proves that the new controller pod is the leader and has seen the older runs
 	b.untouched("team-a", "before")
 	b.untouched("team-b", "other")
-	b.follow(controllerSection)
+	owned := b.createTektonsObjects("copy")
+	b.createRunsThatAdmissionRejects()
+	b.follow(controllerSection, "--replicas=0")
 	b.start("team-b", "new", "", "")
 	for _, run := range [][2]string{{"team-a", "before"}, {"team-b", "other"}, {"team-b", "new"}} {
 		b.succeeds(run[0], run[1])
 	}
 	b.untouched("team-a", "third")
+	b.checkRunsThatAdmissionRejects()
+	b.checkTektonCannotCleanUp("copy", owned)
 
-	b.follow(controllerSection)
+	b.follow(controllerSection, "--replicas=1")
 	sh(t, b.dir, "kubectl -n tekton-pipelines rollout status deployment/tekton-pipelines-controller")
 	b.start("team-b", "after", "", "")
 	sh(t, b.dir, `kubectl -n team-b patch pipelinerun copy --type=merge -p '{"spec":{"status":null}}'`)
 	b.succeeds("team-b", "copy") // Millrace took over the run "copy" while Tekton was stopped
 	b.untouched("team-b", "after")
 
-	b.follow(removeSection)
-	const left = "kubectl get crd/pipelineruns.tekton.dev namespace/tekton-pipelines -o name; " +
-		"kubectl get all,roles,clusterroles,validatingadmissionpolicies,mutatingwebhookconfigurations -A -l app.kubernetes.io/part-of=millrace -o name"
-	if got := sh(t, b.dir, left); got != "customresourcedefinition.apiextensions.k8s.io/pipelineruns.tekton.dev\nnamespace/tekton-pipelines" {
-		t.Errorf("after the removal, got the objects:\n%s", got)
-	}
+	b.applyFullTooEarly()
+	b.untouched("team-b", "after")
+	b.follow(replaceSection, "kubectl")
+	b.succeeds("team-b", "after")
+	b.wantConversionBy("millrace-webhook/convert")
+	b.wantSettings(settings, "step 3")
+	b.follow(returnSection, "kubectl")
+	b.follow(controllerSection, "--replicas=1")
+	b.remove()
+	b.wantSettings(settings, "the round trip")
 }
 
 // checkTektonsWrites sends dry-run writes as Tekton's ServiceAccount. Admission must reject the writes for Millrace's runs,
@@ -137,7 +147,7 @@ func (b besideTest) checkTektonsWrites() {
 	} {
 		b.wantRejected(shell(b.t, b.dir, "kubectl -n team-a "+as+" "+command), "belongs to a run that Millrace reconciles")
 	}
-	child := strings.ReplaceAll(b.teams[0].taskRun, "NAME", "child")
+	child := strings.ReplaceAll(b.templates.taskRun, "NAME", "child")
 	b.wantRejected(b.create("team-a", as, strings.Replace(child, "{name: child}", "{name: child, labels: {millrace.dev/engine: millrace}}", 1)), "Millrace")
 	if own := b.create("team-a", as+" -o jsonpath={.metadata.labels}", child); own.err != nil || own.out != "" {
 		b.t.Errorf("a child of Tekton's run got %q and the labels %q", own.stderr, own.out)

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"millrace/crds"
+	"github.com/google/go-cmp/cmp"
+
 	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
@@ -21,6 +23,7 @@ const (
 
 	trialSection, controllerSection, replaceSection = "Run alongside Tekton", "Replace the controller", "Replace Tekton"
 	returnSection, removeSection                    = "Return to Tekton", "Remove Millrace"
+	templateSection                                 = "With helm template" // in helmPage
 )
 
 // templatesWithPVC returns templates for runs whose tasks pass a value through a PVC. Tekton and Millrace name PVCs differently, so the
@@ -41,128 +44,154 @@ func templatesWithPVC() templates {
 	return templates{task: task, taskRun: taskRunYAML + claim, pipelineRun: pipelineRun + claim, pipelineEvery: 2}
 }
 
-// A migration runs the commands in docs/operate/migration.md, with runs in flight in the namespaces team-a and team-b.
+// A migration runs the commands in docs/operate/migration.md.
 type migration struct {
-	docRunner
-
-	audited *auditRecorder
-	teams   []*workload
+	t      *testing.T
+	c      *cluster
+	dir    string  // the checkout in which the commands run
+	blocks []block // of the migration and Helm pages
+	tool   string
 }
 
-func newMigration(t *testing.T) *migration {
+// The ways to install Millrace.
+const (
+	withKustomize, withHelm           = "kustomize", "helm"
+	withTemplate, withServerSideApply = "template", "template-server-side"
+)
+
+// newMigration writes the page's kustomizations. release is the file that Tekton was installed from.
+func newMigration(t *testing.T, release string) *migration {
 	t.Helper()
-	c, checkout := newCluster(t), filepath.Join(t.TempDir(), "millrace")
+	m := &migration{t: t, c: newCluster(t), dir: filepath.Join(t.TempDir(), "millrace"), tool: withKustomize}
 	for _, dir := range []string{"manifests", "crds"} {
-		must(t, os.CopyFS(filepath.Join(checkout, dir), os.DirFS("../../"+dir)))
+		must(t, os.CopyFS(filepath.Join(m.dir, dir), os.DirFS("../../"+dir)))
 	}
-	left, applies := blocks(migrationPage, require.ReadFile(t, "../../"+migrationPage)), 0
-	r := docRunner{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", "localhost"}}
-	m := &migration{docRunner: r.in(checkout, os.Getenv("IMAGE_TAG")), audited: newAuditRecorder(t, c, "team-a", "team-b")}
-	for _, ns := range m.audited.namespaces {
-		w := newWorkloadOf(t, c, ns, 2, templatesWithPVC())
-		w.ranOnTekton = func(name string) bool { return !slices.Contains(m.audited.writersOf(ns, name), controller) }
-		m.teams = append(m.teams, w)
+	placeholders := strings.NewReplacer("REGISTRY", "localhost", "TAG", os.Getenv("IMAGE_TAG"), "CHART", os.Getenv("CHART"), " NAMESPACE", " "+system)
+	for _, page := range []string{migrationPage, helmPage} {
+		m.blocks = append(m.blocks, blocks(page, placeholders.Replace(require.ReadFile(t, "../../"+page)))...)
 	}
 	for dir, section := range map[string]string{"trial": trialSection, "controller-only": controllerSection, "mine": replaceSection, "back": returnSection} {
-		must(t, os.Mkdir(filepath.Join(checkout, "..", dir), 0o755))
-		must(t, os.WriteFile(filepath.Join(checkout, "..", dir, "kustomization.yaml"), []byte(m.expand(m.take(migrationPage, section, "resources:"))), 0o644))
+		must(t, os.Mkdir(filepath.Join(m.dir, "..", dir), 0o755))
+		must(t, os.WriteFile(filepath.Join(m.dir, "..", dir, "kustomization.yaml"), []byte(m.block(section, "resources:")), 0o644))
 	}
+	sh(t, m.dir, "cp "+release+" ../back/tekton-release.yaml")
 	return m
 }
 
-// follow runs the next unused kubectl code block in a section of docs/operate/migration.md.
-func (m *migration) follow(section string) {
+// block returns a section's first code block that contains text.
+func (m *migration) block(section, text string) string {
 	m.t.Helper()
-	m.run(m.take(migrationPage, section, "kubectl"))
+	i := slices.IndexFunc(m.blocks, func(b block) bool { return b.heading == section && strings.Contains(b.text, text) })
+	if i < 0 {
+		m.t.Fatalf("the section %q has no code block with %q", section, text)
+	}
+	return m.blocks[i].text
 }
 
-// expect waits for the next PipelineRun in each test namespace to complete. In namespace i, only the controller engines[i] may write to the
-// run's second TaskRun. If signed is true, expect also waits for Tekton Chains to sign the PipelineRun and that TaskRun.
-func (m *migration) expect(signed bool, engines ...string) {
+// follow runs a section's first code block that contains text.
+func (m *migration) follow(section, text string) {
 	m.t.Helper()
-	names := make([]string, len(m.teams))
-	for i, w := range m.teams {
-		names[i] = w.nextPipelineRun()
-	}
-	for i, w := range m.teams {
-		testcluster.Eventually(m.t, patience, w.ns+"/"+names[i]+" to complete", func() bool {
-			must(m.t, w.failed())
-			return w.hasCompleted(crds.ResourcePipelineRuns, names[i])
-		})
-		if got := m.audited.writersOf(w.ns, names[i]+"-b"); fmt.Sprint(got) != "["+engines[i]+"]" {
-			m.t.Fatalf("%s/%s-b was written by %v, want only %s", w.ns, names[i], got, engines[i])
-		}
-		logf("%s/%s ran on %s", w.ns, names[i], engines[i])
-		if signed {
-			sh(m.t, m.dir, fmt.Sprintf(`kubectl -n %s wait pipelinerun/%s taskrun/%[2]s-b --timeout=2m `+
-				`--for=jsonpath='{.metadata.annotations.chains\.tekton\.dev/signed}'=true`, w.ns, names[i]))
-			logf("Chains signed it")
-		}
+	for line := range strings.SplitSeq(m.block(section, text), "\n") {
+		m.run(line)
 	}
 }
 
-// The test follows steps 1 to 3 of docs/operate/migration.md against a real Tekton installation, and then undoes them. If Tekton
-// Chains is installed, it must sign the runs that Millrace completes after step 1 and after step 2.
-func TestEachMigrationStepAndItsReversalLoseNoRun(t *testing.T) {
-	m := newMigration(t)
-	sh(t, m.dir, `cp "$TEKTON" ../back/tekton-release.yaml`)
-	chains := sh(t, m.dir, "kubectl get deployments -A --field-selector metadata.name=tekton-chains-controller -o name") != ""
-	end := begin(t, m.teams...)
-	m.follow(trialSection)
-	m.expect(false, tekton, tekton)
-	label := m.take(migrationPage, trialSection, "kubectl label")
-	m.run(label)
-	m.expect(chains, controller, tekton)
-	m.follow(trialSection) // list the runs
-	m.follow(trialSection)
-	m.expect(false, tekton, tekton)
-	m.run(label)
-
-	m.follow(controllerSection)
-	m.follow(controllerSection)
-	m.expect(chains, controller, controller)
-	m.follow(replaceSection)
-	m.expect(false, controller, controller)
-	m.follow(returnSection)
-	m.expect(false, controller, controller)
-	m.follow(controllerSection)
-	m.expect(false, controller, tekton)
-	m.follow(removeSection)
-	m.expect(false, tekton, tekton)
-	end()
-
-	for _, w := range m.teams {
-		w.checkExactlyOnce(t, m.audited)
-		m.checkOneWriterAtATime(w)
-	}
-}
-
-// checkOneWriterAtATime fails the test if Tekton wrote to a run, or to its pod, after Millrace did.
-func (m *migration) checkOneWriterAtATime(w *workload) {
+// run runs one command of the migration page, or the Helm page's replacement for it.
+func (m *migration) run(line string) {
 	m.t.Helper()
-	counts := map[string]int{}
-	for _, j := range w.all {
-		for _, name := range append([]string{j.name}, j.taskRuns...) {
-			switch writers := strings.Join(m.audited.writersOf(w.ns, name), " then "); writers {
-			case tekton, controller, tekton + " then " + controller:
-				counts[strings.ReplaceAll(writers, "system:serviceaccount:"+system+":", "")]++
-			default:
-				m.t.Errorf("%s/%s was written by %s", w.ns, name, writers)
-			}
-		}
+	line = m.withTool(line)
+	logf("$ %.150s", line)
+	result := shell(m.t, m.dir, line)
+	if fix := regexp.MustCompile(`kubectl .*=keep`).FindString(result.stderr); fix != "" { // Helm's first attempt fails on purpose
+		result = shell(m.t, m.dir, fix+" && "+line)
 	}
-	logf("%s: runs by writer: %v", w.ns, counts)
+	if result.err != nil {
+		m.t.Fatalf("%s: %v\n%s\n%s", line, result.err, result.out, result.stderr)
+	}
+	if warnings := result.warnings(); len(warnings) > 0 && strings.HasPrefix(line, "kubectl apply -k") && m.tool == withKustomize {
+		m.t.Errorf("%s: %s", line, strings.Join(warnings, "\n"))
+	}
 }
 
-func (w *workload) nextPipelineRun() string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	next := len(w.all) + 2 // not +1, because the workload may be creating that run right now
-	return fmt.Sprintf("p-%d", next+(w.pipelineEvery-next%w.pipelineEvery)%w.pipelineEvery)
+func (m *migration) withTool(line string) string {
+	mode := map[string]string{"trial": "trial", "controller-only": "controller-only", "mine": "full"}[strings.TrimPrefix(line, "kubectl apply -k ../")]
+	switch deletes := strings.HasPrefix(line, "kubectl delete -k"); {
+	case m.tool == withKustomize, mode == "" && !deletes:
+	case m.tool == withHelm && deletes:
+		line = m.block("Upgrade, roll back and uninstall", "helm uninstall")
+	case m.tool == withHelm:
+		line, _, _ = strings.Cut(m.block("Beside Tekton", "mode="+mode), "\n")
+	case deletes:
+		line = m.block(templateSection, "kubectl delete")
+	case mode == "full": // with a setting, the ConfigMap is applied too
+		line = m.block(templateSection, "kubectl -n") + " && " +
+			strings.Replace(m.block(templateSection, "MODE"), "MODE", "full,settings.feature-flags.enable-param-enum=true", 1)
+	default:
+		line = strings.Replace(m.block(templateSection, "MODE"), "MODE", mode, 1)
+	}
+	if m.tool == withServerSideApply {
+		return strings.Replace(line, "kubectl apply", "kubectl apply --server-side --force-conflicts", 1)
+	}
+	return line
 }
 
-func (w *workload) hasCompleted(resource, name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.finalStatus[resource+"/"+name] != ""
+// operatorsChanges edits keys, labels and rules that Tekton's release file sets, so that applying any manifest over them shows.
+const operatorsChanges = `
+kubectl -n tekton-pipelines patch configmap feature-flags -p '{"data":{"enable-param-enum":"true","enable-cel-in-whenexpression":"true"}}'
+kubectl -n tekton-pipelines patch configmap config-defaults -p '{"data":{"default-timeout-minutes":"47"}}'
+kubectl -n tekton-pipelines-resolvers patch configmap cluster-resolver-config -p '{"data":{"allowed-namespaces":"team-a"}}'
+kubectl label --overwrite namespace tekton-pipelines pod-security.kubernetes.io/enforce=baseline
+kubectl patch clusterrole tekton-aggregate-edit --type=json -p '[{"op":"replace","path":"/rules/0/verbs","value":["create","get"]}]'`
+
+// settings returns the settings, namespace labels and permissions that no step may change. It reads the roles that are aggregated,
+// because their sum is updated asynchronously.
+func (m *migration) settings() []string {
+	m.t.Helper()
+	const each = ` -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.namespace} %s{"\n"}{end}'`
+	return strings.Split(sh(m.t, m.dir, fmt.Sprintf(
+		"kubectl get configmaps -A"+each+" | grep '^[^ ]* tekton-pipelines' | grep -v ^pipelines-info\n"+
+			"kubectl get namespaces tekton-pipelines tekton-pipelines-resolvers"+each+"\n"+
+			"kubectl get -A clusterroles,clusterrolebindings,roles,rolebindings"+each+" | grep -E '^tekton|^millrace.*(aggregate-to|system:authenticated)'",
+		"{.data}", "{.metadata.labels}", "{.metadata.labels} {.rules} {.subjects}")), "\n")
+}
+
+func (m *migration) wantSettings(want []string, after string) {
+	m.t.Helper()
+	if diff := cmp.Diff(want, m.settings()); diff != "" {
+		m.t.Errorf("%s changed settings, labels or permissions (-before +after):\n%s", after, diff)
+	}
+}
+
+// applyFullTooEarly installs the mode full while Tekton is running, and waits for the new pod to report that it holds back.
+func (m *migration) applyFullTooEarly() {
+	m.t.Helper()
+	const events = "kubectl -n tekton-pipelines %s events --field-selector reason=TektonIsRunning"
+	sh(m.t, m.dir, fmt.Sprintf(events, "delete"))
+	// The API server can reject the CRDs whose conversion step 3 would have removed.
+	logf("applied the mode full too early: %s", shell(m.t, m.dir, m.withTool("kubectl apply -k ../mine")).stderr)
+	testcluster.Eventually(m.t, patience, "the Event TektonIsRunning", func() bool {
+		return strings.Contains(sh(m.t, m.dir, fmt.Sprintf(events, "get")), "deployments/tekton-pipelines-webhook")
+	})
+	m.wantConversionBy("tekton-pipelines-webhook/resource-conversion")
+}
+
+func (m *migration) wantConversionBy(want string) {
+	m.t.Helper()
+	const service = "{.spec.conversion.webhook.clientConfig.service."
+	if got := sh(m.t, m.dir, "kubectl get crd taskruns.tekton.dev -o jsonpath="+service+"name}"+service+"path}"); got != want {
+		m.t.Errorf("the conversion webhook is %s, want %s", got, want)
+	}
+}
+
+// remove removes Millrace, although it has a pending run in team-a. Only objects of Tekton may be left.
+func (m *migration) remove() {
+	m.t.Helper()
+	sh(m.t, m.dir, `kubectl -n team-a create --as=`+controller+` -f - <<<'---
+{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: pending, labels: {millrace.dev/engine: millrace}},
+  spec: {status: PipelineRunPending, pipelineRef: {name: any}}}'`)
+	m.follow(removeSection, "kubectl")
+	sh(m.t, m.dir, "kubectl -n team-a delete pipelinerun pending")
+	if left := sh(m.t, m.dir, m.block("List what is left", "kubectl")); strings.Contains(left, "millrace") || !strings.Contains(left, "pipelineruns.tekton.dev") {
+		m.t.Errorf("after the removal, got the objects:\n%s", left)
+	}
 }

@@ -4,7 +4,7 @@
 #   operate.sh release                    only the part of install that uses dist/
 #   operate.sh helm      HELM=PROGRAM     the Helm page; see hack/helm.sh for the default
 #   operate.sh beside                     the trial and controller-only overlays, with a stand-in for Tekton
-#   operate.sh migration NAME=CLUSTER TEKTON=RELEASE.yaml   every step and back, on a running devcluster with that Tekton
+#   operate.sh migration NAME=CLUSTER TEKTON=RELEASE.yaml FROM=SEED ROUNDS=4   random steps, on a running devcluster with that Tekton
 #   operate.sh tekton-cpu NAME=CLUSTER    Tekton's CPU time in step 1, on the same cluster
 #   operate.sh kill      MINUTES=10 EVERY=20s RUNS=50
 set -euo pipefail
@@ -142,7 +142,9 @@ case ${1:-} in
   migration)
     [ -f "${TEKTON:-}" ] || die "set TEKTON to the release file that Tekton was installed from"
     on_tekton
-    TEKTON=$(realpath "$TEKTON") play TestEachMigrationStepAndItsReversalLoseNoRun
+    make manifests IMAGE="localhost/millrace:$IMAGE_TAG"
+    helm=$(hack/helm.sh)
+    PATH=${helm%/*}:$PATH CHART=$PWD/.build/manifests/chart TEKTON=$(realpath "$TEKTON") play TestRandomWalkThroughTheMigrationChangesNoValue
     ;;
   tekton-cpu)
     on_tekton

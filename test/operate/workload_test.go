@@ -54,9 +54,6 @@ type workload struct {
 	ns     string
 	ledger string // local path of the file to which every step appends a line
 	want   int    // the number of runs to keep in flight
-	// ranOnTekton, if not nil, reports whether Tekton ran the named run. Such a run's status may change after completion, because Tekton
-	// can write the final status twice if its cache is stale.
-	ranOnTekton func(name string) bool
 
 	mu          sync.Mutex
 	running     map[string]*job // runs that have not completed
@@ -239,7 +236,7 @@ func (w *workload) see(resource string, run observedRun) error {
 		return err
 	}
 	if before, ended := w.finalStatus[name]; ended {
-		if before != string(run.Status) && (w.ranOnTekton == nil || !w.ranOnTekton(run.Metadata.Name)) {
+		if before != string(run.Status) {
 			return fmt.Errorf("the status of %s changed after completion:\n%s\n%s", name, before, run.Status)
 		}
 		return nil

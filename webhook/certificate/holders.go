@@ -41,6 +41,7 @@ type Published struct {
 	Service types.NamespacedName // the webhook's Service; entries for other Services are ignored
 
 	Configuration string   // the name of both webhook configurations
+	OtherMutating []string // names of further mutating webhook configurations
 	CRDs          []string // names of the CRDs that may use the conversion webhook
 
 	Mutating   func(types.NamespacedName) (admissionv1.MutatingWebhookConfiguration, bool, error)
@@ -60,21 +61,23 @@ func (p Published) List() (holders []Holder, err error) {
 	bundlePath := func(i int) string { return fmt.Sprintf("/webhooks/%d/clientConfig/caBundle", i) }
 	name := types.NamespacedName{Name: p.Configuration}
 
-	mutating, _, err := p.Mutating(name)
-	if err != nil {
-		return nil, fmt.Errorf("%s/%s: %w", ResourceMutating, name.Name, err)
+	for _, each := range append([]string{p.Configuration}, p.OtherMutating...) {
+		mutating, _, err := p.Mutating(types.NamespacedName{Name: each})
+		if err != nil {
+			return nil, fmt.Errorf("%s/%s: %w", ResourceMutating, each, err)
+		}
+		var bundles []Bundle
+		for i, w := range mutating.Webhooks {
+			bundles = p.appendBundleIfOwnService(bundles, w.ClientConfig, bundlePath(i))
+		}
+		add(ResourceMutating, mutating.ObjectMeta, bundles)
 	}
-	var bundles []Bundle
-	for i, w := range mutating.Webhooks {
-		bundles = p.appendBundleIfOwnService(bundles, w.ClientConfig, bundlePath(i))
-	}
-	add(ResourceMutating, mutating.ObjectMeta, bundles)
 
 	validating, _, err := p.Validating(name)
 	if err != nil {
 		return nil, fmt.Errorf("%s/%s: %w", ResourceValidating, name.Name, err)
 	}
-	bundles = nil
+	var bundles []Bundle
 	for i, w := range validating.Webhooks {
 		bundles = p.appendBundleIfOwnService(bundles, w.ClientConfig, bundlePath(i))
 	}

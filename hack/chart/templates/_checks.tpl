@@ -54,7 +54,7 @@ a release, and when it leaves. Only in mode full does the Deployment have no --m
   {{- if or (eq .Values.mode "full") (and .Release.IsUpgrade $controller (not (toJson $controller.spec | contains "--mode="))) }}
     {{- $existing := list (lookup "v1" "ConfigMap" $namespace "feature-flags") (lookup "v1" "ConfigMap" $namespace "config-defaults") }}
     {{- range concat (.Files.Get "rendered/crds.json" | mustFromJson) (.Files.Get "rendered/full.json" | mustFromJson) }}
-      {{- if or (eq .kind "CustomResourceDefinition") (and (eq .kind "Namespace") (eq $namespace "tekton-pipelines")) }}
+      {{- if or (eq .kind "CustomResourceDefinition") (and (eq .kind "Namespace") (eq $namespace "tekton-pipelines") (not (include "millrace.migrated" $))) }}
         {{- $existing = append $existing (lookup .apiVersion .kind "" .metadata.name) }}
       {{- end }}
     {{- end }}
@@ -68,5 +68,15 @@ a release, and when it leaves. Only in mode full does the Deployment have no --m
       {{- $fix := printf "kubectl -n %s annotate --overwrite %s helm.sh/resource-policy=keep" $namespace (join " " .) }}
       {{- fail (printf "Helm could delete existing objects that hold runs or settings. Protect them, and try again:\n%s" $fix) }}
     {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /*
+millrace.migrated is not empty if Tekton's installation provides the objects that the kustomize component migrated leaves out.
+An installation that already has its own roles keeps them, because Helm would delete them.
+*/}}
+{{- define "millrace.migrated" }}
+  {{- if not (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "millrace-view") }}
+    {{- if or .Values.migrated (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "tekton-aggregate-view") }}true{{ end }}
   {{- end }}
 {{- end }}

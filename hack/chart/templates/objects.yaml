@@ -10,6 +10,7 @@
 {{- if eq .Values.mode "full" }}{{ $files = append $files "crds" }}{{ end }}
 {{- if .Values.monitoring.enabled }}{{ $files = append $files "monitoring" }}{{ end }}
 
+{{- $migrated := include "millrace.migrated" . }}
 {{- range $file := $files }}
   {{- range $.Files.Get (printf "rendered/%s.json" $file) | replace "@NAMESPACE@" $.Release.Namespace | mustFromJson }}
     {{- if eq $file "monitoring" }}
@@ -22,7 +23,8 @@
       {{- $_ := mergeOverwrite .metadata (dict "annotations" $.Values.serviceAccount.annotations) }}
     {{- end }}
     {{- /* An installation in any other namespace reads the resolvers' ConfigMaps from its own. */}}
-    {{- if or (ne .kind "Namespace") (eq $.Release.Namespace "tekton-pipelines") }}
+    {{- if and (eq .kind "Namespace") (or $migrated (ne $.Release.Namespace "tekton-pipelines")) }}
+    {{- else if not (and $migrated (regexMatch "^((millrace|tekton-aggregate)-(view|edit)|millrace-info)$" .metadata.name)) }}
 ---
 {{ toYaml . }}
     {{- end }}

@@ -1,6 +1,10 @@
-{{- /* The ConfigMaps are rendered even when empty. Otherwise the controller would create them, and Helm could not set a key later. */}}
+{{- /*
+Helm installs the ConfigMaps even when they are empty. Otherwise the controller would create them, and Helm could not set a key later.
+helm template, which sees no cluster, omits an empty one: kubectl apply would delete the keys of an earlier apply.
+*/}}
 {{- if eq .Values.mode "full" }}
   {{- range $name, $keys := .Values.settings }}
+    {{- if not (or $keys (lookup "v1" "Namespace" "" "kube-system")) }}{{ continue }}{{ end }}
 ---
 apiVersion: v1
 kind: ConfigMap

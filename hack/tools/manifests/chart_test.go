@@ -77,22 +77,27 @@ func byName(t *testing.T, streams ...[]byte) map[string]object {
 	return found
 }
 
-// The chart must match the kustomize overlays, with three exceptions. It omits the release's Namespace, adds the ConfigMaps feature-flags
-// and config-defaults, and annotates the objects that an uninstall must keep.
+// The chart must match the kustomize overlays, with two exceptions. It omits the release's Namespace, and annotates the objects that an
+// uninstall must keep.
 func (c chartTest) checkEqualsOverlays(t *testing.T) {
-	const settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: tekton-pipelines}}"
-	full := fmt.Appendf(nil, settings+"\n---\n"+settings, "feature-flags", "config-defaults")
+	dir := t.TempDir()
+	must(t, os.CopyFS(filepath.Join(dir, "migrated"), os.DirFS(filepath.Join(manifestsDir, "components", "migrated"))))
+	must(t, os.WriteFile(filepath.Join(dir, "single.yaml"), c.overlays["single"], 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("{resources: [single.yaml], components: [migrated]}"), 0o644))
+	migrated, err := runKustomize(dir)
+	must(t, err)
 	keep := map[string]string{"helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false"}
 	for values, overlays := range map[string][][]byte{
-		"{}": {c.overlays["single"], full},
-		"{replicas: 2, monitoring: {enabled: true}}": {c.overlays["ha"], c.overlays["monitoring"], full},
+		"{}":               {c.overlays["single"]},
+		"{migrated: true}": {migrated},
+		"{replicas: 2, monitoring: {enabled: true}}": {c.overlays["ha"], c.overlays["monitoring"]},
 		"{mode: trial}":           {c.overlays["trial"]},
 		"{mode: controller-only}": {c.overlays["controller-only"]},
 	} {
 		want := byName(t, overlays...)
 		delete(want, "Namespace/tekton-pipelines")
-		for name, o := range want {
-			if o["kind"] == "CustomResourceDefinition" || o["kind"] == "Namespace" || name == "ConfigMap/feature-flags" || name == "ConfigMap/config-defaults" {
+		for _, o := range want {
+			if o["kind"] == "CustomResourceDefinition" || o["kind"] == "Namespace" {
 				u, annotations := unstructured.Unstructured{Object: o}, maps.Clone(keep)
 				maps.Copy(annotations, u.GetAnnotations())
 				u.SetAnnotations(annotations)
@@ -176,6 +181,7 @@ monitoring: {enabled: true, labels: {release: prometheus}}`))
 		"config-defaults": {
 			map[string]string{"default-pod-template": "nodeSelector:\n  a: b", "default-service-account": "no"}, named(t, configMaps, "config-defaults").Data,
 		},
+		"the settings' policy":    {"keep", named(t, configMaps, "feature-flags").Annotations["helm.sh/resource-policy"]},
 		"the ServiceAccount":      {"builder", named(t, of[corev1.ServiceAccount](objects), "millrace-controller").Annotations["role"]},
 		"the dashboard's label":   {"prometheus", named(t, configMaps, "millrace-dashboard").Labels["release"]},
 		"the PodDisruptionBudget": {1, len(of[policyv1.PodDisruptionBudget](objects))},

@@ -135,13 +135,17 @@ func (c *checker) replaceTekton() (commands []string) {
 			c.kubectl(`patch crd stepactions.tekton.dev resolutionrequests.resolution.tekton.dev --type=merge -p '{"spec":{"conversion":null}}'`),
 		}
 	}
-	if upgrade := c.helm("upgrade", "CHART --reuse-values --set mode=full --take-ownership --force-conflicts --wait"); upgrade != "" {
+	if upgrade := c.helm("upgrade", "CHART --reuse-values --set mode=full,migrated=true --take-ownership --force-conflicts --wait"); upgrade != "" {
 		return append(commands, "# The first attempt fails and prints a kubectl annotate command. Run that command, and try again.", upgrade)
+	}
+	if len(commands) > 0 {
+		commands = append(commands, "# Add manifests/components/migrated to the kustomization. It keeps your namespace labels and permissions.")
 	}
 	commands = append(commands, c.apply("single")...)
 	if c.sharesCluster() {
 		commands = append(commands, c.kubectl("delete validatingadmissionpolicybinding,validatingadmissionpolicy millrace-engine"),
-			c.kubectlInNamespace("delete rolebinding,role millrace-engine"))
+			c.kubectlInNamespace("delete rolebinding,role millrace-engine"),
+			c.kubectl("delete mutatingwebhookconfiguration zz-millrace-engine --ignore-not-found"))
 	}
 	return commands
 }

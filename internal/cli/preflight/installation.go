@@ -31,7 +31,7 @@ type workload struct {
 		Replicas int
 		Template corev1.PodTemplateSpec
 	}
-	Status struct{ ReadyReplicas int }
+	Status struct{ ReadyReplicas, UnavailableReplicas int }
 	kind   string
 }
 
@@ -107,6 +107,10 @@ func (c *checker) checkInstallation(ctx context.Context) {
 			c.report.add(impact{blocks: step2, warns: step1}, c.millrace.String(), "Millrace has no ready replica, so new runs go to Tekton",
 				"check the kustomization's image, and the pod's events and log")
 		}
+	}
+	if c.report.current == full && c.millrace.Status.UnavailableReplicas > 0 && (c.tekton.running() || c.tektonWebhook.running()) {
+		c.report.add(impact{blocks: step3}, c.millrace.String(), "the mode full cannot start while Tekton's controller or webhook is running",
+			"follow Replace Tekton or Return to Tekton in docs/operate/migration.md; do not delete this installation, which holds the CRDs")
 	}
 	if c.tekton != nil {
 		c.checkNamespaceLabels(ctx)
@@ -188,7 +192,7 @@ func (c *checker) checkTekton(ctx context.Context) {
 			"use the overlay controller-only for Millrace, or start Tekton's controller")
 	case c.report.current == full && !tekton.running():
 		c.report.add(impact{blocks: step1 | step2}, name, "Millrace has replaced Tekton", "return to Tekton first, as docs/operate/migration.md describes")
-	case c.report.current == full:
+	case c.report.current == full && c.millrace.Status.ReadyReplicas > 0:
 		c.report.addFinding(Warning, name, "Tekton's controller is running beside a Millrace in full mode, so both can reconcile a run",
 			"use the overlay trial for Millrace, or stop Tekton's controller")
 	}

@@ -55,6 +55,8 @@ func checkObjectsOfKind[T any](
 			c.listUnfinishedRun(object, foreign)
 		} else if foreign {
 			return
+		} else if isRun(object) && !isCompleted(object) {
+			c.checkTakeover(ctx, object)
 		}
 		subject := c.reportDifferencesFromTekton(object)
 		delete(object.Object, "status")
@@ -106,7 +108,9 @@ func (c *checker) listUnfinishedRun(run *unstructured.Unstructured, hasCustomMan
 		slices.Contains(c.report.UnfinishedRuns, owner.Kind+" "+run.GetNamespace()+"/"+owner.Name) {
 		return
 	}
-	c.report.UnfinishedRuns = append(c.report.UnfinishedRuns, nameOf(run))
+	if status, _, _ := unstructured.NestedString(run.Object, "spec", "status"); status != run.GetKind()+"Pending" { // Tekton can start a pending run
+		c.report.UnfinishedRuns = append(c.report.UnfinishedRuns, nameOf(run))
+	}
 	if hasCustomManager {
 		c.report.add(impact{warns: step3}, nameOf(run), "the overlays of step 3 ignore a run with a custom spec.managedBy",
 			"add the value to the controller's --managed-by, or let these runs finish and stop setting the field")

@@ -1,5 +1,5 @@
 // Package preflight reports what would block or change in each step of a migration from Tekton, or what would block a rollback to
-// an older release. It sends only GET requests, and uses the controller's own settings parser and validation.
+// an older release. It sends only reads and dry runs, and uses the controller's own settings parser and validation.
 package preflight
 
 import (

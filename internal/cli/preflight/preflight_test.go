@@ -22,7 +22,7 @@ func readYAML(t *testing.T, file string, into any) {
 	require.NoError(t, yaml.Unmarshal(raw, into))
 }
 
-// serve answers GET requests from a file that maps paths to responses or status codes. The simulated API server (test/simulation/apiserver) is
+// serve answers GET requests from a file that maps paths to responses, status codes or denials. The simulated API server (test/simulation/apiserver) is
 // not enough here. Preflight also reads Deployments, other projects' resources, and objects that Millrace's CRDs reject.
 func serve(t *testing.T, file string) *rest.Config {
 	t.Helper()
@@ -34,12 +34,14 @@ func serve(t *testing.T, file string) *rest.Config {
 func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 	t.Helper()
 	return testserver.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method != http.MethodGet {
-			t.Errorf("%s %s: want only GET", r.Method, r.URL)
+		if r.Method != http.MethodGet && r.URL.Query().Get("dryRun") != "All" {
+			t.Errorf("%s %s: want only reads and dry runs", r.Method, r.URL)
 		}
 		switch response := responses[r.URL.Path+r.FormValue("continue")].(type) {
 		case nil:
 			http.NotFound(w, r)
+		case string:
+			http.Error(w, response, http.StatusForbidden)
 		case float64:
 			http.Error(w, http.StatusText(int(response)), int(response))
 		default:

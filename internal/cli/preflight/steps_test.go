@@ -2,6 +2,7 @@ package preflight
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -104,6 +105,7 @@ func TestEachProblemBlocksOnlyItsSteps(t *testing.T) {
 		"Tekton deleted":    {cluster: deployments(millraceIn("controller-only")), current: "controller-only", blocked: "trial"},
 		"replaced":          {cluster: deployments(millraceWorkload("containers: [{}]")), current: "full", blocked: "trial controller-only"},
 		"Tekton left over":  {cluster: tektonWith(0, millraceIn("full")), current: "full", blocked: "trial controller-only"},
+		"held back":         {cluster: tektonWith(1, strings.Replace(millraceIn("full"), "ready", "unavailable", 1)), current: "full", blocked: "full"},
 		"variable":          {cluster: tektonWith(1, millraceWorkload("containers: [{env: [{name: MILLRACE_MODE, value: trial}]}]")), current: "trial"},
 		"separate value":    {cluster: tektonWith(1, millraceWorkload("containers: [{args: [--mode, trial]}]")), current: "trial"},
 	} {
@@ -256,6 +258,22 @@ func TestRollbackIsBlockedInAModeThatOlderReleasesLack(t *testing.T) {
 		}
 		if got := problems(check(t, cluster, Options{RollbackTo: "0.5.0"})); len(got) > 0 {
 			t.Errorf("%s: got %q for a release that has every mode", cluster, got)
+		}
+	}
+}
+
+func TestDryRunFindsTheRunsThatAdmissionRejects(t *testing.T) {
+	for denial, want := range map[string]string{
+		"Once the TaskRun has started, only status and statusMessage updates are allowed": "0 Tekton's webhook rejects updates",
+		"User a cannot patch resource taskruns":                                           "0 the takeover of unfinished runs could not be tested",
+		"unknown label":                                                                   "1 Millrace could not take over the run: unknown label",
+	} {
+		cluster := tektonWith(1, millraceIn("trial")) + millraceRuns + "/apis/tekton.dev/v1/namespaces/team-b/taskruns/tektons: " + denial
+		report := check(t, cluster, Options{Mode: "controller-only"})
+		if !slices.ContainsFunc(report.Findings, func(f *Finding) bool {
+			return strings.HasPrefix(fmt.Sprint(report.Blockers, " ", f.Problem), want) && slices.Equal(f.Objects, []string{"TaskRun team-b/tektons"})
+		}) {
+			t.Errorf("%s: got %d blockers and no finding %q", denial, report.Blockers, want)
 		}
 	}
 }

@@ -8,10 +8,11 @@ package adopt
 import (
 	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -36,15 +37,17 @@ func ManagedByFacet() wire.Facet { return wire.NewFacet("spec.managedBy") }
 
 // An Adopter takes over the runs that no other controller will finish, by adding the label crds.LabelEngine to them.
 type Adopter struct {
-	Tekton, TektonBeta, Core rest.Interface
+	Tekton, TektonBeta, Core, Apps rest.Interface
+	Recorder                       call.Recorder
 
 	TaskRuns, PipelineRuns runs.Active // the unlabelled runs
 	OwnPipelineRuns        runs.Active
 	ManagedByFacet         wire.Facet
 	Queue                  handler.Queue
 
-	ManagedBy     []string    // the values of spec.managedBy that Millrace reconciles
-	TektonStopped func() bool // reports whether Tekton's controller has stopped and Millrace should adopt its runs
+	ManagedBy       []string // the values of spec.managedBy that Millrace reconciles
+	TektonNamespace string
+	TektonStopped   func() bool // reports whether Tekton's controller has stopped and Millrace should adopt its runs
 
 	DefaultRepository func() string // returns the setting default-workspace-repository, an OCI repository for workspace files; may be nil
 }
@@ -63,8 +66,12 @@ func (a *Adopter) EnqueueAll(cause workqueue.Cause) {
 }
 
 func (a *Adopter) wants(cache runs.Active, run *wire.Object) bool {
-	if parent, _ := run.Controller(); parent.Kind == crds.KindPipelineRun && a.OwnPipelineRuns.OwnerRunning(run) {
+	parent, _ := run.Controller()
+	if parent.Kind == crds.KindPipelineRun && a.OwnPipelineRuns.OwnerRunning(run) {
 		return true // Tekton created the child while it was stopping
+	}
+	if uid, _ := run.Label(crds.LabelTakeover); uid != "" && (uid == string(run.UID()) || uid == string(parent.UID)) {
+		return true // see takeOver; a child inherits the label from its parent
 	}
 	manager, _ := run.Facet(a.ManagedByFacet)
 	manager = cmp.Or(manager, crds.ManagedBy)
@@ -73,77 +80,61 @@ func (a *Adopter) wants(cache runs.Active, run *wire.Object) bool {
 
 // Reconcile adopts the PipelineRun and the TaskRun that have the given name.
 func (a *Adopter) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-	for _, kind := range []struct {
-		resource string
-		cache    runs.Active
-	}{{crds.ResourcePipelineRuns, a.PipelineRuns}, {crds.ResourceTaskRuns, a.TaskRuns}} {
-		if run, ok := kind.cache.Store().Object(key); ok && a.wants(kind.cache, run) {
-			if err := a.setDefaultRepository(ctx, kind.resource, key, run.UID()); err != nil {
-				return reconcile.Result{}, fmt.Errorf("set the default repository of %s %s: %w", kind.resource, key, err)
-			}
-			if err := a.label(ctx, kind.resource, key, run.UID()); err != nil {
-				return reconcile.Result{}, err
-			}
-			klog.FromContext(ctx).Info("Took over a run", "resource", kind.resource, "run", key)
-		}
-	}
-	return reconcile.Result{}, nil
+	first, firstErr := a.reconcileRun(ctx, a.PipelineRuns, crds.KindPipelineRun, key)
+	second, secondErr := a.reconcileRun(ctx, a.TaskRuns, crds.KindTaskRun, key)
+	return reconcile.Result{RequeueAfter: cmp.Or(first, second)}, errors.Join(firstErr, secondErr)
 }
 
-// label sets crds.LabelEngine on everything that an object owns, and then on the object itself. This order ensures that Millrace
-// never reconciles a run before its children are labelled. It also leaves the run unlabelled after a failure, so the adoption is retried.
-func (a *Adopter) label(ctx context.Context, resource string, key types.NamespacedName, uid types.UID) error {
-	ownerLabel, dependents := dependentsOf(resource)
-	for _, dependent := range dependents {
-		request := a.client(dependent).Get().Namespace(key.Namespace).Resource(dependent).Param("labelSelector", ownerLabel+"="+key.Name+","+Unlabelled).
-			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")
-		var list metav1.PartialObjectMetadataList
-		raw, err := call.Body(request.MaxRetries(0).Do(ctx))
-		if err == nil {
-			err = json.Unmarshal(raw, &list)
-		}
-		if err != nil {
-			return fmt.Errorf("list the %s of %s: %w", dependent, key, err)
-		}
-		for _, object := range list.Items {
-			if !slices.ContainsFunc(object.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID == uid }) {
-				continue
-			}
-			if err := a.label(ctx, dependent, types.NamespacedName{Namespace: key.Namespace, Name: object.Name}, object.UID); err != nil {
+func (a *Adopter) reconcileRun(ctx context.Context, cache runs.Active, kind string, key types.NamespacedName) (retryAfter time.Duration, _ error) {
+	cached, ok := cache.Store().Object(key)
+	if !ok || !a.wants(cache, cached) {
+		return 0, nil
+	}
+	if exiting, err := a.tektonIsExiting(ctx); exiting || err != nil {
+		return time.Second, err
+	}
+	run, err := a.get(ctx, strings.ToLower(kind)+"s", key)
+	if err != nil || run.UID != cached.UID() || run.Labels[crds.LabelEngine] != "" {
+		return 0, call.UnlessGone(err)
+	}
+	if err := a.findOwned(ctx, run); err != nil {
+		return 0, fmt.Errorf("find the objects of %s %s: %w", kind, key, err)
+	}
+	switch err := a.takeOver(ctx, run); {
+	case err == nil:
+		klog.FromContext(ctx).Info("Took over a run", "resource", run.resource, "run", key)
+		return 0, nil
+	case call.IsAnswer(err), call.WebhookAway(err):
+		return retryRejectedAfter, a.handleRejection(ctx, kind, run, err)
+	default:
+		return 0, fmt.Errorf("take over %s %s: %w", kind, key, err)
+	}
+}
+
+// takeOver sets crds.LabelEngine on everything that a run owns, and then on the run. In this order, Millrace never reconciles a run
+// before its children are labelled, and Tekton is not denied a write to the run while it can still delete the run's PVCs.
+//
+// Neither engine can finish a run that is labelled in part. So dry runs come first, and crds.LabelTakeover then commits Millrace to
+// finishing the takeover, even if Tekton starts again.
+func (a *Adopter) takeOver(ctx context.Context, run *object) error {
+	objects, labels := run.unlabelled(), map[string]any{crds.LabelEngine: crds.EngineMillrace, crds.LabelTakeover: nil}
+	if len(objects) > 1 {
+		for _, o := range objects {
+			if err := patchMetadata(ctx, a.patchRequest(o).Param("dryRun", metav1.DryRunAll), o, "labels", labels); err != nil {
 				return err
 			}
 		}
+		if err := patchMetadata(ctx, a.patchRequest(run), run, "labels", map[string]any{crds.LabelTakeover: run.UID}); err != nil {
+			return err
+		}
 	}
-	// The patch includes the UID, so the API server rejects it if the object was recreated under the same name.
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"labels":{%q:%q}}}`, uid, crds.LabelEngine, crds.EngineMillrace)
-	_, err := call.Write(ctx, a.client(resource).Patch(types.MergePatchType).Namespace(key.Namespace).Resource(resource).Name(key.Name).
-		SetHeader("Accept", "application/json"), patch)
-	if err = call.UnlessGone(err); err != nil {
-		return fmt.Errorf("label %s %s: %w", resource, key, err)
+	if err := a.setDefaultRepository(ctx, run); err != nil {
+		return err
+	}
+	for _, o := range objects {
+		if err := patchMetadata(ctx, a.patchRequest(o), o, "labels", labels); err != nil {
+			return err
+		}
 	}
 	return nil
-}
-
-// dependentsOf returns the resources that a run can own, and the key of the label that holds the run's name on those objects.
-// A PipelineRun can own pods directly: these are prestarted pods, which are created before their TaskRuns.
-func dependentsOf(resource string) (ownerLabel string, dependents []string) {
-	switch resource {
-	case crds.ResourcePipelineRuns:
-		return "tekton.dev/pipelineRun", []string{crds.ResourceTaskRuns, crds.ResourceCustomRuns, crds.ResourcePipelineRuns, "pods"}
-	case crds.ResourceTaskRuns:
-		return "tekton.dev/taskRun", []string{"pods"}
-	default:
-		return "", nil
-	}
-}
-
-func (a *Adopter) client(resource string) rest.Interface {
-	switch resource {
-	case "pods":
-		return a.Core
-	case crds.ResourceCustomRuns:
-		return a.TektonBeta
-	default:
-		return a.Tekton
-	}
 }

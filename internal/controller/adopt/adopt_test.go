@@ -1,12 +1,14 @@
 package adopt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -40,39 +42,69 @@ func cacheOf(objects ...*wire.Object) *indexer.Indexer {
 	return cache
 }
 
-// adopt reconciles the unlabelled PipelineRun "p", and returns the names of the objects that were labelled. The map named lists holds the fake
-// API server's LIST responses. Each key is "RESOURCE SELECTOR", and each item is "NAME of OWNER".
-func adopt(t *testing.T, metadata, rest string, stopped bool, lists map[string][]string, failing string) (labelled string, err error) {
+// A fakeCluster holds the unlabelled PipelineRun "p", and records the writes of a takeover.
+type fakeCluster struct {
+	metadata, rest string              // of p
+	stopped        bool                // Tekton is scaled to zero
+	lists          map[string][]string // "RESOURCE SELECTOR" to items of the form "NAME of OWNER"
+	failing        string              // writes to this object fail, but their dry runs succeed
+	rejected       string              // admission rejects the label on this object
+
+	writes eventLog // only the name for the engine label; otherwise also what was written
+}
+
+func (c *fakeCluster) respond(r *http.Request) (code int, body string) {
+	name := path.Base(r.URL.Path)
+	switch {
+	case r.Method != http.MethodGet:
+		patch, _ := io.ReadAll(r.Body)
+		return c.write(r, name, string(patch)), "{}"
+	case name == "p":
+		return http.StatusOK, `{"metadata":{"namespace":"ci","name":"p","uid":"p"` + c.metadata + "}" + c.rest + "}"
+	case strings.HasPrefix(name, "pvc-") && c.lists[name] == nil:
+		return http.StatusNotFound, "{}"
+	}
+	var items []string
+	for _, item := range c.lists[name+" "+r.URL.Query().Get("labelSelector")] {
+		child, owner, _ := strings.Cut(item, " of ")
+		items = append(items, fmt.Sprintf(`{"metadata":{"namespace":"ci","name":%q,"uid":%[1]q,"ownerReferences":[{"uid":%q}]}}`, child, owner))
+	}
+	return http.StatusOK, fmt.Sprintf(`{"metadata":{"namespace":"ci","name":%q,"uid":%[1]q},"items":[%s]}`, name, strings.Join(items, ","))
+}
+
+func (c *fakeCluster) write(r *http.Request, name, patch string) (code int) {
+	switch labels := patch == `{"metadata":{"labels":{"millrace.dev/engine":"millrace","millrace.dev/takeover":null},"uid":"`+name+`"}}`; {
+	case labels && name == c.rejected:
+		return http.StatusBadRequest
+	case r.URL.Query().Has("dryRun"):
+	case name == c.failing:
+		return http.StatusInternalServerError
+	case labels:
+		c.writes = append(c.writes, name)
+	default:
+		c.writes = append(c.writes, name+":"+cmp.Or(regexp.MustCompile(`takeover|\w*Cancelled|r.example/ci`).FindString(patch), r.Method))
+	}
+	return http.StatusOK
+}
+
+// adopt reconciles p, and returns the writes and Events.
+func adopt(t *testing.T, c fakeCluster) (string, error) {
 	t.Helper()
 	server := fake.CreateHTTPClient(func(r *http.Request) (*http.Response, error) {
-		var items []string
-		code, name := http.StatusOK, path.Base(r.URL.Path)
-		switch {
-		case name == failing:
-			code = http.StatusInternalServerError
-		case r.Method == http.MethodPatch:
-			if patch, _ := io.ReadAll(r.Body); string(patch) == `{"metadata":{"uid":"`+name+`","labels":{"millrace.dev/engine":"millrace"}}}` {
-				labelled = strings.TrimSpace(labelled + " " + name)
-			}
-		default:
-			for _, item := range lists[name+" "+strings.TrimSuffix(r.URL.Query().Get("labelSelector"), ","+Unlabelled)] {
-				child, owner, _ := strings.Cut(item, " of ")
-				items = append(items, fmt.Sprintf(`{"metadata":{"name":%q,"uid":%[1]q,"ownerReferences":[{"uid":%q}]}}`, child, owner))
-			}
-		}
-		body := `{"metadata":{"resourceVersion":"2"},"items":[` + strings.Join(items, ",") + `]}`
+		code, body := c.respond(r)
 		return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body))}, nil
 	})
 	client := &fake.RESTClient{NegotiatedSerializer: scheme.Codecs.WithoutConversion(), Client: server}
 	succeeded, managedBy := wire.NewFacet("status.conditions[type=Succeeded].status"), ManagedByFacet()
 	a := Adopter{
-		Tekton: client, TektonBeta: client, Core: client, ManagedByFacet: managedBy,
-		TaskRuns: runs.NewActive(cacheOf(), succeeded), PipelineRuns: runs.NewActive(cacheOf(scan(t, "p", metadata, rest, succeeded, managedBy)), succeeded),
+		Tekton: client, TektonBeta: client, Core: client, Apps: client, ManagedByFacet: managedBy, Recorder: &c.writes,
+		TaskRuns: runs.NewActive(cacheOf(), succeeded), PipelineRuns: runs.NewActive(cacheOf(scan(t, "p", c.metadata, c.rest, succeeded, managedBy)), succeeded),
 		OwnPipelineRuns: runs.NewActive(cacheOf(scan(t, "ours", "", "", succeeded)), succeeded),
-		ManagedBy:       []string{crds.ManagedBy, "millrace.dev/controller"}, TektonStopped: func() bool { return stopped },
+		ManagedBy:       []string{crds.ManagedBy, "millrace.dev/controller"}, TektonStopped: func() bool { return c.stopped },
+		DefaultRepository: func() string { return "r.example/$(context.namespace)" },
 	}
-	_, err = a.Reconcile(t.Context(), types.NamespacedName{Namespace: "ci", Name: "p"})
-	return labelled, err
+	_, err := a.Reconcile(t.Context(), types.NamespacedName{Namespace: "ci", Name: "p"})
+	return strings.Join(c.writes, " "), err
 }
 
 func TestOnlyRunsThatNoOtherControllerWillFinishAreAdopted(t *testing.T) {
@@ -90,16 +122,20 @@ func TestOnlyRunsThatNoOtherControllerWillFinishAreAdopted(t *testing.T) {
 		"completed":                    {stopped: true, rest: done},
 		"managed by Millrace":          {rest: `,"spec":{"managedBy":"millrace.dev/controller"}`, want: "p"},
 		"managed by a third":           {stopped: true, rest: `,"spec":{"managedBy":"example.com/other"}`},
+		"interrupted takeover":         {metadata: `,"labels":{"millrace.dev/takeover":"p"}`, want: "p"},
+		"child of such a run":          {metadata: childOf("parent") + `,"labels":{"millrace.dev/takeover":"parent"}`, want: "p"},
+		"copy of such a run":           {metadata: `,"labels":{"millrace.dev/takeover":"original"}`},
 		"child of Tekton's run":        {metadata: childOf("theirs")},
 		"late child of a Millrace run": {metadata: childOf("ours"), rest: done, want: "p"},
 	} {
-		if got, err := adopt(t, test.metadata, test.rest, test.stopped, nil, ""); got != test.want || err != nil {
+		if got, err := adopt(t, fakeCluster{metadata: test.metadata, rest: test.rest, stopped: test.stopped}); got != test.want || err != nil {
 			t.Errorf("%s: labelled %q (%v), want %q", name, got, err, test.want)
 		}
 	}
 }
 
 func TestRunIsLabelledAfterEverythingThatItOwns(t *testing.T) {
+	const claim = "pvc-bd2b8a407c-affinity-assistant-148de9c5a7-0"
 	lists := map[string][]string{
 		"taskruns tekton.dev/pipelineRun=p":      {"a of p", "old of an-earlier-p"},
 		"pods tekton.dev/taskRun=a":              {"a-pod of a", "a-retry of a"},
@@ -107,12 +143,28 @@ func TestRunIsLabelledAfterEverythingThatItOwns(t *testing.T) {
 		"pipelineruns tekton.dev/pipelineRun=p":  {"nested of p"},
 		"taskruns tekton.dev/pipelineRun=nested": {"b of nested"},
 		"pods tekton.dev/pipelineRun=p":          {"prestarted of p"},
+		"statefulsets tekton.dev/pipelineRun=p":  {"set of p"},
+		"pods app.kubernetes.io/instance=set":    {"set-0 of set"},
+		claim:                                    {},
 	}
-	if got, err := adopt(t, "", "", true, lists, ""); got != "a-pod a-retry a custom b nested prestarted p" || err != nil {
-		t.Errorf("labelled %q (%v)", got, err)
+	const spec = `,"spec":{"workspaces":[{"name":"w","volumeClaimTemplate":{}}],"status":%q}`
+	for _, test := range []struct{ status, failing, rejected, want string }{
+		{want: "p:takeover a-pod a-retry a custom b nested prestarted set-0 set " + claim + " p"},
+		{failing: "custom", want: "p:takeover a-pod a-retry a"},
+		{rejected: "custom", want: "Warning TakeoverFailed"},
+		{rejected: "p", status: "Cancelled", want: "Warning TakeoverFailed a:TaskRunCancelled custom:RunCancelled nested:Cancelled " +
+			"prestarted:DELETE set:DELETE " + claim + ":DELETE status:Cancelled"},
+	} {
+		got, err := adopt(t, fakeCluster{rest: fmt.Sprintf(spec, test.status), stopped: true, lists: lists, failing: test.failing, rejected: test.rejected})
+		if got != test.want || (err != nil) != (test.failing != "") {
+			t.Errorf("%+v: got %q (%v)", test, got, err)
+		}
 	}
-	if got, err := adopt(t, "", "", true, lists, "custom"); got != "a-pod a-retry a" || err == nil {
-		t.Errorf("after a failure, labelled %q and returned %v; want an error before the parent", got, err)
+}
+
+func TestTakeoverWaitsForTektonsPodToExit(t *testing.T) {
+	if got, err := adopt(t, fakeCluster{stopped: true, lists: map[string][]string{"pods app=tekton-pipelines-controller": {"pod"}}}); got != "" || err != nil {
+		t.Errorf("wrote %q (%v)", got, err)
 	}
 }
 

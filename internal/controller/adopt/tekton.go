@@ -1,8 +1,11 @@
 package adopt
 
 import (
+	"context"
 	"slices"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/indexer"
@@ -38,4 +41,14 @@ func (w Workloads) Stopped(name string) bool {
 		}
 	}
 	return true
+}
+
+// tektonIsExiting reports whether a stopped Tekton still has a pod, which completes its current reconciles. Replica counts exclude such
+// a pod. One that is past its grace period is ignored, because a lost node would keep it forever.
+func (a *Adopter) tektonIsExiting(ctx context.Context) (bool, error) {
+	if !a.TektonStopped() {
+		return false, nil
+	}
+	found, err := a.list(ctx, pods, a.TektonNamespace, metav1.ListOptions{LabelSelector: "app=tekton-pipelines-controller", FieldSelector: "status.phase=Running"})
+	return slices.ContainsFunc(found, func(pod *object) bool { return pod.DeletionTimestamp == nil || pod.DeletionTimestamp.After(time.Now()) }), err
 }

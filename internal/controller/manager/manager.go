@@ -141,7 +141,7 @@ func (p *process) run(ctx context.Context, mode runMode) error {
 		runCtx, stop := context.WithCancel(ctx)
 		defer stop()
 		defer context.AfterFunc(cacheCtx, stop)() // stop when any component fails
-		if !start.run(runCtx) {
+		if !start.run(runCtx) || !p.awaitTektonRemoval(runCtx, start) {
 			return nil
 		}
 		p.publishConfigMaps(runCtx)

@@ -49,17 +49,17 @@ func (s *startupRunner) notReadyReason() error {
 	return s.notReadyErr
 }
 
-func (s *startupRunner) setNotReadyReason(reason error) {
+func (s *startupRunner) holdBack(reason error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.notReadyErr = fmt.Errorf("waiting for the API server: %w", reason)
+	s.notReadyErr = reason
 }
 
-func (s *startupRunner) markStepsDone() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.notReadyErr = errStartingInformers
+func (s *startupRunner) setNotReadyReason(reason error) {
+	s.holdBack(fmt.Errorf("waiting for the API server: %w", reason))
 }
+
+func (s *startupRunner) markStepsDone() { s.holdBack(errStartingInformers) }
 
 // run completes the steps in order. It returns false if ctx is cancelled first.
 func (s *startupRunner) run(ctx context.Context) bool {

@@ -39,9 +39,10 @@ import (
 )
 
 const (
-	webhookSecretName        = "millrace-webhook-certs" //nolint:gosec // the name of a Secret in the manifests
-	webhookConfigurationName = "millrace-webhook"       // names both webhook configurations in the manifests
-	certificateQueueKey      = "certificate"            // the only key in the certificate controller's queue
+	webhookSecretName         = "millrace-webhook-certs" //nolint:gosec // the name of a Secret in the manifests
+	webhookConfigurationName  = "millrace-webhook"       // names both webhook configurations in the manifests
+	keepSpecConfigurationName = "zz-millrace-engine"     // see manifests/overlays/trial/keep-spec.yaml
+	certificateQueueKey       = "certificate"            // the only key in the certificate controller's queue
 )
 
 // crdsWithConversion returns the names of the CRDs that use the conversion webhook.
@@ -110,7 +111,14 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	}
 	strip := transform.Default()
 	watchByName(api.Core, cfg.Namespace, "secrets", webhookSecretName, "Secret", transform.Chain(strip, transform.Cut(wire.Path{"data"})))
-	mutating := watchByName(api.admissionRegistration, "", certificate.ResourceMutating, webhookConfigurationName, "MutatingWebhookConfiguration", strip)
+	mutating, mutatingNames := map[string]*Informer{}, []string{webhookConfigurationName}
+	if cfg.Mode != config.ModeFull {
+		mutatingNames = append(mutatingNames, keepSpecConfigurationName)
+	}
+	for _, name := range mutatingNames {
+		mutating[name] = watchByName(api.admissionRegistration, "", certificate.ResourceMutating, name, "MutatingWebhookConfiguration", strip)
+		mutating[name].Optional = name == keepSpecConfigurationName // the manifests of 0.5.0 do not permit this watch
+	}
 	validating := watchByName(api.admissionRegistration, "", certificate.ResourceValidating, webhookConfigurationName, "ValidatingWebhookConfiguration", strip)
 	definitions := map[string]*Informer{}
 	for _, name := range crdsWithConversion() {
@@ -129,8 +137,11 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 			Service:       types.NamespacedName{Namespace: cfg.Namespace, Name: cfg.WebhookService},
 			Configuration: webhookConfigurationName,
 			CRDs:          crdsWithConversion(),
-			Mutating:      indexer.Read[admissionv1.MutatingWebhookConfiguration](mutating.Indexer).Get,
-			Validating:    indexer.Read[admissionv1.ValidatingWebhookConfiguration](validating.Indexer).Get,
+			OtherMutating: mutatingNames[1:],
+			Mutating: func(key types.NamespacedName) (admissionv1.MutatingWebhookConfiguration, bool, error) {
+				return indexer.Read[admissionv1.MutatingWebhookConfiguration](mutating[key.Name].Indexer).Get(key)
+			},
+			Validating: indexer.Read[admissionv1.ValidatingWebhookConfiguration](validating.Indexer).Get,
 			CRD: func(key types.NamespacedName) (certificate.CustomResourceDefinition, bool, error) {
 				return indexer.Read[certificate.CustomResourceDefinition](definitions[key.Name].Indexer).Get(key)
 			},
@@ -141,7 +152,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	h.certificateWorkers = reconcile.NewPool("certificate", queue, h.reconcileCertificate, reconcile.PoolConfig{
 		Workers: 1, // certificate.Keeper is not safe for concurrent reconciles
 		Trace:   registry.Pool("certificate", 1),
-		Sources: Sources(h.informers...),
+		Sources: Sources(h.requiredInformers()...),
 	})
 	if h.listener, err = p.host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
 		return webhookServer{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
@@ -195,11 +206,15 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group, wiring Wi
 	})
 }
 
+func (h webhookServer) requiredInformers() []*Informer {
+	return slices.DeleteFunc(slices.Clone(h.informers), func(c *Informer) bool { return c.Optional })
+}
+
 func (h webhookServer) checkReady() error {
 	if h.listener == nil {
 		return nil
 	}
-	for _, c := range h.informers {
+	for _, c := range h.requiredInformers() {
 		if !hasSynced(c) {
 			return fmt.Errorf("the webhook is waiting for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
 		}

@@ -1,4 +1,4 @@
-# Tekton still reconciles Millrace's runs. This webhook rejects what it creates for them without their labels.
+# Tekton still reconciles Millrace's runs. This webhook rejects its writes to those of their objects that lack their label.
 - op: replace
   path: /webhooks
   value:
@@ -9,8 +9,10 @@
     - name: by-tekton
       expression: request.userInfo.username.matches('^system:serviceaccount:.*:tekton-pipelines-controller$')
     rules:
-    - {apiGroups: [""], apiVersions: [v1], resources: [persistentvolumeclaims, events], operations: [CREATE], scope: Namespaced}
-    - {apiGroups: [resolution.tekton.dev], apiVersions: ["*"], resources: [resolutionrequests], operations: [CREATE], scope: Namespaced}
+    - {apiGroups: [""], apiVersions: [v1], resources: [events], operations: [CREATE], scope: Namespaced}
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE], scope: Namespaced}
+    - {apiGroups: ["", apps], apiVersions: [v1], resources: [persistentvolumeclaims, statefulsets], operations: [CREATE, UPDATE, DELETE], scope: Namespaced}
+    - {apiGroups: [resolution.tekton.dev], apiVersions: ["*"], resources: ["*/*"], operations: [CREATE, UPDATE, DELETE], scope: Namespaced}
     admissionReviewVersions: [v1]
     failurePolicy: Ignore
     timeoutSeconds: 3

@@ -4,6 +4,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - ../../base
+- keep-spec.yaml
 - policy.yaml
 - rbac.yaml
 labels:
@@ -22,8 +23,19 @@ patches:
     - {op: remove, path: /rules/3}
     - {op: test, path: /rules/2/resources, value: [configmaps]}
     - {op: remove, path: /rules/2}
+# To label the affinity assistants of Tekton's runs, and to write the caBundle of keep-spec.yaml.
+- target: {kind: ClusterRole, name: millrace-cluster}
+  patch: |
+    - {op: add, path: /rules/-, value: {apiGroups: [apps], resources: [statefulsets], verbs: [list, patch]}}
+    - op: add
+      path: /rules/-
+      value:
+        apiGroups: [admissionregistration.k8s.io]
+        resources: [mutatingwebhookconfigurations]
+        resourceNames: [zz-millrace-engine]
+        verbs: [list, watch, patch]
 # Tekton's webhook sets defaults and validates. Millrace's only divides the runs.
-- target: {kind: MutatingWebhookConfiguration}
+- target: {kind: MutatingWebhookConfiguration, name: millrace-webhook}
   path: choose.yaml
 - target: {kind: ValidatingWebhookConfiguration}
   path: guard.yaml

@@ -201,7 +201,7 @@ internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress
   test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
 internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, test/util/require, wire, workqueue]
-internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, wire, workqueue]
+internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
 internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver, test/util/released,
   test/util/require, test/util/testserver, wire]
@@ -243,7 +243,7 @@ test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, tes
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
   test/util/testserver, transform, wire, workqueue]
 test/lint: [crds, test/util/released]
-test/operate: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
+test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []

@@ -1,0 +1,18 @@
+# Reduces Tekton's release file to the objects that step 3 of the migration deleted or replaced, and leaves its controllers stopped.
+# The other objects are still in the cluster, and applying them would reset settings, labels and permissions.
+# See docs/operate/migration.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+replicas:
+- {name: tekton-pipelines-controller, count: 0}
+- {name: tekton-events-controller, count: 0}
+- {name: tekton-pipelines-webhook, count: 1}
+patches:
+- target: {kind: "Namespace|ServiceAccount|Secret|(Cluster)?Role(Binding)?", labelSelector: app.kubernetes.io/part-of!=millrace}
+  patch: &delete '{apiVersion: v1, kind: any, metadata: {name: any}, $patch: delete}'
+- target: {kind: ConfigMap, name: .*(config|feature-flags).*}
+  patch: *delete
+- target: {kind: Service, name: tekton-(events-controller|pipelines-webhook)}
+  patch: *delete
+- target: {name: tekton-pipelines-remote-resolvers}
+  patch: *delete
