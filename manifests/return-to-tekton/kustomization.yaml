@@ -16,3 +16,6 @@ patches:
   patch: *delete
 - target: {name: tekton-pipelines-remote-resolvers}
   patch: *delete
+# One of Tekton's CRDs lacks this label, so it could keep Millrace's value and look like a leftover.
+- target: {kind: CustomResourceDefinition}
+  patch: '{apiVersion: v1, kind: any, metadata: {name: any, labels: {app.kubernetes.io/part-of: tekton-pipelines}}}'

@@ -32,14 +32,15 @@ type walk struct {
 	step, transitions int // step 0 is Tekton alone
 }
 
-// Each seed is one round trip from Tekton to step 3 and back. Four consecutive seeds cover every coschedule mode and every tool.
+// Each seed is one round trip from Tekton to step 3 and back. Consecutive seeds cycle through the tools and the coschedule modes,
+// which are paired differently every 1000 seeds.
 func TestRandomWalkThroughTheMigrationChangesNoValue(t *testing.T) {
 	from := envInt(t, "FROM", 1)
 	for seed := from; seed < from+envInt(t, "ROUNDS", 4) && !t.Failed(); seed++ {
 		t.Run(fmt.Sprint("FROM=", seed), func(t *testing.T) {
 			w := &walk{migration: newMigration(t, os.Getenv("TEKTON")), random: rand.New(rand.NewPCG(uint64(seed), 0))}
 			w.tool = []string{withKustomize, withHelm, withTemplate, withServerSideApply}[seed%4]
-			w.coschedule = []string{"workspaces", "pipelineruns", "disabled", "isolate-pipelinerun"}[(seed+seed/4)%4]
+			w.coschedule = []string{"workspaces", "pipelineruns", "disabled", "isolate-pipelinerun"}[(seed+seed/1000)%4]
 			w.prepare()
 			audited, route := newAuditRecorder(t, w.c, "team-a", "team-b"), w.route()
 			logf("seed %d: %s, coschedule %s, steps %v", seed, w.tool, w.coschedule, route)
