@@ -45,6 +45,9 @@ func unused() map[string]string {
 		"delete statefulsets.apps": "likewise",
 		"get nodes":                "likewise",
 
+		"get deployments.apps tekton-pipelines-controller": "the model has no Deployments: make e2e WHAT=beside does",
+		"get deployments.apps tekton-pipelines-webhook":    "likewise",
+
 		"get secrets": "no ServiceAccount of a simulation lists a secret",
 	}
 }

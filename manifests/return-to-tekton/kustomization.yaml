@@ -19,3 +19,14 @@ patches:
 # One of Tekton's CRDs lacks this label, so it could keep Millrace's value and look like a leftover.
 - target: {kind: CustomResourceDefinition}
   patch: '{apiVersion: v1, kind: any, metadata: {name: any, labels: {app.kubernetes.io/part-of: tekton-pipelines}}}'
+# Tekton validates a run's whole spec on each status write. It would reject a run that started without it: one that only Millrace
+# accepts, or one that got no defaults because no webhook was running. Millrace's updates change no part of a spec but its status.
+- patch: |
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingWebhookConfiguration
+    metadata: {name: validation.webhook.pipeline.tekton.dev}
+    webhooks:
+    - name: validation.webhook.pipeline.tekton.dev
+      matchConditions:
+      - name: not-an-update-by-millrace
+        expression: request.operation != 'UPDATE' || request.userInfo.username != 'system:serviceaccount:tekton-pipelines:millrace-controller'

@@ -2,6 +2,7 @@ package call
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -45,13 +46,13 @@ func Judged(rejection *error, err error) (replan bool, _ error) {
 
 // Failed wraps the error of a failed write with the name of the action. If the outcome is unknown,
 // the key's next reconcile bypasses the cache. A rejection is terminal unless it is a 401 or 403,
-// because permissions can be restored.
+// because permissions can be restored, or comes from Tekton's validation, which depends on feature flags.
 func Failed(gate Gate, key types.NamespacedName, action string, err error) error {
 	err = fmt.Errorf("%s: %w", action, err)
 	if InDoubt(err) {
 		gate.Doubt(key)
 	}
-	if IsAnswer(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) {
+	if IsAnswer(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !strings.Contains(err.Error(), tektonDenial) {
 		return reconcile.Terminal(err)
 	}
 	return err

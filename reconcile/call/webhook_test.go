@@ -1,6 +1,12 @@
 package call
 
-import "testing"
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/reconcile"
+)
 
 // An unreachable admission webhook causes a 500. Unlike other 500s, it counts as a temporary rejection of the request.
 func TestUnavailableWebhookIsRetryable(t *testing.T) {
@@ -19,5 +25,12 @@ func TestOnlyTektonsValidationIsAPermanentDenial(t *testing.T) {
 		if got := MayBeLifted(err); got != want {
 			t.Errorf("%s: MayBeLifted is %t", webhook, got)
 		}
+	}
+}
+
+func TestStatusWriteThatTektonRejectsIsRetried(t *testing.T) {
+	denial := statusError(400, "BadRequest", "admission webhook "+tektonDenial+": feature flag enable-cel-in-whenexpression should be set to true")
+	if err := Failed(nil, types.NamespacedName{}, "patch status", denial); reconcile.IsTerminal(err) {
+		t.Errorf("%v is terminal, so the run would hang after the flag is restored", err)
 	}
 }

@@ -130,6 +130,8 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	b.wantConversionBy("millrace-webhook/convert")
 	b.wantSettings(settings, "step 3")
 	b.follow(returnSection, "kubectl")
+	b.start("team-b", "invalid", "labels: {invalid-for-tekton: 'true'}", "")
+	b.succeeds("team-b", "invalid")
 	b.follow(controllerSection, "--replicas=1")
 	b.remove()
 	b.wantSettings(settings, "the round trip")

@@ -93,7 +93,7 @@ func (c *checker) apply(overlay string) []string {
 // scaleTekton returns the commands that scale Tekton's main and events controllers. It omits the events controller if that is stopped while the main one runs.
 func (c *checker) scaleTekton(replicas func(*workload) int) (commands []string) {
 	if c.tekton == nil {
-		return []string{"# Apply the Tekton release that you ran before."}
+		return []string{"# Restore Tekton with the section Return to Tekton in docs/operate/migration.md."}
 	}
 	workloads := []*workload{c.tekton}
 	if c.tektonEvents.running() || c.tektonEvents != nil && !c.tekton.running() {

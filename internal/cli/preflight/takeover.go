@@ -28,7 +28,7 @@ func (c *checker) checkTakeover(ctx context.Context, run *unstructured.Unstructu
 	const edited = "has started, only status"
 	if says(err, edited) {
 		c.report.add(impact{warns: step1 | step2}, nameOf(run), "Tekton's webhook rejects updates of runs that lack its current defaults",
-			"use this version's manifests for step 2, with which Millrace takes these runs over unchanged")
+			"nothing if Millrace is 0.6.0 or later, which takes these runs over unchanged; otherwise upgrade Millrace before step 2")
 	}
 	if err == nil || says(err, edited) {
 		err = dryRun(fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelEngine, crds.EngineMillrace))
@@ -40,7 +40,7 @@ func (c *checker) checkTakeover(ctx context.Context, run *unstructured.Unstructu
 		c.report.add(impact{warns: step2}, nameOf(run), "the takeover of unfinished runs could not be tested",
 			"run preflight as a user who can patch runs; it sends only dry runs")
 	default:
-		c.report.add(impact{blocks: step2}, nameOf(run), "Millrace could not take over the run: "+err.Error(),
+		c.report.add(impact{blocks: step2, warns: step2}, nameOf(run), "Millrace could not take over the run: "+err.Error(),
 			"change the policy or setting that the message names, or wait for the run to complete")
 	}
 }

@@ -59,6 +59,8 @@ func (c *fakeCluster) respond(r *http.Request) (code int, body string) {
 	case r.Method != http.MethodGet:
 		patch, _ := io.ReadAll(r.Body)
 		return c.write(r, name, string(patch)), "{}"
+	case name == statefulSets && c.lists == nil: // as with the permissions of the mode full
+		return http.StatusForbidden, "{}"
 	case name == "p":
 		return http.StatusOK, `{"metadata":{"namespace":"ci","name":"p","uid":"p"` + c.metadata + "}" + c.rest + "}"
 	case strings.HasPrefix(name, "pvc-") && c.lists[name] == nil:

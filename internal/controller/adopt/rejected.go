@@ -28,7 +28,7 @@ func (a *Adopter) handleRejection(ctx context.Context, kind string, run *object,
 	klog.FromContext(ctx).Error(cause, "Cannot take over a run", "kind", kind, "run", klog.KObj(run))
 	subject := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: kind, Namespace: run.Namespace, Name: run.Name, UID: run.UID}
 	a.Recorder.Event(subject, corev1.EventTypeWarning, "TakeoverFailed",
-		fmt.Sprintf("Millrace cannot take over this run. Fix the cause, or cancel or delete the run. The cause: %v", cause))
+		fmt.Sprintf("Millrace cannot take over this run. Fix the cause, or cancel the run; if that is rejected too, delete it. The cause: %v", cause))
 	if run.Spec.Status != cancelledStatus(run.resource) || run.Status.CompletionTime != nil {
 		return nil
 	}

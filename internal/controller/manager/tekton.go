@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -60,8 +61,8 @@ func (p *process) awaitTektonRemoval(ctx context.Context, start *startupRunner) 
 			start.markStepsDone()
 			return true
 		}
-		reason := fmt.Errorf("the mode full cannot start while Tekton is running (found %v); "+
-			`follow "Replace Tekton" or "Return to Tekton" in docs/operate/migration.md`, tekton.parts)
+		reason := fmt.Errorf("the mode full cannot start while Tekton is running (found %s); "+
+			`follow "Replace Tekton" or "Return to Tekton" in docs/operate/migration.md`, strings.Join(tekton.parts, ", "))
 		start.holdBack(reason)
 		if time.Since(reported) > time.Minute {
 			reported = time.Now()

@@ -10,7 +10,16 @@ items:
 - {apiVersion: v1, kind: ConfigMap, metadata: {name: cluster-resolver-config, namespace: tekton-pipelines-resolvers}, data: {allowed-namespaces: ""}}
 - {apiVersion: v1, kind: Service, metadata: {name: tekton-pipelines-controller, namespace: tekton-pipelines}, spec: {ports: [{port: 9090}]}}
 - {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: webhook.pipeline.tekton.dev}}
-- {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: validation.webhook.pipeline.tekton.dev}}
+- apiVersion: admissionregistration.k8s.io/v1
+  kind: ValidatingWebhookConfiguration
+  metadata: {name: validation.webhook.pipeline.tekton.dev}
+  webhooks: # nothing serves this, so it rejects each status write of a selected run
+  - name: validation.webhook.pipeline.tekton.dev
+    clientConfig: {service: {name: tekton-pipelines-webhook, namespace: tekton-pipelines}}
+    objectSelector: {matchLabels: {invalid-for-tekton: "true"}}
+    rules: [{apiGroups: [tekton.dev], apiVersions: [v1], resources: [taskruns/status], operations: [UPDATE]}]
+    admissionReviewVersions: [v1]
+    sideEffects: None
 - {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: config.webhook.pipeline.tekton.dev}}
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: ClusterRole
