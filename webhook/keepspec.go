@@ -14,7 +14,9 @@ import (
 // them for an edit of the spec. After a change to config-defaults, an unfinished run could then be neither labelled nor cancelled.
 // A real edit stays in the request, for Tekton to reject.
 func keepSpec(req admissionRequest, d defaulting.Defaults) admissionResult {
-	var old, updated struct{ Spec map[string]json.RawMessage }
+	var old, updated struct {
+		Spec map[string]json.RawMessage `json:"spec"`
+	}
 	if json.Unmarshal(req.oldObject, &old) != nil || json.Unmarshal(req.object, &updated) != nil || old.Spec == nil {
 		return admissionResult{}
 	}

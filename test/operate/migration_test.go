@@ -191,7 +191,8 @@ func (m *migration) remove() {
   spec: {status: PipelineRunPending, pipelineRef: {name: any}}}'`)
 	m.follow(removeSection, "kubectl")
 	sh(m.t, m.dir, "kubectl -n team-a delete pipelinerun pending")
-	if left := sh(m.t, m.dir, m.block("List what is left", "kubectl")); strings.Contains(left, "millrace") || !strings.Contains(left, "pipelineruns.tekton.dev") {
+	left := sh(m.t, m.dir, m.block("List what is left", "kubectl"))
+	if strings.Contains(left, "millrace") || !strings.Contains(left, "pipelineruns.tekton.dev") {
 		m.t.Errorf("after the removal, got the objects:\n%s", left)
 	}
 }

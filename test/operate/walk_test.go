@@ -60,7 +60,8 @@ func (w *walk) prepare() {
 	w.ledgers = filepath.Base(dir)
 	w.release(0)
 	for _, ns := range []string{"team-a", "team-b"} {
-		sh(w.t, w.dir, fmt.Sprintf("kubectl get namespace %s || kubectl create namespace %[1]s\nkubectl -n %[1]s apply -f - <<'END'\n%sEND", ns, walkDefinitions()))
+		sh(w.t, w.dir, fmt.Sprintf("kubectl get namespace %s || kubectl create namespace %[1]s", ns))
+		sh(w.t, w.dir, "kubectl -n "+ns+" apply -f - <<'END'\n"+walkDefinitions()+"END")
 	}
 	sh(w.t, w.dir, w.withTool("kubectl apply -f ../back/tekton-release.yaml")+operatorsChanges) // the apply makes this tool the fields' manager
 	w.configure("feature-flags", "coschedule", w.coschedule)

@@ -191,7 +191,8 @@ func (c *checker) checkTekton(ctx context.Context) {
 		c.report.addFinding(Warning, name, "Tekton's controller is stopped and Millrace is in trial mode, so runs outside the trial never start",
 			"use the overlay controller-only for Millrace, or start Tekton's controller")
 	case c.report.current == full && !tekton.running():
-		c.report.add(impact{blocks: step1 | step2}, name, "Millrace is installed in the mode full", "return to Tekton first, as docs/operate/migration.md describes")
+		c.report.add(impact{blocks: step1 | step2}, name, "Millrace is installed in the mode full",
+			"return to Tekton first, as docs/operate/migration.md describes")
 	case c.report.current == full && c.millrace.Status.ReadyReplicas > 0:
 		c.report.addFinding(Warning, name, "Tekton's controller is running beside a Millrace in full mode, so both can reconcile a run",
 			"use the overlay trial for Millrace, or stop Tekton's controller")

@@ -51,11 +51,12 @@ func checkObjectsOfKind[T any](
 	forEachObject(ctx, c, "/apis/tekton.dev/"+path, "", func(object *unstructured.Unstructured) {
 		by, _, _ := unstructured.NestedString(object.Object, "spec", "managedBy")
 		foreign := by != "" && by != crds.ManagedBy
-		if c.isUnfinishedMillraceRun(object) {
+		switch {
+		case c.isUnfinishedMillraceRun(object):
 			c.listUnfinishedRun(object, foreign)
-		} else if foreign {
+		case foreign:
 			return
-		} else if isRun(object) && !isCompleted(object) {
+		case isRun(object) && !isCompleted(object):
 			c.checkTakeover(ctx, object)
 		}
 		subject := c.reportDifferencesFromTekton(object)

@@ -100,7 +100,8 @@ func adopt(t *testing.T, c fakeCluster) (string, error) {
 	succeeded, managedBy := wire.NewFacet("status.conditions[type=Succeeded].status"), ManagedByFacet()
 	a := Adopter{
 		Tekton: client, TektonBeta: client, Core: client, Apps: client, ManagedByFacet: managedBy, Recorder: &c.writes,
-		TaskRuns: runs.NewActive(cacheOf(), succeeded), PipelineRuns: runs.NewActive(cacheOf(scan(t, "p", c.metadata, c.rest, succeeded, managedBy)), succeeded),
+		TaskRuns:        runs.NewActive(cacheOf(), succeeded),
+		PipelineRuns:    runs.NewActive(cacheOf(scan(t, "p", c.metadata, c.rest, succeeded, managedBy)), succeeded),
 		OwnPipelineRuns: runs.NewActive(cacheOf(scan(t, "ours", "", "", succeeded)), succeeded),
 		ManagedBy:       []string{crds.ManagedBy, "millrace.dev/controller"}, TektonStopped: func() bool { return c.stopped },
 		DefaultRepository: func() string { return "r.example/$(context.namespace)" },

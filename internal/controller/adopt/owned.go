@@ -123,7 +123,9 @@ func (a *Adopter) list(ctx context.Context, resource, namespace string, options 
 	if resource == pods {
 		request.SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")
 	}
-	var list struct{ Items []json.RawMessage }
+	var list struct {
+		Items []json.RawMessage `json:"items"`
+	}
 	raw, err := call.Body(request.MaxRetries(0).Do(ctx))
 	if err == nil {
 		err = json.Unmarshal(raw, &list)

@@ -49,6 +49,7 @@ func (a *Adopter) tektonIsExiting(ctx context.Context) (bool, error) {
 	if !a.TektonStopped() {
 		return false, nil
 	}
-	found, err := a.list(ctx, pods, a.TektonNamespace, metav1.ListOptions{LabelSelector: "app=tekton-pipelines-controller", FieldSelector: "status.phase=Running"})
+	running := metav1.ListOptions{LabelSelector: "app=tekton-pipelines-controller", FieldSelector: "status.phase=Running"}
+	found, err := a.list(ctx, pods, a.TektonNamespace, running)
 	return slices.ContainsFunc(found, func(pod *object) bool { return pod.DeletionTimestamp == nil || pod.DeletionTimestamp.After(time.Now()) }), err
 }
