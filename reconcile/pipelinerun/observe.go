@@ -139,8 +139,8 @@ func (r *Reconciler) listChildrenFromAPIServer(ctx context.Context, key types.Na
 // observePipeline loads the Pipeline of a run that has not started. For a run that Tekton started,
 // it finds the PVCs and affinity assistants.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
-	// Only Tekton creates a child before it stores the pipeline.
-	if runinfo.IsLegacy(o.Run) || o.Run.Status.PipelineSpec == nil && len(o.Children) > 0 {
+	// Only Tekton creates a child before it stores the pipeline. A stale cache can look the same, so this is checked only beside Tekton.
+	if runinfo.IsLegacy(o.Run) || o.Run.Status.PipelineSpec == nil && len(o.Children) > 0 && o.Run.Labels[crds.LabelEngine] != "" {
 		if err := r.pvcsAndAssistants.observeTektonObjects(ctx, o); err != nil {
 			return err
 		}
