@@ -123,6 +123,9 @@ func (pl planner) planByPodOwnership() Plan {
 	case noPod:
 		return pl.planWithoutPod()
 	case ownedByRun:
+		if p, waits := awaitTaskOfPod(&pl); waits {
+			return p
+		}
 		return pl.updateStatusFromPod()
 	case awaitingDeletion:
 		return pl.awaitForeignPodDeletion()

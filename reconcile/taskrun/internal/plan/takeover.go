@@ -6,6 +6,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/reconcile/taskrun/internal/status"
+	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
 // lastWrittenByTekton reports whether Tekton started the run, and Millrace has not written its status since. Every release of Millrace
@@ -26,7 +27,7 @@ func planTakeover(pl *planner) (Plan, bool) {
 			}
 			next.Steps, next.Sidecars, next.Artifacts = stepStatesForRetry(next.Steps), nil, nil
 		}
-	case next.Annotations[crds.StatusTakenOver] != crds.EngineTekton, pl.Pod != nil, pl.attemptStarted(), holdsFailedAttempt(pl.Run), !resolvesAgain(pl.Run):
+	case next.Annotations[crds.StatusTakenOver] != crds.EngineTekton, !resolvesAgain(pl):
 		return Plan{}, false
 	case pl.mayHaveUncachedPod():
 		return Plan{Why: "Tekton may have created a pod", FindPod: true}, true
@@ -38,12 +39,26 @@ func planTakeover(pl *planner) (Plan, bool) {
 	return p, true
 }
 
-// resolvesAgain reports whether a new pod needs a task other than the one that Tekton stored. Tekton substitutes an embedded task
-// again for each attempt. It keeps a referenced task, but has not always substituted that task before the first pod exists.
-func resolvesAgain(run *crds.TaskRun) bool {
-	hadPod := run.Status.PodName != ""
-	for _, attempt := range run.Status.RetriesStatus {
-		hadPod = hadPod || attempt.PodName != ""
+// resolvesAgain reports whether the task that Tekton stored must be replaced now. That task is complete and substituted only if Tekton
+// has also recorded a pod, which it does after creating the pod. Tekton substitutes an embedded task again for each attempt.
+func resolvesAgain(pl *planner) bool {
+	recordedPod := pl.Run.Status.PodName != ""
+	for _, attempt := range pl.Run.Status.RetriesStatus {
+		recordedPod = recordedPod || attempt.PodName != ""
 	}
-	return run.Spec.TaskSpec != nil || !hadPod
+	return !recordedPod || pl.Run.Spec.TaskSpec != nil && pl.Pod == nil && !pl.attemptStarted() && !holdsFailedAttempt(pl.Run)
+}
+
+// awaitTaskOfPod waits for the resolvers if a run has a pod but no stored task. Without the task, the pod's results would be dropped.
+func awaitTaskOfPod(pl *planner) (Plan, bool) {
+	if pl.TaskLookup.Pending {
+		return pl.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", pl.TaskLookup), true
+	}
+	if len(pl.StepActions) == 0 {
+		return Plan{}, false
+	}
+	if pending := pl.StepActions.Pending(taskspec.Written(pl.Run, pl.Task)); len(pending) > 0 {
+		return pl.awaitResolver(crds.TaskRunReasonResolvingStepActionRef, "StepActions", pending...), true
+	}
+	return Plan{}, false
 }
