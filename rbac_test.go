@@ -185,7 +185,10 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	}
 	excused := unused()
 	excused["get serviceaccounts"] = "needed only if the ServiceAccount of a new namespace is not cached yet"
-	for _, right := range []string{"get nodes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io"} {
+	for _, right := range []string{
+		"get nodes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io",
+		"get deployments.apps tekton-pipelines-controller", "get deployments.apps tekton-pipelines-webhook",
+	} {
 		delete(excused, right) // the namespaced overlay does not grant this permission, so it needs no allowlist entry
 	}
 	checkGrantsAreUsed(t, grants, used, excused)
