@@ -64,10 +64,12 @@ spec:
         livenessProbe:
           httpGet: {path: /healthz, port: metrics}
           periodSeconds: 10
+          timeoutSeconds: 10
           failureThreshold: 3
         readinessProbe:
           httpGet: {path: /readyz, port: metrics}
           periodSeconds: 2
+          timeoutSeconds: 10 # with the default of 1, a busy node can take the webhook out of its Service
         # To size the memory limit, see docs/operate/scaling.md#memory.
         resources:
           requests: {cpu: 50m, memory: 64Mi}

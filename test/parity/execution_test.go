@@ -173,7 +173,12 @@ func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured
 	if e.lax {
 		options.FieldValidation = metav1.FieldValidationIgnore
 	}
-	created, err := e.client.Create(t.Context(), e.namespace, object, options)
+	var created *unstructured.Unstructured
+	var err error
+	testcluster.Eventually(t, *timeout, "the webhook to answer", func() bool { // see requireWebhooks
+		created, err = e.client.Create(t.Context(), e.namespace, object, options)
+		return err == nil || !strings.Contains(err.Error(), "failed calling webhook")
+	})
 	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
 		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
 	}

@@ -31,6 +31,7 @@ var (
 // Each input runs once. Its outcome is compared with expected.json and with the recorded outcomes of earlier releases.
 func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	client := newClient(t)
+	requireWebhooks(t, client)
 	expected, promises := loadExpected(t), map[string][]promise{}
 	if usesRepository() {
 		promises = loadPromises(t)

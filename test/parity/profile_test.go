@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -63,4 +64,22 @@ func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 	acceptedBefore := acceptsProbe(t.Context())
 	t.Cleanup(func() { patch(context.Background(), original, acceptedBefore) })
 	patch(t.Context(), flags, true)
+}
+
+// requireWebhooks makes the API server reject a request that Millrace's webhooks do not answer, until the test ends. By default it
+// skips the webhooks, so on a busy machine an input could get another outcome.
+func requireWebhooks(t *testing.T, c cluster) {
+	t.Helper()
+	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
+		change := func(from, to string) error {
+			const path = `"path": "/webhooks/0/failurePolicy"`
+			patch := `[{"op": "test", ` + path + `, "value": "` + from + `"}, {"op": "replace", ` + path + `, "value": "` + to + `"}]`
+			return c.AdmissionregistrationV1().RESTClient().Patch(types.JSONPatchType).Resource(resource).Name("millrace-webhook").
+				Body([]byte(patch)).Do(context.Background()).Error()
+		}
+		if err := change("Ignore", "Fail"); !apierrors.IsNotFound(err) && !apierrors.IsInvalid(err) { // Tekton's cluster, or already Fail
+			check(t, err)
+			t.Cleanup(func() { check(t, change("Fail", "Ignore")) })
+		}
+	}
 }
