@@ -106,14 +106,15 @@ func generateRun(random *rand.Rand, dir, name string, pipeline bool, until int) 
 		}
 	}
 	kind, spec := "TaskRun", tasks[0]
+	options := []string{"", "millrace.dev/mask-secrets: 'true'", "millrace.dev/concurrency-group: " + name} // none changes a value
 	if pipeline {
-		kind = "PipelineRun"
+		kind, options = "PipelineRun", append(options, "millrace.dev/prestart: 'true'", "millrace.dev/max-parallel: '1'")
 		spec = "pipelineSpec: {workspaces: [{name: files}], results: [{name: out, value: " + input + "}], tasks: [" + strings.Join(tasks, ", ") + "]}"
 	}
 	r.yaml = fmt.Sprintf(`---
-{apiVersion: tekton.dev/v1, kind: %s, metadata: {name: %s, annotations: {tekton.dev/auto-cleanup-pvc: '%t'}}, spec: {%s, workspaces: [
+{apiVersion: tekton.dev/v1, kind: %s, metadata: {name: %s, annotations: {tekton.dev/auto-cleanup-pvc: '%t', %s}}, spec: {%s, workspaces: [
   {name: files, volumeClaimTemplate: {metadata: {name: %[2]s}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}]}}`,
-		kind, name, r.autoCleanup, spec)
+		kind, name, r.autoCleanup, pick(random, options...), spec)
 	return r
 }
 

@@ -59,14 +59,15 @@ func (c *checker) back(from step) []string {
 	case from == controllerOnly:
 		return c.scaleTekton(func(w *workload) int { return max(w.Spec.Replicas, 1) })
 	case c.sharesCluster() && len(c.report.TrialNamespaces)+len(c.report.UnfinishedRuns) == 0 && c.tekton.running() && !c.incomplete:
+		deleteRest := c.kubectlInNamespace("delete secret/millrace-webhook-certs lease/millrace-controller --ignore-not-found")
 		if uninstall := c.helm("uninstall", "--wait"); uninstall != "" {
-			return []string{uninstall}
+			return []string{uninstall, deleteRest}
 		}
 		kustomization := kustomizationOf(c.millrace.mode())
 		return []string{
 			"# Check that " + kustomization + " uses the overlay trial or controller-only. Deleting another overlay deletes the CRDs and all runs.",
 			c.kubectl("delete -k %s --cascade=foreground", kustomization),
-			c.kubectlInNamespace("delete secret/millrace-webhook-certs lease/millrace-controller --ignore-not-found"),
+			deleteRest,
 		}
 	}
 	var commands []string

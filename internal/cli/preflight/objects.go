@@ -125,7 +125,7 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 	subject := findingSubject{nameOf(object), spec, c.blockerIn(object.GetNamespace())}
 	if isCompleted(object) {
 		subject = findingSubject{subject.name + " (completed)", spec, impact{warns: allSteps}}
-	} else if isRun(object) && !c.isUnfinishedMillraceRun(object) {
+	} else if isRun(object) && !c.isUnfinishedMillraceRun(object) && c.report.current != full {
 		c.report.add(impact{warns: step2 | step3}, subject.name, "runs in flight start no new tasks during the switch, and their timeouts keep counting",
 			"let urgent runs complete first; Millrace resumes the others")
 	}
