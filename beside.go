@@ -12,6 +12,7 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
 	"millrace/reconcile"
+	"millrace/reconcile/concurrency"
 	"millrace/reflector"
 	"millrace/transform"
 	"millrace/wire"
@@ -59,6 +60,16 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 		TektonStopped: func() bool {
 			return a.Config.Mode == config.ModeControllerOnly && tekton.Stopped("tekton-pipelines-controller")
 		},
+	}
+	a.concurrencyGroups.AwaitsRun = func(namespace, label string) bool {
+		for _, informer := range []*manager.Informer{taskRuns, pipelineRuns, deployments, statefulSets} {
+			select {
+			case <-informer.Synced():
+			default:
+				return true
+			}
+		}
+		return c.WillAdopt(namespace, concurrency.Label, label)
 	}
 	taskRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.TaskRuns)}
 	pipelineRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.PipelineRuns)}

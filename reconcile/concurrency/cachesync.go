@@ -83,6 +83,9 @@ func (g *Groups) completeCacheSync(state *groupCacheSync, err error) {
 }
 
 func (g *Groups) waitForCaches(ctx context.Context, group groupKey) error {
+	if g.AwaitsRun != nil && g.AwaitsRun(group.namespace, group.nameHash) {
+		return errCacheBehind
+	}
 	selector := Label + "=" + group.nameHash
 	if g.Selector != "" {
 		selector += "," + g.Selector

@@ -89,3 +89,15 @@ func TestGroupDoesNotWaitForARunOutsideTheCachesSelector(t *testing.T) {
 		r.admit("abc", "abc")
 	})
 }
+
+// After a return to Tekton, the runs get the engine label one by one, and the holder of a slot may be the last.
+func TestGroupWaitsForARunThatIsBeingTakenOver(t *testing.T) {
+	withFixture(t, func(r *fixture) {
+		r.joinAll()
+		awaited := r.runs["a"].Labels[Label]
+		r.AwaitsRun = func(_, label string) bool { return label == awaited }
+		r.admit("abc", "")
+		awaited = ""
+		r.admit("abc", "abc")
+	})
+}

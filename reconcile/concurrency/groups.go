@@ -30,6 +30,8 @@ type Groups struct {
 	ManagedBy []string
 	// Selector is the label selector of the caches of runs, if they have one. A run outside it joins no group.
 	Selector string
+	// AwaitsRun reports whether a run with this value of Label is about to enter Selector. Its group admits no run until then. It may be nil.
+	AwaitsRun func(namespace, label string) bool
 
 	runKinds          []*runKind
 	descendantIndexes []*descendantIndex

@@ -65,6 +65,23 @@ func (a *Adopter) EnqueueAll(cause workqueue.Cause) {
 	}
 }
 
+// WillAdopt reports whether an unfinished run with the given label has yet to be taken over.
+func (a *Adopter) WillAdopt(namespace, label, value string) bool {
+	return slices.ContainsFunc([]runs.Active{a.PipelineRuns, a.TaskRuns}, func(cache runs.Active) bool {
+		return slices.ContainsFunc(cache.Unfinished(), func(unfinished indexer.Glance) bool {
+			if unfinished.Key().Namespace != namespace {
+				return false
+			}
+			run, ok := cache.Store().Object(unfinished.Key())
+			if !ok {
+				return false
+			}
+			own, _ := run.Label(label)
+			return own == value && a.wants(cache, run)
+		})
+	})
+}
+
 func (a *Adopter) wants(cache runs.Active, run *wire.Object) bool {
 	parent, _ := run.Controller()
 	if parent.Kind == crds.KindPipelineRun && a.OwnPipelineRuns.OwnerRunning(run) {

@@ -221,3 +221,17 @@ func TestSecondWriterOfAStatusIsReportedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestGroupWaitsOnlyForItsOwnRunsWhileTektonIsStopped(t *testing.T) {
+	succeeded, managedBy, stopped := wire.NewFacet("status.conditions[type=Succeeded].status"), ManagedByFacet(), true
+	a := Adopter{
+		TaskRuns:     runs.NewActive(cacheOf(), succeeded),
+		PipelineRuns: runs.NewActive(cacheOf(scan(t, "p", `,"labels":{"group":"g"}`, "", succeeded, managedBy)), succeeded),
+		ManagedBy:    []string{crds.ManagedBy}, ManagedByFacet: managedBy, TektonStopped: func() bool { return stopped },
+	}
+	got := []bool{a.WillAdopt("ci", "group", "g"), a.WillAdopt("ci", "group", "other"), a.WillAdopt("other", "group", "g")}
+	stopped = false
+	if got := fmt.Sprint(got, a.WillAdopt("ci", "group", "g")); got != "[true false false] false" {
+		t.Errorf("got %s", got)
+	}
+}
