@@ -124,6 +124,7 @@ spec:
                 type: integer
               refSource:
                 description: RefSource is where the resolver fetched the definition.
+                nullable: true
                 properties:
                   digest:
                     additionalProperties:
@@ -140,6 +141,7 @@ spec:
               source:
                 description: Source is the older name of refSource. Resolvers still
                   write it.
+                nullable: true
                 properties:
                   digest:
                     additionalProperties:

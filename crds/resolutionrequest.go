@@ -45,8 +45,10 @@ type ResolutionRequestStatus struct {
 	// Data is the fetched definition, encoded in base64.
 	Data string `json:"data,omitempty"`
 	// Source is the older name of refSource. Resolvers still write it.
+	// +nullable
 	Source *RefSource `json:"source,omitempty"`
 	// RefSource is where the resolver fetched the definition.
+	// +nullable
 	RefSource *RefSource `json:"refSource,omitempty"`
 }
 
