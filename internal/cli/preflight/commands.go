@@ -59,7 +59,7 @@ func (c *checker) back(from step) []string {
 	case from == controllerOnly:
 		return c.scaleTekton(func(w *workload) int { return max(w.Spec.Replicas, 1) })
 	case c.sharesCluster() && len(c.report.TrialNamespaces)+len(c.report.UnfinishedRuns) == 0 && c.tekton.running() && !c.incomplete:
-		deleteRest := c.kubectlInNamespace("delete secret/millrace-webhook-certs lease/millrace-controller --ignore-not-found")
+		deleteRest := c.kubectl("-n %s delete secret/millrace-webhook-certs lease/millrace-controller --ignore-not-found", c.millrace.Namespace)
 		if uninstall := c.helm("uninstall", "--wait"); uninstall != "" {
 			return []string{uninstall, deleteRest}
 		}

@@ -70,7 +70,7 @@ func (c *checker) findWorkloads(ctx context.Context, kind string, unreadable imp
 		switch name := w.Labels["app.kubernetes.io/name"]; {
 		case name == "millrace":
 			if c.millrace != nil && c.millrace.mode() != config.ModeFull && w.mode() != config.ModeFull {
-				c.report.addFinding(Warning, w.String(), "Millrace is also installed in the namespace "+c.millrace.Namespace,
+				c.report.addFinding(Warning, c.millrace.String()+" and "+w.String(), "Millrace is installed twice",
 					"delete the Deployment millrace-controller that is not in Tekton's namespace, and apply the kustomization again")
 			}
 			if c.millrace == nil || w.mode() != config.ModeFull { // several full-mode installations can each watch one namespace; prefer one beside Tekton
@@ -112,6 +112,7 @@ func (c *checker) checkInstallation(ctx context.Context) {
 		c.report.add(impact{blocks: step3}, c.millrace.String(), "the mode full cannot start while Tekton's controller or webhook is running",
 			"follow Replace Tekton or Return to Tekton in docs/operate/migration.md; do not delete this installation, which holds the CRDs")
 	}
+	c.checkIncompleteStep(ctx)
 	if c.tekton != nil {
 		c.checkNamespaceLabels(ctx)
 		c.checkTekton(ctx)
@@ -126,6 +127,22 @@ func (c *checker) checkInstallation(ctx context.Context) {
 		c.Namespace = cmp.Or(c.Namespace, c.millrace.Namespace)
 	}
 	c.Namespace = cmp.Or(c.Namespace, defaultNamespace)
+}
+
+// checkIncompleteStep reports what a skipped or unfinished command of the current step has left.
+func (c *checker) checkIncompleteStep(ctx context.Context) {
+	if c.report.current != full || c.tektonWebhook.running() || c.tekton.running() {
+		return
+	}
+	if c.millrace.Status.UnavailableReplicas > 0 {
+		c.report.addFinding(Warning, c.millrace.String(), "a replica of Millrace is not ready", "wait for the rollout, or check the pod's events and log")
+	}
+	for _, hook := range [][2]string{{"mutating", ""}, {"validating", "validation."}, {"validating", "config."}} {
+		object := hook[0] + "webhookconfigurations/" + hook[1] + "webhook.pipeline.tekton.dev"
+		if raw, _ := c.newGetRequest("/apis/admissionregistration.k8s.io/v1/" + object).DoRaw(ctx); strings.Contains(string(raw), `"webhooks"`) {
+			c.report.add(impact{blocks: step3}, object, "requests fail, because they go to a webhook of Tekton that is not running", c.kubectl("delete %s", object))
+		}
+	}
 }
 
 // checkNamespaceLabels warns about namespaces that misspell the key or value of the label crds.LabelEngine. It ignores list errors,

@@ -106,8 +106,13 @@ func TestEachProblemBlocksOnlyItsSteps(t *testing.T) {
 		"replaced":          {cluster: deployments(millraceWorkload("containers: [{}]")), current: "full", blocked: "trial controller-only"},
 		"Tekton left over":  {cluster: tektonWith(0, millraceIn("full")), current: "full", blocked: "trial controller-only"},
 		"held back":         {cluster: tektonWith(1, strings.Replace(millraceIn("full"), "ready", "unavailable", 1)), current: "full", blocked: "full"},
-		"variable":          {cluster: tektonWith(1, millraceWorkload("containers: [{env: [{name: MILLRACE_MODE, value: trial}]}]")), current: "trial"},
-		"separate value":    {cluster: tektonWith(1, millraceWorkload("containers: [{args: [--mode, trial]}]")), current: "trial"},
+		"skipped a deletion": {
+			cluster: deployments(millraceIn("full")) +
+				"/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/webhook.pipeline.tekton.dev: {webhooks: [{}]}",
+			current: "full", blocked: all,
+		},
+		"variable":       {cluster: tektonWith(1, millraceWorkload("containers: [{env: [{name: MILLRACE_MODE, value: trial}]}]")), current: "trial"},
+		"separate value": {cluster: tektonWith(1, millraceWorkload("containers: [{args: [--mode, trial]}]")), current: "trial"},
 	} {
 		var blocked []string
 		byDefault := check(t, c.cluster, Options{Namespace: c.namespace})
@@ -205,7 +210,7 @@ func TestPreflightNamesTheMistakesOfAFirstTrial(t *testing.T) {
 	}
 	for cluster, want := range map[string]string{
 		tektonWith(1, strings.Replace(installed, "readyReplicas: 1", "", 1)):               "no ready replica",
-		tektonWith(1, strings.Replace(installed, defaultNamespace, "wrong", 1), installed): "also installed in the namespace wrong",
+		tektonWith(1, strings.Replace(installed, defaultNamespace, "wrong", 1), installed): "wrong/millrace-controller and Deployment",
 		labelled("millrace.dev/engine: Millrace"):                                          "millrace.dev/engine=Millrace does not select Millrace",
 		labelled("milrace.dev/engine: millrace"):                                           "milrace.dev/engine=millrace does not select Millrace",
 		labelled("millrace.dev/engine: tekton, app: millrace"):                             "",
