@@ -33,7 +33,8 @@ type volume struct {
 	index   map[string]int // the position of each name in Entries
 	present []bool         // whether each regular file in Entries is complete
 	kept    []string       // the elements of Keep that the volume has
-	fresh   attributes     // what a directory that this process creates looks like
+	started time.Time
+	fresh   attributes // what a directory that this process creates looks like
 }
 
 // Receive makes dir equal to the tree that Tree.Sync sends through r and w. It takes a file from dir itself, or else from the directory seed,
@@ -44,6 +45,7 @@ func Receive(r io.Reader, w io.Writer, dir, seed string) error {
 	if err != nil {
 		return err
 	}
+	v.setTimes(cmp.Or(seed, dir))
 	if err := v.clean(seed == ""); err != nil {
 		return err
 	}
@@ -67,7 +69,7 @@ func Receive(r io.Reader, w io.Writer, dir, seed string) error {
 }
 
 func readRequest(in *bufio.Reader, dir string) (*volume, error) {
-	v, decompressor := &volume{dir: dir, index: map[string]int{}}, flate.NewReader(in)
+	v, decompressor := &volume{dir: dir, index: map[string]int{}, started: time.Now()}, flate.NewReader(in)
 	err := gob.NewDecoder(decompressor).Decode(&v.request)
 	if err == nil {
 		_, err = io.Copy(io.Discard, io.LimitReader(decompressor, 1)) // reads the end of the compressed data
@@ -86,6 +88,28 @@ func readRequest(in *bufio.Reader, dir string) (*volume, error) {
 			slices.ContainsFunc(v.Entries, func(l listed) bool { return !l.Mode.IsDir() && (Within(l.Name, keep) || Within(keep, l.Name)) })
 	})
 	return v, nil
+}
+
+// setTimes keeps tools such as make from taking a kept directory's files for newer than a changed source. origin is the volume that those
+// directories come from. A file that differs from its copy there gets the next whole second, and no other file becomes older than its copy.
+func (v *volume) setTimes(origin string) {
+	if len(v.Keep) == 0 {
+		return
+	}
+	_ = inParallel(len(v.Entries), func(i int, buffer []byte) error { // a copy that cannot be read differs
+		l := &v.Entries[i]
+		if !l.Mode.IsRegular() {
+			return nil
+		}
+		earliest, file := v.started.Unix()+1, filepath.Join(origin, l.Name)
+		if info, err := os.Lstat(file); err == nil && info.Mode().IsRegular() && info.Size() == l.Size {
+			if sum, err := hashFile(file, l.Size, buffer); err == nil && bytes.Equal(sum[:], l.Sum) {
+				earliest = info.ModTime().Add(time.Second - 1).Unix()
+			}
+		}
+		l.Modified = max(l.Modified, earliest)
+		return nil
+	})
 }
 
 // Within reports whether name is dir or is below it. Both are clean, slash-separated paths.
@@ -203,6 +227,9 @@ func (v *volume) copyDir(from *archive.Dir, seed, top string) error {
 		name, _ := filepath.Rel(seed, file) // file is inside seed
 		header, stat := (&Entry{Name: name, Mode: info.Mode()}).header(), statOf(info)
 		header.ModTime, header.Uid, header.Gid = info.ModTime(), int(stat.Uid), int(stat.Gid)
+		if header.ModTime.After(v.started) { // a cancelled run is still writing; see setTimes
+			header.ModTime = v.started
+		}
 		switch header.Typeflag {
 		case tar.TypeSymlink:
 			if header.Linkname, err = from.Readlink(name); err != nil {
@@ -238,7 +265,7 @@ func (v *volume) extract(e *archive.Extractor, in io.Reader, missing []int) erro
 		if len(missing) == 0 || header.Name != v.Entries[missing[0]].Name {
 			return errors.New("the file was not requested")
 		}
-		missing = missing[1:]
+		header.ModTime, missing = time.Unix(v.Entries[missing[0]].Modified, 0), missing[1:]
 		return e.Add(header, content)
 	}); err != nil {
 		return err

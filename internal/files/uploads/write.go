@@ -9,6 +9,7 @@
 //  3. Extract fails if the stream is empty, truncated or corrupt. Write does not complete the stream after an error.
 //  4. WriteSnapshot completes a stream only if it holds the tree as it was at one moment.
 //  5. After Sync has succeeded, the volume holds what Extract would have written to a new one, plus the directories to keep.
+//     If there are any, a changed file is newer than their contents, whatever its local time.
 package uploads
 
 import (
