@@ -54,6 +54,9 @@ func uploadWarning(source *crds.PipelineRun) string {
 	changed := ""
 	if uploaded[0].PersistentVolumeClaim != nil { // only a PVC is shared; with a registry, each task gets its own copy of the files
 		changed = ", which earlier tasks may have changed"
+		if !source.IsDone() {
+			changed = ", and both runs write to it until " + source.Name + " completes"
+		}
 	}
 	return fmt.Sprintf("the workspace %q holds an earlier upload%s; to test your local files, use millrace run", uploaded[0].Name, changed)
 }
