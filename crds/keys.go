@@ -160,7 +160,11 @@ const (
 const (
 	AnnotationLocalSource = "millrace.dev/local-source"    // the workspaces that hold uploaded files, separated by commas
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by package taskrun
+	AnnotationEdits       = "millrace.dev/edits"           // the changed files that each step checks, as JSON; read by package taskrun
 )
+
+// StatusEdits has a line for each step of a TaskRun that has checked the files in AnnotationEdits. "millrace run" reads it.
+const StatusEdits = "millrace.dev/edits-seen"
 
 // Users write this label on a namespace. The webhook and package adopt write it on Millrace's runs, whose children and pods inherit it.
 const (
@@ -185,7 +189,8 @@ const (
 	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later "millrace run" may delete
 	// LabelUpload identifies the upload of one command. It is on the run, on its children and reruns, and on the PVCs that hold the
 	// files. A later upload from the same machine has a greater value. See UploadReplaced.
-	LabelUpload = "millrace.dev/upload"
+	LabelUpload      = "millrace.dev/upload"
+	LabelUploadCache = "millrace.dev/upload-cache" // on a PVC that holds a directory of --cache
 )
 
 // AnnotationUploadRecord says which later uploads of "millrace run" can reuse a PVC, as JSON. A PVC without it is never reused.

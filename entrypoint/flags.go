@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"millrace/internal/files/edits"
 )
 
 // A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
@@ -54,7 +56,8 @@ type stepRunner struct {
 	pauseBeforeStep  bool
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
-	maskArgs []string // the arguments of the log filter; nil turns masking off
+	edits    []edits.File // the files of millrace run to check before and after the command
+	maskArgs []string     // the arguments of the log filter; nil turns masking off
 
 	credentials           credentialConfig
 	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
@@ -113,6 +116,10 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.StringVar(&s.pauseDir, "pause_dir", "", "after a failure, wait for the file resume or resume.err in this `directory`")
+	f.Func("edits", "encoded `list` of uploaded files whose state the termination message reports", func(list string) (err error) {
+		s.edits, err = edits.DecodeFlag(list)
+		return err
+	})
 	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
 	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "minimum time that the entrypoint keeps running, even if the command exits sooner")

@@ -68,6 +68,10 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 	if err != nil {
 		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err)))
 	}
+	// The report is left out if it would take the room of a result.
+	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
+		all = more
+	}
 	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
 }
 

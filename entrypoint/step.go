@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"millrace/internal/files/edits"
 )
 
 // Values of the entry "Reason" in the termination message.
@@ -25,7 +27,8 @@ type stepExit struct {
 	reason        string    // set if the step was skipped, timed out or could not write its post file
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
-	signalled bool // the container received a signal while the command ran
+	edits     string // the result of edits.Check
+	signalled bool   // the container received a signal while the command ran
 }
 
 // commandExited reports whether the command ran and did not time out. Only then can onError apply.
@@ -53,7 +56,9 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	}
 	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
+	checkEdits := edits.Check(s.edits)
 	exit := s.stopLogFilter(filter, s.runWithBreakpoints(signals))
+	exit.edits = checkEdits()
 	status := s.recordExit(exit)
 	switch {
 	case s.keepAliveAfterSuccess && status == 0:

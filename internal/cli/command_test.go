@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"encoding/json"
-	"io"
 	"os"
 	"regexp"
 	"runtime"
@@ -14,19 +13,23 @@ import (
 	"github.com/spf13/pflag"
 	"sigs.k8s.io/yaml"
 
+	"millrace/internal/cli/command"
 	"millrace/internal/controller/config"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )
 
-const version = "v0.1.0-0-g5b0e61e"
+const (
+	testVersion           = "v0.1.0-0-g5b0e61e"
+	exitFailed, exitUsage = 1, 2
+)
 
 // runCLI runs the CLI with the given environment and arguments, and returns its exit code and output.
 func runCLI(t *testing.T, env map[string]string, args ...string) (code int, out, errOut string) {
 	t.Helper()
 	var o, e bytes.Buffer
-	code = App{Version: version}.Execute(t.Context(), args, func(k string) string { return env[k] }, &o, &e)
+	code = App{Version: testVersion}.Execute(t.Context(), args, func(k string) string { return env[k] }, &o, &e)
 	return code, o.String(), e.String()
 }
 
@@ -43,7 +46,7 @@ func TestHelpListsEveryCommandAndFlag(t *testing.T) {
 
 func TestHelpShowsShorthandFlags(t *testing.T) {
 	short := 0
-	root := App{}.rootCommand(os.Getenv, io.Discard, io.Discard)
+	root := App{}.rootCommand(command.Streams{})
 	for _, c := range append(root.Commands(), root) {
 		args := slices.Concat(strings.Fields(c.CommandPath())[1:], []string{"--help"})
 		_, out, _ := runCLI(t, nil, args...)
@@ -92,14 +95,15 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 }
 
 func TestVersionIsPrintedAsTextJSONOrYAML(t *testing.T) {
-	if code, out, errOut := runCLI(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+version+" (go1.") || errOut != "" {
+	if code, out, errOut := runCLI(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+testVersion+" (go1.") || errOut != "" {
 		t.Errorf("version: exit code %d, stdout %q, stderr %q; want only the version", code, out, errOut)
 	}
 	_, text, _ := runCLI(t, nil, "version")
 	if code, out, errOut := runCLI(t, map[string]string{"WORKERS": "invalid"}, "--version"); code != 0 || out != text || errOut != "" {
 		t.Errorf("--version: %d %q %q, want %q", code, out, errOut, text)
 	}
-	want := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	type versionReport struct{ Version, Commit, GoVersion, Platform string }
+	want := versionReport{testVersion, config.Commit(testVersion), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
 	for _, format := range []string{"json", "yaml"} { // The YAML parser reads both formats.
 		_, out, _ := runCLI(t, nil, "version", "-o", format)
 		var got versionReport
@@ -209,7 +213,13 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 		"json": json.Unmarshal, "yaml": func(raw []byte, to any) error { return yaml.UnmarshalStrict(raw, to) },
 	} {
 		_, out, _ := runCLI(t, env, "config", "--config=millrace.yaml", "-o", format)
-		var r configReport
+		var r struct {
+			Options []struct {
+				Flag, Env, Field, From string
+				Value                  any
+			}
+			Settings []struct{ ConfigMap, Key, Value, From, Problem string }
+		}
 		if err := parse([]byte(out), &r); err != nil {
 			t.Fatalf("%s: %v\n%s", format, err, out)
 		}

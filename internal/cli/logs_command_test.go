@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"millrace/internal/cli/cluster"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -40,7 +41,7 @@ func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 // A pipeline with many tasks opens many log streams at once, which client-side rate limiting would delay.
 func TestLogsAreNotRateLimited(t *testing.T) {
 	_, kubeconfig := startCluster(t, apiserver.Config{})
-	rc, err := clusterFlags{kubeconfig: kubeconfig}.restConfig()
+	rc, err := cluster.Flags{Kubeconfig: kubeconfig}.RESTConfig(io.Discard)
 	if err != nil || rc.QPS >= 0 {
 		t.Errorf("%v: client-side rate limiting is enabled", err)
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"io"
 	"maps"
 	"os"
 	"testing"
@@ -9,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/project"
 	"millrace/test/util/released"
 	"millrace/test/util/require"
@@ -29,7 +29,7 @@ func TestReleasedFlagsStillExist(t *testing.T) {
 			add(sub)
 		}
 	}
-	add(App{}.rootCommand(func(string) string { return "" }, io.Discard, io.Discard))
+	add(App{}.rootCommand(command.Streams{}))
 	released.Check(t, "flags", entries)
 }
 
@@ -47,7 +47,7 @@ func TestReleasedProjectFileSetsTheSameFlags(t *testing.T) {
 		},
 		"dev": {"param": "[mode=fast,tag=all]", "skip": "[deploy]", "watch": "true", "task": "[test]", "cache": "[.cache]", "clone-task": "[fetch]"},
 	} {
-		command, _, err := App{}.rootCommand(getenv, io.Discard, io.Discard).Find([]string{"run"})
+		command, _, err := App{}.rootCommand(command.Streams{}).Find([]string{"run"})
 		require.NoError(t, err)
 		p, err := project.Find(t.Context(), getenv)
 		require.NoError(t, err)

@@ -3,8 +3,6 @@ package cli
 import (
 	"fmt"
 	"net/http"
-	"os"
-	"path"
 	"strings"
 	"testing"
 
@@ -172,16 +170,10 @@ func TestRerunPrintsAdmissionWarningsAsPlainLines(t *testing.T) {
 func TestSubcommandsPrintEachAPIWarningOnceAndEscaped(t *testing.T) {
 	c, _ := sharedPVC(t)
 	c.Model = withWarning(c.Model, http.MethodGet, "deprecated\u202e")
-	original := os.Stderr
-	t.Cleanup(func() { os.Stderr = original })
 	for _, args := range [][]string{{"describe", "ci/a"}, {"logs", "ci/a"}, {"prune", "ci", "--dry-run"}} {
-		stderr, err := os.Create(path.Join(t.TempDir(), "stderr"))
-		must(t, err)
-		os.Stderr = stderr
-		runCLI(t, nil, append(args, "--kubeconfig="+c.kubeconfig)...)
-		must(t, stderr.Close())
-		if got, err := os.ReadFile(stderr.Name()); err != nil || string(got) != `Warning: deprecated\u202e`+"\n" {
-			t.Errorf("%s: got %q and %v", args[0], got, err)
+		if _, _, got := runCLI(t, nil, append(args, "--kubeconfig="+c.kubeconfig)...); strings.SplitAfter(got, "\n")[0] != `Warning: deprecated\u202e`+"\n" ||
+			strings.Count(got, "Warning") != 1 {
+			t.Errorf("%s: got %q", args[0], got)
 		}
 	}
 }

@@ -3,12 +3,15 @@ package cli
 import (
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"millrace/crds"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/runarg"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/testserver"
 )
@@ -59,13 +62,11 @@ func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
 		{"--last", "", "Using TaskRun team/b\n{TaskRun team/b}", 2},
 		{"--last", crds.KindPipelineRun, "Using PipelineRun team/p\n{PipelineRun team/p}", 1},
 	} {
-		c, target := &cobra.Command{}, runFlags{onlyKind: test.onlyKind}
+		c, target := &cobra.Command{}, runarg.Flags{OnlyKind: test.onlyKind}
 		var got strings.Builder
-		c.SetErr(&got)
-		c.SetContext(t.Context())
-		target.addFlags(c.Flags())
+		target.AddFlags(c.Flags())
 		must(t, c.ParseFlags(append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)))
-		ref, err := target.resolve(c, c.Flags().Args())
+		ref, err := target.Resolve(t.Context(), command.Streams{Err: &got, Getenv: os.Getenv}, c.Flags().Args())
 		requests := server.TakeRequests()
 		if fmt.Fprint(&got, ref); err != nil || got.String() != test.want || len(requests) != test.requests {
 			t.Errorf("%s: got %q, %v after the requests %q; want %q after %d", test.args, got.String(), err, requests, test.want, test.requests)

@@ -2,15 +2,16 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/cli/cluster"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 )
@@ -35,9 +36,9 @@ func TestCancelSetsTheStatusOfAnUnfinishedRun(t *testing.T) {
 		}
 		server.Apply("taskruns/team/done", ranAt(1, "True"))
 		code, _, errOut := runCLI(t, nil, append([]string{"cancel", "--kubeconfig", kubeconfig}, strings.Fields(tc.args)...)...)
-		_, api, err := clusterFlags{kubeconfig: kubeconfig}.connect()
+		client, err := cluster.Flags{Kubeconfig: kubeconfig}.Connect("team", io.Discard)
 		require.NoError(t, err)
-		stored, err := getRun(t.Context(), api, runRef{tc.kind, types.NamespacedName{Namespace: "team", Name: tc.name}})
+		stored, err := client.GetRun(t.Context(), tc.kind, tc.name)
 		require.NoError(t, err)
 		status := ""
 		switch run := stored.(type) {
@@ -73,17 +74,6 @@ func TestListShowsUnfinishedAndLatestRuns(t *testing.T) {
 		if got := strings.Join(strings.Fields(age.ReplaceAllString(out, " $1")+errOut), " "); code != 0 || !strings.Contains(got, want) {
 			t.Errorf("list %s: exit code %d, output %q, want %q", flags, code, got, want)
 		}
-	}
-}
-
-func TestListShowsAgeAndDuration(t *testing.T) {
-	now, run := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC), listedRun{Kind: crds.KindTaskRun}
-	run.Metadata.Name, run.Metadata.CreationTimestamp, run.Status.StartTime = "a", now.Add(-5*time.Minute), now.Add(-70*time.Second)
-	run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Reason: "Run\x1b"}}
-	var out strings.Builder
-	require.NoError(t, printRuns(&out, []listedRun{run}, false, now))
-	if want := "RUN         STATUS    AGE   DURATION\ntaskrun/a   Run\\x1b   5m    70s\n"; out.String() != want {
-		t.Errorf("got\n%swant\n%s", out.String(), want)
 	}
 }
 

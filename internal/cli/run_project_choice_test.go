@@ -1,12 +1,12 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
+	"millrace/internal/cli/cluster"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 )
@@ -169,39 +169,13 @@ func TestMissingClusterIsExplained(t *testing.T) {
 		contexts + "\ncurrent-context: b": `the context "b" does not exist; pass another with --context (the kubeconfig has a), or `,
 		contexts + "\ncurrent-context: a": `no cluster is configured for the context "a"; pass another with --context, or `,
 	} {
-		flags := runFlags{clusterFlags: clusterFlags{kubeconfig: writeInput(t, file)}}
-		_, namespaceErr := flags.currentNamespace()
-		_, configErr := flags.restConfig()
+		flags := cluster.Flags{Kubeconfig: writeInput(t, file)}
+		_, namespaceErr := flags.CurrentNamespace()
+		_, configErr := flags.RESTConfig(io.Discard)
 		for _, err := range []error{namespaceErr, configErr} {
 			if err == nil || err.Error() != want+"set KUBECONFIG or pass --kubeconfig" {
 				t.Errorf("%s: got %v, want %s", file, err, want)
 			}
 		}
 	}
-}
-
-func TestLaterBuildsPrintOnlyChangesAndKeepTheRun(t *testing.T) {
-	pipeline := strings.Replace(cloningPipeline("build"), "args: [$(params.a), $(params.b)]", "script: echo $(params.a)", 1)
-	p := newTestProject(t, map[string]string{"tekton/p.yaml": pipeline, "tekton/r.yaml": runOfBuild("one")})
-	o, c, out := runOptions{getenv: func(name string) string { return p.env[name] }}, &cobra.Command{}, new(strings.Builder)
-	c.SetContext(t.Context())
-	c.SetErr(out)
-	require.NoError(t, o.openProject(c))
-	build := func(run string, wantRun bool) string {
-		t.Helper()
-		out.Reset()
-		p.write("tekton/r.yaml", run)
-		if r, err := o.build(c); (r != nil) != wantRun {
-			t.Fatalf("got the error %v:\n%s", err, out)
-		}
-		return out.String()
-	}
-	require.Contains(t, build(runOfBuild("one"), true), `Running PipelineRun "one"`, "warning: ")
-	require.Equal(t, build(runOfBuild("one"), true), "")
-	require.Contains(t, build(runOfBuild("two"), true), `Running PipelineRun "two"`)
-	for range 2 {
-		require.Contains(t, build(runOfBuild("two")+"  typo: 1", false), "typo")
-	}
-	require.Contains(t, build(strings.Replace(runOfBuild("two"), "PipelineRun", "Pipelinerun", 1), false), "cannot be identified")
-	require.Contains(t, build("", false), "the files now select a Pipeline instead of the PipelineRun in tekton/r.yaml")
 }

@@ -1,14 +1,12 @@
 package cli
 
 import (
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"millrace/internal/cli/run"
 	"millrace/test/util/require"
 )
 
@@ -115,20 +113,6 @@ func TestRunListsSeveralRuns(t *testing.T) {
 `)
 	require.Contains(t, p.dryRun(0, ".tekton/b.yaml"), "from .tekton/b.yaml")
 	require.Contains(t, p.dryRun(exitUsage, "c"), `no run named "c"; name one of these:`, "\n  sample\n")
-}
-
-func TestAskForRunRepeatsTheQuestionAndLeavesLaterInput(t *testing.T) {
-	choices := []run.Choice{{Name: "a", Kind: "Task", File: "a.yaml"}, {Name: "bb", Kind: "Task", File: "b.yaml"}}
-	in, out := strings.NewReader("3\n\n2\nlater"), new(strings.Builder)
-	name, err := askForRun(in, out, choices)
-	if rest, _ := io.ReadAll(in); name != "bb" || err != nil || string(rest) != "later" {
-		t.Errorf("got %q and %v, and left %q", name, err, rest)
-	}
-	require.Equal(t, out.String(), "The project has several runs:\n  1) a   # Task in a.yaml\n  2) bb  # Task in b.yaml\n"+
-		strings.Repeat("Which one? [1-2] ", 3))
-	if _, err := askForRun(in, out, choices); err == nil {
-		t.Error("no error at the end of the input")
-	}
 }
 
 func TestRunSavesFlagsAndKeepsComments(t *testing.T) {

@@ -190,8 +190,9 @@ func TestLiveViewShowsTasksAndKeepsAFailedLog(t *testing.T) {
 			if code != exitFailed || !strings.HasPrefix(text, start) {
 				t.Errorf("exit code %d, want a failure and the end of the first log:\n%s", code, text)
 			}
-			term.Await(joined([]string{`[build : s] \x1b]0;title\a100%`}, numbered("[test : s] ", 1, 3000))+"-- TaskRun team/test has failed",
+			term.Await(joined([]string{`[build : s] \x1b]0;title\a100%`}, numbered("[test : s] ", 1, 3000)),
 				"PipelineRun team/ci-00001  ✗ failed", "✗ test failed in step s with exit code 3", "\nAll logs: millrace logs pipelinerun/ci-00001 -n team")
+			expectCount(t, text, "has failed", 0)
 			expectCount(t, text, "TASK", 1)
 			expectCount(t, text, "›", 0)
 		})
@@ -415,6 +416,7 @@ func TestWatchIgnoresItsOwnOutput(t *testing.T) {
 
 func TestRunChecksTaskNamesOnceARemotePipelineIsResolved(t *testing.T) {
 	s := newStage(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: ci}, spec: {pipelineRef: {name: remote}}}`)
+	s.Apply("pipelines/team/remote", "spec: {}")
 	term := s.run("--task tset", 120, 24)
 	term.Await("PipelineRun team/ci-00001  ")
 	s.Apply("pipelineruns/team/ci-00001", `status: {pipelineSpec: {tasks: [{name: test}]}}`)
@@ -434,7 +436,7 @@ func TestLiveViewSaysWhenItCannotReadTheTasks(t *testing.T) {
 	s.print("build", "still printed")
 	s.startTask("build")
 	s.endTask("build", 1)
-	term.Await("[build : s] still printed\n-- TaskRun team/build has failed")
+	term.Await("[build : s] still printed\n")
 }
 
 func TestInterruptDoesNotClaimThatAnUnreadableRunContinues(t *testing.T) {

@@ -16,7 +16,7 @@ func TestLocalFiles(t *testing.T) {
 	cli := program(t)
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
-		"Reuse": space.laterRunsSendOnlyTheChange,
+		"Reuse": space.laterRunsSendOnlyTheChange, "Evidence": space.stepsReportWhetherTheySawTheEdit,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -98,4 +98,15 @@ func (s space) interruptedDownloadChangesNothing(cli string) {
 	}
 	s.expectOutput(s.expectExit(exec.CommandContext(s.t.Context(), "bash", "-c", `cd "$0"/src; ls -A; head -c 99 a; head -c 99 big`, dir), 0),
 		"a\nbig\nprecious\nprecious")
+}
+
+// Both workspaces name one PVC, which does not exist. No reading of the scripts could tell that "undo" restores the committed file.
+func (s space) stepsReportWhetherTheySawTheEdit(cli string) {
+	_, command := s.project(cli, runYAML("PipelineRun", "ci", `workspaces: [{name: source, persistentVolumeClaim: {claimName: c}},
+		{name: app, subPath: app, persistentVolumeClaim: {claimName: c}}], pipelineSpec: {workspaces: [{name: source}, {name: app}], tasks: [
+		{name: test, taskSpec: {steps: [{name: s, image: busybox, script: "cat $(workspaces.app.path)/main"}]}},
+		{name: undo, runAfter: [test], taskSpec: {steps: [{name: s, image: busybox, script: "echo old >$(workspaces.source.path)/app/main"}]}}]}`),
+		"git init -q; mkdir app; echo old >app/main; git add .; git -c user.name=n -c user.email=e commit -qm m; echo edited >app/main")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 0), "[test : s] edited\n",
+		`warning: /workspace/source/app/main was reverted during step "undo/s"`, "Your latest changes were seen by test; not seen by undo\n")
 }

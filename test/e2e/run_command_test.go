@@ -120,8 +120,6 @@ func (s space) failedRunCanBeRerun(cli string) {
 	out := s.expectExit(s.runCommand(cli, "", "-f", "../../examples/rerun.yaml"), 1)
 	s.expectOutput(out, `
 Created PipelineRun NS/flaky-xxxxx
--- TaskRun NS/flaky-xxxxx-upload has failed: StepFailed: "step-upload" exited with code 1: Error
--- PipelineRun NS/flaky-xxxxx has failed: Failed: Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
 
 PipelineRun NS/flaky-xxxxx ✗ failed after Ns
 started DATE
@@ -232,7 +230,10 @@ spec:
 	term := startInTerminal(t, s.command("cd src; millrace run"))
 	term.answer("Which one? [1-2] ", "2\n")
 	code, screen := term.exit()
-	for _, want := range []string{`PipelineRun "push" from ../.tekton/push.yaml on your files (-w source=..,into=app,git=true)`, "edited"} {
+	for _, want := range []string{
+		`PipelineRun "push" from ../.tekton/push.yaml on your files (-w source=..,into=app,git=true)`, "edited",
+		"Your latest changes were seen by test",
+	} {
 		if code != 0 || !strings.Contains(screen, want) {
 			t.Errorf("exit code %d, want 0 and %q in:\n%s", code, want, screen)
 		}

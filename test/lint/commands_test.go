@@ -25,7 +25,7 @@ func TestCommandsInDocsExist(t *testing.T) {
 	}
 	subcommands := map[string]bool{"completion": true, "help": true} // cobra adds these commands
 	for name, text := range sources(t, ".go") {
-		if filepath.Dir(name) == "internal/cli" {
+		if strings.HasPrefix(name, "internal/cli/cmd/") {
 			for _, m := range defined.FindAllStringSubmatch(text, -1) {
 				subcommands[m[1]] = true
 			}

@@ -13,3 +13,12 @@ func List(names []string) string {
 	}
 	return strings.Join(names, ", ")
 }
+
+// Map returns the result of convert for each item.
+func Map[T, U any](items []T, convert func(T) U) []U {
+	out := make([]U, len(items))
+	for i, item := range items {
+		out[i] = convert(item)
+	}
+	return out
+}

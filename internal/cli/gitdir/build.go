@@ -40,7 +40,7 @@ func build(ctx context.Context, s *state, workTree, entry, previous string, maxC
 	}
 	defer func() { _ = os.RemoveAll(temporary) }() // if this fails, tidy deletes it later
 	b := &builder{state: s, gitDir: filepath.Join(temporary, "git"), maxCommits: maxCommits, packed: map[string]bool{}, parents: map[string][]string{}}
-	b.dir, b.env = workTree, []string{
+	b.Dir, b.Env = workTree, []string{
 		"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "GIT_CONFIG_NOSYSTEM=1", "GIT_LITERAL_PATHSPECS=1",
 		"GIT_DIR=" + b.gitDir, "GIT_WORK_TREE=" + workTree, "GIT_ALTERNATE_OBJECT_DIRECTORIES=" + quote(s.objectsDir),
 		"GIT_CONFIG_PARAMETERS='core.packedGitWindowSize=8m' 'core.packedGitLimit=32m' 'core.deltaBaseCacheLimit=16m' 'core.bigFileThreshold=16m'",

@@ -16,17 +16,16 @@
 package gitdir
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
+
+	"millrace/internal/cli/git"
 )
 
 const (
@@ -105,34 +104,22 @@ func exists(name string) bool {
 
 // A runner runs git commands. After the first error, it runs no more, and they return no output.
 type runner struct {
-	dir string
-	env []string
+	git.Client
+
 	err error
 }
 
 // userRunner returns a runner for the user's repository.
-func userRunner(workTree string) *runner {
-	env := slices.DeleteFunc(os.Environ(), func(v string) bool { // git sets these when it runs a hook
-		name, _, _ := strings.Cut(v, "=")
-		return slices.Contains([]string{"GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}, name) || strings.HasSuffix(name, "_PATHSPECS")
-	})
-	// A partial clone fetches missing objects on demand. Git versions without GIT_NO_LAZY_FETCH obey the list of protocols.
-	return &runner{dir: workTree, env: append(env, "LC_ALL=C", "GIT_OPTIONAL_LOCKS=0", "GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none")}
-}
+func userRunner(workTree string) *runner { return &runner{Client: git.In(workTree)} }
 
 // run returns the output of a git command without its final newline.
 func (r *runner) run(ctx context.Context, stdin string, args ...string) string {
 	if r.err != nil {
 		return ""
 	}
-	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir, cmd.Env, cmd.Stdin = r.dir, r.env, strings.NewReader(stdin)
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		err = fmt.Errorf("git %s: %w: %s", args[0], err, bytes.TrimSpace(exit.Stderr))
-	}
+	out, err := r.Feed(ctx, stdin, args...)
 	r.err = err
-	return strings.TrimSuffix(string(out), "\n")
+	return strings.TrimSuffix(out, "\n")
 }
 
 // find is like run, for a command that exits with 1 if it finds nothing.
@@ -141,7 +128,7 @@ func (r *runner) find(ctx context.Context, args ...string) string {
 		return ""
 	}
 	out := r.run(ctx, "", args...)
-	if exit, ok := errors.AsType[*exec.ExitError](r.err); ok && exit.ExitCode() == 1 {
+	if git.FoundNothing(r.err) {
 		r.err = nil
 	}
 	return out

@@ -69,3 +69,16 @@ func admissionRule(path, message string) Rule {
 		return ruleAdmission
 	}
 }
+
+// ParseRules parses the values of --disable.
+func ParseRules(names []string) (map[Rule]bool, error) {
+	rules := map[Rule]bool{}
+	for _, name := range names {
+		rule, err := ParseRule(strings.TrimSpace(name))
+		if err != nil {
+			return nil, fmt.Errorf("--disable: %w", err)
+		}
+		rules[rule] = true
+	}
+	return rules, nil
+}

@@ -103,7 +103,9 @@ func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.Na
 
 func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
 	if c.Status == corev1.ConditionFalse {
-		p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
+		if !p.OmitFailures {
+			p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
+		}
 		p.reportHint(c.Message)
 	}
 }
@@ -111,6 +113,7 @@ func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.
 // printNoOutput prints the condition of a run for which nothing else was printed.
 func (p *logPrinter) printNoOutput(kind string, key types.NamespacedName, c crds.Condition) {
 	switch {
+	case p.OmitFailures && c.Status == corev1.ConditionFalse:
 	case len(p.Tasks) > 0 && !p.Failed && kind == crds.KindPipelineRun:
 		p.writer.notef("%s %s has no log for --task %s: %s", kind, key, strings.Join(p.Tasks, ", "), conditionText(c))
 	case p.Failed:

@@ -67,6 +67,8 @@ type Config struct {
 	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
 	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
+	// OmitFailures leaves it to the caller to say why runs have failed.
+	OmitFailures bool
 	// Hint, if set, receives each message that says why a run waits or has failed. If it returns text, Print writes that text to Progress, once.
 	Hint func(message string) string
 	// Follow streams the logs until the run completes.

@@ -140,7 +140,8 @@ func (c *checker) checkIncompleteStep(ctx context.Context) {
 	for _, hook := range [][2]string{{"mutating", ""}, {"validating", "validation."}, {"validating", "config."}} {
 		object := hook[0] + "webhookconfigurations/" + hook[1] + "webhook.pipeline.tekton.dev"
 		if raw, _ := c.newGetRequest("/apis/admissionregistration.k8s.io/v1/" + object).DoRaw(ctx); strings.Contains(string(raw), `"webhooks"`) {
-			c.report.add(impact{blocks: step3}, object, "requests fail, because they go to a webhook of Tekton that is not running", c.kubectl("delete %s", object))
+			c.report.add(impact{blocks: step3}, object, "requests fail, because they go to a webhook of Tekton that is not running",
+				c.kubectl("delete %s", object))
 		}
 	}
 }

@@ -44,7 +44,7 @@ var (
 	valueForms = map[string]string{ //nolint:gosec // these are not credentials
 		"param": "NAME=VALUE", "placeholder": "NAME=VALUE", "result": "TASK.NAME=VALUE", "workspace": "NAME=SOURCE", "out": "WORKSPACE:PATH=DIR",
 		"secret": "NAME/KEY=env:VARIABLE", "skip": "TASK", "only": "TASK", "task": "TASK", "clone-task": "TASK", "cache": "DIR", flagFilename: "PATH",
-		flagNamespace: "NAME", flagContext: "NAME", keyRun: "NAME",
+		"from-hub": "TASK", flagNamespace: "NAME", flagContext: "NAME", keyRun: "NAME",
 	}
 )
 

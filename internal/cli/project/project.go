@@ -15,11 +15,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"millrace/internal/cli/git"
 )
 
 // A Project is the git repository that contains the current directory, or else that directory.
@@ -42,10 +43,10 @@ func Find(ctx context.Context, getenv func(string) string) (*Project, error) {
 	}
 	p := &Project{root: current, current: current, viaSymlink: written != current, getenv: getenv}
 	home, _ := filepath.EvalSymlinks(getenv("HOME"))
-	top, err := git(ctx, current, "rev-parse", "--show-toplevel")
+	top, err := git.In(current).Run(ctx, "rev-parse", "--show-toplevel")
 	// A repository in the home directory holds dotfiles, and a directory that git ignores is not part of its repository.
 	if top = strings.TrimSuffix(top, "\n"); err == nil && top != home {
-		if _, err := git(ctx, current, "check-ignore", "--quiet", current); err != nil || top == current {
+		if _, err := git.In(current).Run(ctx, "check-ignore", "--quiet", current); err != nil || top == current {
 			p.root, p.inGit = top, true
 		}
 	}
@@ -53,13 +54,6 @@ func Find(ctx context.Context, getenv func(string) string) (*Project, error) {
 		return nil, fmt.Errorf("%s is not a project, so it is not uploaded; change to your project's directory, or name the YAML files with -f", p.root)
 	}
 	return p, nil
-}
-
-func git(ctx context.Context, dir string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir = dir
-	out, err := cmd.Output()
-	return string(out), err
 }
 
 // Root returns the path of the working tree. It starts with "." or "/", as -w requires.
@@ -105,7 +99,7 @@ func (p *Project) definitionsIn(ctx context.Context, dir string) (files []string
 		return nil, false, nil //nolint:nilerr // most of the directories to try do not exist
 	}
 	ignored := map[string]bool{}
-	listing, _ := git(ctx, dir, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory") // fails outside a repository
+	listing, _ := git.In(dir).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory") // fails outside a repository
 	for name := range strings.SplitSeq(listing, "\x00") {
 		ignored[strings.TrimSuffix(name, "/")] = p.inGit
 	}

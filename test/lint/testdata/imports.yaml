@@ -32,12 +32,13 @@ crds/fields: []
 crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/retrymemory, test/util/cputime]
-entrypoint: [test/util/race, test/util/require]
+entrypoint: [internal/files/edits, test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
 entrypoint/mask: [test/util/require]
 entrypoint/transfer: [internal/files/layers, internal/network/logins, internal/network/plainhttp]
 internal/files/archive: [test/util/filetest]
+internal/files/edits: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
 internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/require]
 internal/network/logins: []
@@ -102,9 +103,9 @@ reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/retrymemory
   reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
   reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, reconcile/internal/registryworkspaces/transfer, reconcile/resolution,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  internal/retrymemory, reconcile/variables, test/util/cputime, test/util/fixture, test/util/require]
+reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/files/edits, internal/retrymemory,
+  reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
+  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime, test/util/fixture, test/util/require]
 reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, test/util/fixture]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
@@ -145,35 +146,79 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/complete, internal/cli/describe, internal/cli/lint, internal/cli/live,
-  internal/cli/local, internal/cli/logs, internal/cli/man, internal/cli/preflight, internal/cli/project, internal/cli/rerun, internal/cli/run,
-  internal/cli/terminal, internal/cli/why,
-  internal/controller/config, internal/controller/config/option, internal/controller/inspect, internal/controller/leader,
-  internal/controller/manager, internal/controller/prune, internal/controller/runs, internal/controller/settings, reconcile, reconcile/call, reflector,
-  test/simulation/apiserver, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
+internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/cancel, internal/cli/cmd/config,
+  internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man,
+  internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why,
+  internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/controller/config, internal/controller/inspect,
+  internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden,
+  test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
+internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
+internal/cli/cluster: [crds, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/controller/config/option,
+  reconcile/call, test/simulation/apiserver, test/util/testserver]
+internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
+internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
+internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
+  internal/controller/manager, internal/controller/settings]
+internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
+internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
+internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
+  internal/controller/settings]
+internal/cli/cmd/list: [crds, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec, internal/cli/terminal, reconcile/call,
+  test/util/require]
+internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
+internal/cli/cmd/man: [internal/cli/command, internal/cli/man, internal/controller/config]
+internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config,
+  internal/controller/config/option]
+internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/controller/config/option, internal/controller/prune]
+internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
+internal/cli/cmd/run: [internal/base/pure, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
+  internal/cli/execute, internal/cli/git, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project,
+  internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree, test/util/filetest, test/util/require]
+internal/cli/cmd/version: [internal/cli/command, internal/controller/config, internal/controller/config/option]
+internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli/runarg, internal/cli/why, internal/controller/config/option,
+  internal/controller/leader]
+internal/cli/command: [internal/cli/lint, internal/cli/live, internal/cli/terminal]
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
-internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, reconcile/rerun, reconcile/retrywait,
-  internal/retrymemory, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/gitdir: [test/util/require]
+internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
+internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
+internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/retrymemory, reconcile/rerun,
+  reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
+  internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
+internal/cli/execute: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell, internal/cli/definitions,
+  internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/live, internal/cli/logs, internal/cli/plan,
+  internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads,
+  test/simulation/apiserver, test/util/filetest, test/util/require, test/util/testserver]
+internal/cli/git: [test/util/filetest, test/util/require]
+internal/cli/gitdir: [internal/cli/git, test/util/require]
+internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
+  reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
   internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
-internal/cli/local: [crds, crds/defaulting, internal/base/pure, internal/cli/gitdir, internal/cli/logs, internal/cli/terminal, internal/files/uploads,
-  reconcile/call, reconcile/coschedule, reconcile/rerun, reconcile/variables, test/simulation/apiserver, test/util/filetest, test/util/require,
-  test/util/testserver]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
+internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
+  internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, reconcile/concurrency, reconcile/coschedule, reconcile/resolution,
+  reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
   internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/project: [internal/base/yamlread]
+internal/cli/project: [internal/base/yamlread, internal/cli/git]
 internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables]
-internal/cli/run: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/lint,
-  reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver,
-  test/util/require, test/util/testserver]
+internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
+  internal/cli/settings, internal/controller/config/option]
+internal/cli/runspec: [crds, reconcile/rerun]
+internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
+internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
+  internal/cli/terminal, test/util/require]
 internal/cli/terminal: []
+internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
+  internal/cli/runspec, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
 internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/require,
   test/util/testserver, workqueue]
+internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/terminal, internal/files/edits, internal/files/uploads, test/util/filetest,
+  test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
   internal/network/egress, reconcile/taskrun, shard, test/util/golden, test/util/released, test/util/require]
 internal/controller/config/option: []

@@ -1,13 +1,18 @@
 package pod
 
 import (
+	"cmp"
+	"encoding/json"
+	"path"
 	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/files/edits"
 	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/workspace"
 )
 
 // This file holds what millrace run needs in a pod, to copy files and to debug a step.
@@ -43,6 +48,32 @@ func (b podBuilder) addLocalAccess(pod *corev1.PodSpec) {
 			pod.Volumes = append(pod.Volumes, volume)
 			c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume.Name, MountPath: pauseDir})
 			c.Args = prependFlags(c.Args, "-pause_dir", pauseDir)
+		}
+	}
+}
+
+// addEditChecks tells each step where it mounts the files in crds.AnnotationEdits.
+func addEditChecks(run *crds.TaskRun, workspaces workspace.Set, volumes []corev1.Volume, steps []corev1.Container) {
+	var list edits.List
+	if text := run.Annotations[crds.AnnotationEdits]; text == "" || json.Unmarshal([]byte(text), &list) != nil {
+		return
+	}
+	keys := map[string]string{} // of list, by the volume's name
+	for _, w := range workspaces.Registry.Workspaces {
+		keys[workspaces.VolumeName(w)] = w.Name
+	}
+	for _, v := range volumes {
+		if v.PersistentVolumeClaim != nil {
+			keys[v.Name] = edits.ClaimPrefix + v.PersistentVolumeClaim.ClaimName
+		}
+	}
+	for i, step := range steps {
+		var files []edits.File
+		for _, m := range step.VolumeMounts {
+			files = append(files, list.Mounted(keys[m.Name], cmp.Or(m.SubPathExpr, m.SubPath), path.Join("/", m.MountPath))...)
+		}
+		if len(files) > 0 {
+			steps[i].Args = prependFlags(step.Args, "-edits", edits.EncodeFlag(files))
 		}
 	}
 }

@@ -198,6 +198,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
 	b.addLocalAccess(&pod.Spec)
+	addEditChecks(b.Run, inputs.workspaces, pod.Spec.Volumes, pod.Spec.Containers[:len(steps)])
 	b.addMasking(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
 	b.adaptToOpenShift(&pod.Spec)

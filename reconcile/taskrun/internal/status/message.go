@@ -122,6 +122,7 @@ type stepReport struct {
 
 	receivedSignal   bool   // the container received a signal while the command ran
 	oversizedResults string // lists the results that did not fit in the termination message, with their sizes
+	edits            string // the result of edits.Check
 	resultError      string // why a result could not be read
 }
 
@@ -168,6 +169,8 @@ func (r *stepReport) applyInternalEntry(e messageEntry) {
 		r.reason = e.Value
 	case "Signalled":
 		r.receivedSignal = true
+	case "Edits":
+		r.edits = e.Value
 	case "TooLarge":
 		r.oversizedResults = e.Value
 	case "ResultError":

@@ -150,6 +150,8 @@ func sourceStepResult(spec *crds.TaskSpec, result crds.TaskResult) (from layout.
 
 // rawResults holds the results that steps wrote, before they are checked against declarations.
 type rawResults struct {
+	edits []string // the lines of crds.StatusEdits
+
 	taskResultValues map[string]string
 	stepResultValues map[string]map[string]string // step result values, by container name and then by result name
 	oversizedResults []string                     // descriptions of the results that exceed the size limit
@@ -174,6 +176,9 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		}
 		report := parseStepReport(status.State.Terminated.Message)
 		reports[status.Name] = report
+		if report.edits != "" {
+			raw.edits = append(raw.edits, strings.TrimPrefix(status.Name, "step-")+" "+report.edits)
+		}
 		for _, result := range report.taskResults {
 			if _, seen := raw.taskResultValues[result.Key]; !seen {
 				raw.firstReportingStep[result.Key] = i

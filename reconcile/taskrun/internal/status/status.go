@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/internal/describe"
 	"millrace/reconcile/internal/registryworkspaces/transfer"
 	"millrace/reconcile/taskrun/internal/failure"
@@ -54,6 +55,9 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 	parsed := parseTaskResults(status.TaskSpec, raw)
 	status.Steps = raw.addToStepStates(status.TaskSpec, status.Steps)
 	status.Results, status.Artifacts = parsed.results, raw.artifacts
+	if len(raw.edits) > 0 {
+		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusEdits: strings.Join(raw.edits, "\n")})
+	}
 	return status, cmp.Or(truncatedResultsFailure(pod, status.TaskSpec, raw), parsed.asFailure(resultsSidecarMaxSize(pod)))
 }
 

@@ -1,0 +1,22 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"millrace/internal/files/edits"
+)
+
+func TestStepReportsWhatHappenedToAnEditedFile(t *testing.T) {
+	for script, want := range map[string]string{
+		"cat F": "intact", "printf old >F": "reverted during F", "rm F": "removed during F", "echo >>F": "rewritten during F",
+		"touch -t 200101010000 F": "rewritten during F",
+	} {
+		p := newPod(t)
+		file := edits.File{Path: p.path("main.c"), Uploaded: edits.Sum(strings.NewReader("new"), 3), Committed: edits.Sum(strings.NewReader("old"), 3)}
+		p.must(os.WriteFile(file.Path, []byte("new"), 0o644))
+		step := p.sh(strings.ReplaceAll(script, "F", file.Path), "-edits", edits.EncodeFlag([]edits.File{file})).wantExit(0)
+		step.wantMessage("3/Edits", strings.ReplaceAll(want, "F", file.Path))
+	}
+}

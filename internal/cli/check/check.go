@@ -1,0 +1,170 @@
+// Package check is the third phase of "millrace run". It lists what the cluster lacks for a plan, and changes nothing.
+package check
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/plan"
+	"millrace/internal/cli/runspec"
+)
+
+// timeout limits all checks. Execution reports a cluster that does not answer.
+const timeout = 10 * time.Second
+
+// A Report lists what the cluster lacks for a plan.
+type Report struct {
+	Message string // "" if nothing is known to be missing
+	// Blocked means that no task can start. Otherwise the run may still work, because a task may create what another one needs.
+	Blocked bool
+}
+
+// Cluster looks for each object that the plan needs. It skips those that it cannot read.
+func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	all, ofFirstTasks := p.Needs()
+	id := func(n plan.Need) string { return fmt.Sprintf("%s %q", n.Kind, path.Join(n.Namespace, n.Name)) }
+	byObject := map[string][]plan.Need{}
+	for _, n := range all {
+		byObject[id(n)] = append(byObject[id(n)], n)
+	}
+	objects := slices.Sorted(maps.Keys(byObject))
+	lines := make([]string, len(objects))
+	var requests sync.WaitGroup
+	for i, object := range objects {
+		requests.Go(func() {
+			if needs := byObject[object]; isMissing(ctx, client, needs[0]) {
+				lines[i] = "\n  " + object + ": " + advice(needs, *client)
+			}
+		})
+	}
+	classes := missingStorageClasses(ctx, client, p)
+	requests.Wait()
+	list := strings.Join(slices.Concat(lines, classes), "")
+	if list == "" {
+		return Report{}
+	} else if apierrors.IsNotFound(client.API.Get().Resource("namespaces").Name(client.Namespace).Do(ctx).Error()) {
+		return Report{Message: fmt.Sprintf("the namespace %s does not exist; create it, or correct --namespace", client.Namespace), Blocked: true}
+	}
+	lacks := func(n plan.Need) bool { return lines[slices.Index(objects, id(n))] != "" }
+	var tasks []string
+	for _, n := range all {
+		if lacks(n) && n.Task != "" && n.Kind != plan.KindServiceAccount && !slices.Contains(tasks, n.Task) {
+			tasks = append(tasks, n.Task)
+		}
+	}
+	if tasks = p.WithConsumers(tasks); len(tasks) > 0 {
+		list += "\nTo leave out the tasks that need these objects, other than a ServiceAccount or StorageClass, pass --skip " + strings.Join(tasks, " --skip ")
+	}
+	canStart := func(needs []plan.Need) bool { return !slices.ContainsFunc(needs, lacks) }
+	return Report{
+		Message: fmt.Sprintf("the run needs what the cluster lacks in namespace %s:%s", client.Namespace, list),
+		Blocked: len(ofFirstTasks) > 0 && !slices.ContainsFunc(ofFirstTasks, canStart) && !p.Run.IsPending(),
+	}
+}
+
+func isMissing(ctx context.Context, client *cluster.Client, n plan.Need) bool {
+	request := client.API.Get().Namespace(cmp.Or(n.Namespace, client.Namespace)).Resource(strings.ToLower(n.Kind) + "s").Name(n.Name)
+	switch n.Kind {
+	case crds.KindTask, crds.KindPipeline:
+		request.AbsPath("/apis", crds.APIVersion)
+	case crds.KindStepAction:
+		request.AbsPath("/apis", crds.Group, crds.VersionStepActions)
+	}
+	request.SetHeader("Accept", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json") // leaves a Secret's data in the cluster
+	return apierrors.IsNotFound(request.Do(ctx).Error())
+}
+
+// advice returns the flags or commands that supply one object. needs lists its uses.
+func advice(needs []plan.Need, client cluster.Client) string {
+	client.Namespace = cmp.Or(needs[0].Namespace, client.Namespace)
+	scope := client.ScopeFlags()
+	each := func(format string, value func(plan.Need) string) string {
+		var flags []string
+		for _, n := range needs {
+			if flag := fmt.Sprintf(format, value(n)); value(n) != "" && !slices.Contains(flags, flag) {
+				flags = append(flags, flag)
+			}
+		}
+		return strings.Join(flags, "")
+	}
+	name, key, workspace := needs[0].Name, func(n plan.Need) string { return n.Key }, func(n plan.Need) string { return n.Workspace }
+	fix := "add its file beside the others"
+	if needs[0].URL != "" {
+		return "save " + needs[0].URL + " beside the other files"
+	} else if needs[0].Namespace != "" {
+		fix = "run kubectl apply -f FILE " + scope
+	}
+	switch needs[0].Kind {
+	case plan.KindServiceAccount:
+		fix = fmt.Sprintf("run kubectl create serviceaccount %s %s", name, scope)
+		if !slices.ContainsFunc(needs, func(n plan.Need) bool { return n.PerTask }) && name != "default" {
+			fix += ", or pass --service-account default"
+		}
+	case crds.KindTask:
+		fix = "pass --from-hub " + name + " if it is in Tekton's catalog, or " + fix
+	case plan.KindSecret:
+		fix = "pass" + cmp.Or(each(" --secret "+name+"/%s=env:VARIABLE", key), " --secret "+name+"/KEY=file:PATH")
+	case plan.KindConfigMap:
+		fix = fmt.Sprintf("run kubectl create configmap %s %s%s", name, scope, cmp.Or(each(" --from-literal=%s=VALUE", key), " --from-file=PATH"))
+	case plan.KindClaim:
+		fix = "create it with kubectl apply -f FILE " + scope
+		if flags := each(" -w %s=new-pvc:1Gi", workspace); flags != "" {
+			fix = "pass" + flags
+		}
+	}
+	return fix
+}
+
+// missingStorageClasses returns a line for each new PVC that no StorageClass can provision. That never blocks a run, because such a PVC
+// can bind to an existing volume.
+func missingStorageClasses(ctx context.Context, client *cluster.Client, p *plan.Plan) (lines []string) {
+	listClasses := sync.OnceValues(func() ([]*metav1.PartialObjectMetadata, error) {
+		return cluster.List[metav1.PartialObjectMetadata](ctx, client.API.Get().AbsPath("/apis/storage.k8s.io/v1/storageclasses"))
+	})
+	for _, b := range runspec.Bindings(p.Run) {
+		if b.VolumeClaimTemplate == nil {
+			continue
+		}
+		wanted := b.VolumeClaimTemplate.Spec.StorageClassName
+		classes, err := listClasses()
+		found := slices.ContainsFunc(classes, func(c *metav1.PartialObjectMetadata) bool {
+			return wanted == nil && c.Annotations[defaultClassAnnotation] == "true" || wanted != nil && *wanted == c.Name
+		})
+		if err != nil || found || wanted != nil && *wanted == "" || usesRegistry(ctx, client, p.Run, b.Name) {
+			continue
+		}
+		class := "a default StorageClass"
+		if wanted != nil {
+			class = fmt.Sprintf("StorageClass %q", *wanted)
+		}
+		lines = append(lines, fmt.Sprintf("\n  %s, for workspace %q: pass --storage-class NAME; the cluster has %s", class, b.Name,
+			cmp.Or(pure.List(pure.Map(classes, (*metav1.PartialObjectMetadata).GetName)), "none")))
+	}
+	return lines
+}
+
+const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
+
+// usesRegistry reports whether a workspace needs no PVC. Only admission knows the cluster's default repository.
+func usesRegistry(ctx context.Context, client *cluster.Client, run runspec.Run, workspace string) bool {
+	if admitted, err := client.DryRun(ctx, run); err == nil {
+		run = admitted
+	}
+	registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), runspec.Bindings(run))
+	return err == nil && registry.Find(workspace) != nil
+}

@@ -1,0 +1,162 @@
+// Package config implements the command millrace config.
+package config
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/command"
+	"millrace/internal/controller/config"
+	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/manager"
+	"millrace/internal/controller/settings"
+)
+
+// New returns the command.
+func New(streams command.Streams) *cobra.Command {
+	var format string
+	c := &cobra.Command{
+		Use:   "config [flags]",
+		Short: "print every setting, and where it comes from",
+		Long: "millrace config prints the effective value and the source of every setting, given these flags,\n" +
+			"environment variables and config file. If a cluster is reachable, it also prints the settings\n" +
+			"in the ConfigMaps and marks those that have no effect.",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			cfg, origins, err := config.Read(c.Flags(), streams.Getenv)
+			if err != nil {
+				return command.UsageError{Err: err}
+			}
+			report := configReport{Options: flagReports(origins)}
+			found, err := readConfigMaps(c.Context(), cfg, streams.Err)
+			if err != nil {
+				report.NoCluster = err.Error()
+			} else {
+				report.Settings = configMapKeyReports(cfg.Namespace, found)
+			}
+			return report.print(streams.Out, format)
+		},
+	}
+	c.Flags().VarP(option.Choice(&format, "table", "yaml", "json"), "output", "o", "output format: table, yaml or json")
+	config.AddFlags(c.Flags())
+	return c
+}
+
+// A configReport is the output of millrace config.
+type configReport struct {
+	Options  []flagReport         `json:"options"`
+	Settings []configMapKeyReport `json:"settings,omitempty"`
+	// NoCluster holds the error if the ConfigMaps could not be read from the cluster.
+	NoCluster string `json:"noCluster,omitempty"`
+}
+
+type flagReport struct {
+	Flag  string `json:"flag"`
+	Env   string `json:"env"`
+	Field string `json:"field,omitempty"` // the option's field name in the config file
+	Value any    `json:"value"`
+	From  string `json:"from"`
+
+	displayValue string
+}
+
+type configMapKeyReport struct {
+	ConfigMap string `json:"configMap"`
+	Key       string `json:"key"`
+	Value     string `json:"value"` // the effective value
+	From      string `json:"from"`
+	Problem   string `json:"problem,omitempty"`
+}
+
+func flagReports(origins []config.Origin) []flagReport {
+	all := make([]flagReport, 0, len(origins))
+	for _, o := range origins {
+		all = append(all, flagReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()})
+	}
+	return all
+}
+
+// readConfigMaps reads the settings from the cluster, with a short timeout.
+func readConfigMaps(ctx context.Context, cfg config.Config, stderr io.Writer) (map[string]*corev1.ConfigMap, error) {
+	rc, err := cfg.RESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	rc.Timeout, rc.WarningHandler = 10*time.Second, cluster.NewWarningPrinter(stderr)
+	core, err := typedcorev1.NewForConfig(rc)
+	if err != nil {
+		return nil, fmt.Errorf("create a client for core/v1: %w", err)
+	}
+	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
+}
+
+// configMapKeyReports returns a row for each supported ConfigMap key, then for each ignored key.
+func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) []configMapKeyReport {
+	s := settings.New(settings.Trace{})
+	given := map[string]map[string]string{}
+	for name, configMap := range found {
+		s.Take(name, configMap.UID, configMap.Data)
+		given[name] = configMap.Data
+	}
+	all := make([]configMapKeyReport, 0, len(settings.Keys()))
+	for i, k := range settings.Keys() {
+		r := configMapKeyReport{ConfigMap: k.ConfigMap, Key: k.Name, Value: s.InForce()[i], From: config.ByDefault}
+		if strings.TrimSpace(given[k.ConfigMap][k.Name]) != "" {
+			r.From = "ConfigMap " + namespace + "/" + k.ConfigMap
+		}
+		all = append(all, r)
+	}
+	for _, c := range s.Complaints() {
+		if c.Fault != settings.Invalid {
+			all = append(all,
+				configMapKeyReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
+			continue
+		}
+		for i := range all {
+			if r := &all[i]; r.ConfigMap == c.ConfigMap && r.Key == c.Key {
+				r.Problem = fmt.Sprintf("%q %s: %s", c.Value, c.Fault, c.Wants)
+				if r.Value == settings.Keys()[i].Text() { // after an invalid value, the effective value may or may not be the default
+					r.From = config.ByDefault
+				}
+			}
+		}
+	}
+	return all
+}
+
+func (r configReport) print(out io.Writer, format string) error {
+	if format == "table" {
+		return r.printTable(out)
+	}
+	return command.PrintJSONOrYAML(out, format, r)
+}
+
+func (r configReport) printTable(out io.Writer) error {
+	options := make([]string, 0, 1+len(r.Options))
+	options = append(options, "OPTION\tVALUE\tFROM")
+	for _, o := range r.Options {
+		options = append(options, o.Flag+"\t"+command.TableCell(o.displayValue)+"\t"+o.From)
+	}
+	if r.NoCluster != "" {
+		return errors.Join(command.WriteColumns(out, options),
+			command.WriteColumns(out, []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}))
+	}
+	inCluster := []string{"", "SETTING\tVALUE\tFROM"}
+	for _, s := range r.Settings {
+		from := s.From
+		if s.Problem != "" {
+			from += " (" + s.Problem + ")"
+		}
+		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+command.TableCell(s.Value)+"\t"+from)
+	}
+	return errors.Join(command.WriteColumns(out, options), command.WriteColumns(out, inCluster))
+}

@@ -1,0 +1,66 @@
+// Package describe implements the command millrace describe.
+package describe
+
+import (
+	"github.com/spf13/cobra"
+
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/describe"
+	"millrace/internal/cli/runarg"
+	"millrace/internal/controller/config/option"
+)
+
+// New returns the command.
+func New(streams command.Streams) *cobra.Command {
+	var target runarg.Flags
+	var watch bool
+	var output string
+	var tail int
+	c := &cobra.Command{
+		Use:   "describe RUN [flags]",
+		Short: "show why a run failed, is waiting or was slow",
+		Long: "millrace describe shows a run's tasks as a tree with states and a timeline. It splits each\n" +
+			"task's time into queueing, pod start and steps, and marks the critical path. It explains\n" +
+			"failures, waits and skips. It needs only read access, and exits with 0 even if the run failed." + runarg.Help,
+		ValidArgsFunction: runarg.Complete,
+		RunE: func(c *cobra.Command, args []string) error {
+			if tail < 0 {
+				return command.Usagef("--tail=%d is negative; use a number of lines, or 0 for none", tail)
+			}
+			ref, err := target.Resolve(c.Context(), streams, args)
+			if err != nil {
+				return err
+			}
+			rc, err := target.RESTConfig(streams.Err)
+			if err != nil {
+				return err
+			}
+			out, run := streams.Out, describe.Target{Kind: ref.Kind, Namespace: ref.Key.Namespace, Name: ref.Key.Name}
+			width, height := command.TerminalSize(out)
+			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, JSON: output == "json", ClusterFlags: target.CommandLine()}
+			if !watch {
+				return describe.Print(c.Context(), rc, run, opts, out)
+			}
+			var screen describe.Screen
+			if width > 0 && height > 0 && streams.Getenv("TERM") != "dumb" {
+				screen = func() (int, int) { return command.TerminalSize(out) }
+			}
+			ctx := c.Context()
+			if screen != nil && !opts.JSON { // catch Ctrl-C, so that describe.Watch can restore the terminal before the process exits
+				var stop func()
+				ctx, stop = command.SignalContext(ctx)
+				defer stop()
+			}
+			err = describe.Watch(ctx, rc, run, opts, screen, out, streams.Err)
+			if err != nil && ctx.Err() != nil {
+				return command.Interruption(ctx)
+			}
+			return err
+		},
+	}
+	c.Flags().BoolVarP(&watch, "watch", "w", false, "update the output until the run completes")
+	c.Flags().VarP(option.Choice(&output, "text", "json"), "output", "o", "output format: text or json")
+	c.Flags().IntVar(&tail, "tail", describe.DefaultLogLines, "log lines to show for each failed step")
+	target.AddFlags(c.Flags())
+	return c
+}

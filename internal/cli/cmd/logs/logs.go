@@ -1,0 +1,49 @@
+// Package logs implements the command millrace logs.
+package logs
+
+import (
+	"github.com/spf13/cobra"
+
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/logs"
+	"millrace/internal/cli/runarg"
+)
+
+// New returns the command.
+func New(streams command.Streams) *cobra.Command {
+	var target runarg.Flags
+	var cfg logs.Config
+	c := &cobra.Command{
+		Use:   "logs RUN [flags]",
+		Short: "print the logs of a run",
+		Long: "millrace logs prints the step logs of a TaskRun in order, or those of all tasks of a\n" +
+			"PipelineRun. With -f it waits for steps to start and follows them until the run completes.\n" +
+			"After a lost connection it retries for five minutes and resumes where it stopped.\n" +
+			"Logs that could not be read are reported at the end." + runarg.Help,
+		ValidArgsFunction: runarg.Complete,
+		RunE: func(c *cobra.Command, args []string) error {
+			ref, err := target.Resolve(c.Context(), streams, args)
+			if err != nil {
+				return err
+			}
+			rc, err := target.RESTConfig(streams.Err)
+			if err != nil {
+				return err
+			}
+			api, err := logs.NewAPI(rc)
+			if err != nil {
+				return err
+			}
+			cfg.Kind, cfg.Colour, cfg.Progress = ref.Kind, streams.Colour(), streams.Err
+			return logs.Print(c.Context(), api, ref.Key, cfg, streams.Out)
+		},
+	}
+	c.Flags().BoolVarP(&cfg.Follow, "follow", "f", false, "follow the logs until the run completes")
+	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
+	c.Flags().BoolVar(&cfg.Failed, "failed", false, "print only the failed step of each failed task; with -f, after the run completes")
+	c.Flags().BoolVar(&cfg.ExitStatus, "exit-status", false, "exit with 1 unless the run has succeeded")
+	c.Flags().StringArrayVar(&cfg.Tasks, "task", nil, "print only the logs of this pipeline task; repeatable")
+	c.Flags().Lookup("task").DefValue = "" // keep "(default [])" out of the help
+	target.AddFlags(c.Flags())
+	return c
+}

@@ -1,0 +1,83 @@
+// Package rerun implements the command millrace rerun.
+package rerun
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/logs"
+	"millrace/internal/cli/rerun"
+	"millrace/internal/cli/runarg"
+)
+
+// New returns the command.
+func New(streams command.Streams) *cobra.Command {
+	target := runarg.Flags{OnlyKind: crds.KindPipelineRun}
+	var failed, follow, dryRun bool
+	c := &cobra.Command{
+		Use:   "rerun RUN [flags]",
+		Short: "run a PipelineRun again",
+		Long: "millrace rerun creates a copy of a PipelineRun and prints its NAMESPACE/NAME. With --failed,\n" +
+			"the copy reuses the resolved Pipeline, the PVCs and the results of succeeded tasks.\n" +
+			"It first lists on stderr what is reused and what runs, and why.\n" +
+			"It exits with 1 if the new run cannot start or, with -f, if it fails.\n" +
+			"RUN is NAME, NAMESPACE/NAME or pipelinerun/NAME. --last replaces it.",
+		ValidArgsFunction: runarg.CompleteKind(crds.KindPipelineRun),
+		RunE: func(c *cobra.Command, args []string) error {
+			if dryRun && follow {
+				return command.Usagef("--dry-run creates no run to follow; remove --follow")
+			}
+			ref, err := target.Resolve(c.Context(), streams, args)
+			if err != nil {
+				return err
+			}
+			rc, err := target.RESTConfig(streams.Err)
+			if err != nil {
+				return err
+			}
+			core, err := typedcorev1.NewForConfig(rc)
+			if err != nil {
+				return err
+			}
+			api, err := logs.NewAPI(rc)
+			if err != nil {
+				return err
+			}
+			source, err := rerun.Source(c.Context(), core.RESTClient(), ref.Key, failed)
+			if err != nil {
+				return err
+			}
+			preview := rerun.NewPreview(c.Context(), core.RESTClient(), source, failed)
+			if dryRun {
+				return errors.Join(preview.Print(streams.Out, streams.Err), preview.Err)
+			}
+			if err := preview.Announce(streams.Err); err != nil {
+				return err
+			}
+			key, err := rerun.Create(c.Context(), core.RESTClient(), source, failed)
+			if err != nil {
+				return err
+			}
+			_, _ = fmt.Fprintln(streams.Out, key) // the run exists either way
+			streams.Warn(rerun.ShareInputs(c.Context(), core.RESTClient(), source, key)...)
+			if follow {
+				defer preview.Remind(streams.Err)
+				cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, Colour: streams.Colour(), Progress: streams.Err}
+				if err := logs.Print(c.Context(), api, key, cfg, streams.Out); err != nil {
+					return err
+				}
+			}
+			return rerun.Check(c.Context(), core.RESTClient(), key)
+		},
+	}
+	c.Flags().BoolVar(&failed, "failed", false, "reuse succeeded tasks; run only the remaining tasks and the finally tasks")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "list what would be reused and what would run, and create nothing")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow the logs until the new run completes")
+	target.AddFlags(c.Flags())
+	return c
+}

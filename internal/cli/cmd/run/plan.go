@@ -1,0 +1,140 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/check"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/download"
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/logs"
+	"millrace/internal/cli/plan"
+	"millrace/internal/cli/secrets"
+	"millrace/internal/cli/worktree"
+)
+
+// A round is one attempt to plan the run.
+type round struct {
+	input plan.Input
+	files []string   // the definitions' files and directories
+	plan  *plan.Plan // incomplete if err is set
+	err   error
+}
+
+// plan reads the files, and computes and explains the plan.
+func (r *runner) plan(ctx context.Context) *round {
+	this := &round{input: plan.Input{Arguments: r.Arguments, Namespace: r.Cluster.Namespace, ReadAt: time.Now()}, plan: &plan.Plan{}}
+	if this.err = r.readDefinitions(ctx, this); this.err != nil {
+		return this
+	}
+	err := r.readLocalFiles(ctx, &this.input)
+	if err == nil {
+		this.plan, err = plan.New(this.input)
+		r.explain(this.plan, err == nil)
+	}
+	if err != nil {
+		this.err = command.InputError{Err: errors.Join(err, r.checkIncomplete(ctx, this.plan))}
+	} else if err := logs.CheckTasks(this.plan.Run, r.Tasks); err != nil {
+		this.err = command.UsageError{Err: err}
+	} else if r.Save && !r.saved {
+		this.err = r.save(ctx, this.plan)
+	}
+	return this
+}
+
+func (r *runner) readDefinitions(ctx context.Context, this *round) error {
+	source, err := r.Definitions(ctx, r.In)
+	if err != nil {
+		return command.InputError{Err: err}
+	}
+	this.files = slices.Clone(source.Paths)
+	if source.Disabled, err = lint.ParseRules(r.DisabledRules); err != nil {
+		return command.UsageError{Err: err}
+	}
+	set, err := definitions.Load(ctx, source)
+	if err != nil {
+		return command.UsageError{Err: err}
+	}
+	this.input.Definitions, this.files = set, append(this.files, pure.Map(set.Objects, (*lint.Object).File)...)
+	if set.Err == nil && r.Chosen.Kind != "" && set.Target.Kind != r.Chosen.Kind { // during --watch, the run was removed from its file
+		set.Err = fmt.Errorf("the files now select a %s instead of the %s in %s; undo the change, or start the command again",
+			set.Target.Kind, r.Chosen.Kind, r.Chosen.File)
+	}
+	return nil
+}
+
+// readLocalFiles adds the working tree, and what -w, --out and --secret name.
+func (r *runner) readLocalFiles(ctx context.Context, in *plan.Input) (err error) {
+	embedded := pure.Map(in.Definitions.Objects, func(o *lint.Object) string {
+		file, _ := worktree.Resolve(o.File()) // at worst, the steps check the file
+		return file
+	})
+	for _, flag := range r.Workspaces {
+		if name, value, _ := strings.Cut(flag, "="); worktree.IsSource(flag) {
+			source, err := worktree.ParseSource(name, value)
+			if err != nil {
+				return fmt.Errorf("-w %s: %w", flag, err)
+			}
+			source.Definitions = embedded
+			in.Uploads = append(in.Uploads, source)
+		}
+	}
+	if dir := r.WorkingTree(); dir != "" {
+		source, err := worktree.ParseSource("", dir)
+		source.Definitions = embedded
+		in.WorkingTree = &plan.WorkingTree{Source: source, Err: err, Checkout: git.In(dir).Checkout(ctx)}
+	}
+	if in.Outputs, err = download.ParseOutputs(r.Outputs); err != nil {
+		return fmt.Errorf("--out %w", err)
+	}
+	in.Secrets, err = secrets.Read(r.Secrets, r.SavedSecrets, r.Getenv)
+	return err
+}
+
+// explain prints a plan's errors, and its other lines unless the previous plan had them too.
+func (r *runner) explain(p *plan.Plan, valid bool) {
+	lines := slices.Concat(pure.Map(p.Findings, command.FindingLine), p.Summary)
+	if valid {
+		lines = slices.Concat(lines, pure.Map(p.Warnings, func(w string) string { return "millrace: warning: " + w }), p.Notes)
+	}
+	for i, line := range lines {
+		if i < len(p.Findings) && p.Findings[i].Severity == lint.Error || !slices.Contains(r.printed, line) {
+			r.Println(line)
+		}
+	}
+	if !valid {
+		lines = append(lines, r.printed...)
+	}
+	r.printed = lines
+}
+
+// checkIncomplete returns what the cluster lacks for a plan that lacks inputs, so that the first attempt in a repository lists both.
+func (r *runner) checkIncomplete(ctx context.Context, p *plan.Plan) error {
+	if p.Run == nil || r.DryRun || r.WorkingTree() == "" {
+		return nil
+	}
+	if client, err := r.connect(p, io.Discard); err == nil {
+		if report := check.Cluster(ctx, client, p); report.Message != "" {
+			return errors.New(report.Message)
+		}
+	}
+	return nil
+}
+
+// save implements --save. It first checks the flags that select the cluster, although a dry run needs no cluster.
+func (r *runner) save(ctx context.Context, p *plan.Plan) error {
+	if _, err := r.connect(p, io.Discard); err != nil && (!r.DryRun || r.Cluster.Context != "" || errors.As(err, new(command.UsageError))) {
+		return err
+	}
+	r.saved = true
+	return r.SaveFlags(ctx, r.Streams)
+}

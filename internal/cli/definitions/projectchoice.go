@@ -1,0 +1,102 @@
+package definitions
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/base/yamlread"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+)
+
+// This file holds the checks and messages for selecting a run without -f, where the user has not said which files matter.
+
+// IsRun reports whether o is a PipelineRun or a TaskRun.
+func IsRun(o *lint.Object) bool { return o.Kind == crds.KindPipelineRun || o.Kind == crds.KindTaskRun }
+
+// checkProjectChoice returns an error if source.Choice matches nothing, or if the user may have meant a document that cannot be identified.
+func checkProjectChoice(in *lint.Inputs, source Source) error {
+	if !source.FromProject {
+		return nil
+	}
+	choice := source.Choice
+	found, runnable := candidates(in, choice)
+	var problems []string
+	for _, u := range in.Unidentified {
+		if choice == "" || isFile(u.File, choice) || choice == u.Name && !slices.ContainsFunc(found, IsRun) {
+			problems = append(problems, u.Problem)
+		}
+	}
+	switch {
+	case len(problems) > 0 && choice == "":
+		return fmt.Errorf("cannot tell which run to start, because a document cannot be identified; fix it, or name a run:%s", indented(problems))
+	case len(problems) > 0:
+		return fmt.Errorf("%q may mean a document that cannot be identified; fix it:%s", choice, indented(problems))
+	case len(found) > 0:
+		return nil
+	}
+	message := "the project has no PipelineRun, TaskRun, Pipeline or Task; name your YAML files with -f"
+	if choice != "" && len(runnable) > 0 {
+		message = fmt.Sprintf("the project has no run named %q; %s", choice, adviseOnChoice(in, runnable, choice))
+	}
+	if broken := brokenDocuments(in); len(broken) > 0 {
+		message += "\nThese errors may hide the run:" + indented(broken)
+	}
+	return errors.New(message)
+}
+
+// adviseOnChoice says what the user probably meant by a choice that matches nothing.
+func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) string {
+	for _, o := range runnable {
+		var spec *crds.PipelineSpec
+		switch v := o.Typed.(type) {
+		case *crds.Pipeline:
+			spec = &v.Spec
+		case *crds.PipelineRun:
+			spec = v.Spec.PipelineSpec
+		}
+		if spec != nil && slices.ContainsFunc(runspec.Tasks(spec), func(t *crds.PipelineTask) bool { return t.Name == choice }) {
+			return fmt.Sprintf("to run that task of %s, pass --only %s", Describe(o), choice)
+		}
+	}
+	known := pure.Map(runnable, func(o *lint.Object) string { return uniqueName(in, o) })
+	similar := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return !strings.Contains(name, strings.ToLower(choice)) })
+	if nearest := yamlread.Nearest(choice, known); nearest != "" && len(similar) == 0 {
+		similar = []string{nearest}
+	}
+	switch _, err := os.Stat(choice); {
+	case err == nil && (len(similar) == 0 || strings.ContainsAny(choice, "./")):
+		return "put -f before each file or directory"
+	case len(similar) > 0:
+		return "did you mean " + strings.Join(pure.Map(similar, strconv.Quote), " or ") + "?"
+	default:
+		return "name one of these:" + indented(known)
+	}
+}
+
+// brokenDocuments returns a line for each document that cannot be identified, and for each run or Pipeline that cannot be decoded.
+func brokenDocuments(in *lint.Inputs) []string {
+	problems := pure.Map(in.Unidentified, func(u lint.Unidentified) string { return u.Problem })
+	for _, o := range in.Objects {
+		if problem := decodingError(o); problem != "" && (IsRun(o) || o.Kind == crds.KindPipeline) {
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
+// decodingError returns the first error of an object that cannot be decoded, or "".
+func decodingError(o *lint.Object) string {
+	if i := slices.IndexFunc(o.Findings, func(f lint.Finding) bool { return f.Severity == lint.Error }); i >= 0 && o.Typed == nil {
+		return o.Findings[i].String()
+	}
+	return ""
+}
+
+func indented(lines []string) string { return "\n  " + strings.Join(lines, "\n  ") }

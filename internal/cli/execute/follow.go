@@ -1,0 +1,102 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/debugshell"
+	"millrace/internal/cli/describe"
+	"millrace/internal/cli/helperpod"
+	"millrace/internal/cli/logs"
+	"millrace/internal/cli/runspec"
+)
+
+// showView puts the run's table on the screen, if there is one.
+func (e *execution) showView(ctx context.Context) {
+	if e.view == nil {
+		return
+	}
+	if table, err := describe.NewLive(e.client.REST, e.run); err != nil {
+		e.view = nil // plain lines need no table
+	} else {
+		e.view.Show(ctx, table)
+	}
+}
+
+// follow prints the run's logs and summary, and returns the completed run. Failing to print either is only a warning, so that the exit
+// code is still the run's result.
+func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
+	defer e.view.Close()
+	target := describe.Target{Kind: runspec.Kind(e.run), Namespace: e.run.GetNamespace(), Name: e.run.GetName()}
+	warn := func(err error) {
+		if err != nil && ctx.Err() == nil {
+			e.OnScreen().Printf("millrace: warning: %v\n", err)
+		}
+	}
+	err := e.printLogs(ctx, target)
+	// With --debug, a log error is fatal while the run is unfinished, because paused steps are detected only through their logs.
+	if errors.As(err, new(helperpod.StorageError)) || errors.As(err, new(logs.UnknownTaskError)) || errors.Is(err, logs.ErrUnreachable) ||
+		err != nil && e.plan.Debug && !e.isDone(ctx) {
+		return nil, err
+	}
+	warn(err)
+	completed, err := e.client.AwaitRun(ctx, e.run)
+	if err != nil {
+		return nil, err
+	}
+	e.view.Close()
+	_, err = fmt.Fprintln(e.Out)
+	warn(err)
+	width, _ := command.TerminalSize(e.Out)
+	options := describe.Options{Colour: e.Colour(), Width: width, LogLines: describe.DefaultLogLines, ClusterFlags: e.client.KubectlFlags}
+	if err := describe.Print(ctx, e.client.REST, target, options, e.Out); err != nil {
+		warn(fmt.Errorf("%w\n%s: %s: %s", err, runspec.Name(completed), completed.Succeeded().Reason, completed.Succeeded().Message))
+	}
+	if e.view.Omitted() {
+		_, err = fmt.Fprintf(e.Out, "\nAll logs: millrace logs %s\n", e.client.Argument(e.run))
+		warn(err)
+	}
+	return completed, nil
+}
+
+func (e *execution) printLogs(ctx context.Context, target describe.Target) error {
+	api, err := logs.NewAPI(e.client.REST)
+	if err != nil {
+		return err
+	}
+	source, streams := logs.Cluster(api), e.OnScreen()
+	shell := debugshell.New(e.client, streams)
+	config := logs.Config{
+		Kind: target.Kind, Follow: true, Tasks: e.Tasks, Progress: shell.Share(streams.Err), Colour: e.Colour(),
+		Explain: e.helpers.ExplainWaits(e.run), Hint: secretHint, OmitFailures: true, // the summary explains them
+	}
+	if e.plan.Debug {
+		source = shell.WatchLogs(source)
+	}
+	if e.view != nil {
+		source = e.view.Follow(ctx, target, source, &config)
+	}
+	return logs.Print(ctx, source, types.NamespacedName{Namespace: target.Namespace, Name: target.Name}, config, shell.Share(streams.Out))
+}
+
+func (e *execution) isDone(ctx context.Context) bool {
+	done, _ := e.client.IsDone(ctx, e.run) // a run that cannot be read may still be running
+	return done
+}
+
+// missingSecret matches the kubelet's message about a Secret that a variable or a volume needs.
+var missingSecret = regexp.MustCompile(`\bsecrets? "([a-z0-9.-]+)" not found`)
+
+// secretHint is the logs.Config.Hint of millrace run.
+func secretHint(message string) string {
+	match := missingSecret.FindStringSubmatch(message)
+	if match == nil {
+		return ""
+	}
+	return fmt.Sprintf("Create the Secret %q, or pass each of its keys to millrace run with --secret %[1]s/KEY=env:VARIABLE", match[1])
+}

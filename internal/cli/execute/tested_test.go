@@ -1,0 +1,116 @@
+package execute
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/plan"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
+	"millrace/internal/files/edits"
+	"millrace/test/util/require"
+)
+
+// sharedClaimRun binds two workspaces to one PVC. Its scripts reveal nothing, so only the steps' evidence can cause a warning.
+const sharedClaimRun = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {
+  workspaces: [{name: source, persistentVolumeClaim: {claimName: c}}, {name: app, subPath: app, persistentVolumeClaim: {claimName: c}}],
+  taskSpec: {workspaces: [{name: source}, {name: app}], steps: [{image: i, script: ./ci}]}}}`
+
+// runStep runs a script in one of a run's workspaces, between the checks that the entrypoint makes. It returns the output and the report.
+func (n *namespace) runStep(run runspec.Run, workspace, script string) (output, report string) {
+	var list edits.List
+	must(n.t, json.Unmarshal([]byte(run.GetAnnotations()[crds.AnnotationEdits]), &list))
+	b := runspec.Binding(run, workspace)
+	dir := filepath.Join(n.volume(run, workspace), b.SubPath)
+	files := list.Mounted(edits.ClaimPrefix+b.PersistentVolumeClaim.ClaimName, b.SubPath, dir)
+	finish := edits.Check(files)
+	if output = shell(n.t, dir, script); len(files) == 0 {
+		return output, ""
+	}
+	return output, "s " + finish() + "\n"
+}
+
+// Guarantee 4: success without a warning means that the edit was tested.
+func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
+	const build = `mkdir -p build; [ build/out -nt main ] || cp main build/out; cat build/out; ls; ` // the rule of make
+	userEdits := []string{"w main $V", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":"}
+	resets := []string{
+		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git diff --quiet HEAD main || w main other; BUILD",
+		"git stash -q -- main; BUILD git stash pop -q >/dev/null 2>&1 || :",
+	}
+	counts := map[string]int{}
+	for seed := range uint64(4) {
+		n, random := newNamespace(t, "app/main=first", "app/extra", ".gitignore=build"), rand.New(rand.NewPCG(seed, 80))
+		shell(t, ".", "git config --global user.name n; git config --global user.email e; git init -q; git add .; "+commit+" -m first")
+		for round := range 10 {
+			shell(t, "app", fmt.Sprintf("V=%d; %s", round, userEdits[random.IntN(len(userEdits))]))
+			set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(sharedClaimRun)})
+			must(t, err)
+			tree, err := worktree.ParseSource("", ".")
+			p, err := plan.New(plan.Input{
+				Arguments: plan.Arguments{Caches: []string{"app/build"}}, Definitions: set,
+				WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
+			})
+			must(t, err)
+			r := n.createFor(p)
+			must(t, r.start(t.Context()))
+			run, err := r.client.GetRun(t.Context(), crds.KindTaskRun, r.execution.run.GetName())
+			must(t, err)
+
+			script, status := "BUILD", []string{"True", "True", "False"}[random.IntN(3)]
+			if status == "False" { // the run fails before it builds, so the cache stays behind the sources
+				script = ":"
+			} else if random.IntN(2) == 0 {
+				script = resets[random.IntN(len(resets))]
+			}
+			tested, report := n.runStep(run, "app", strings.Replace(script, "BUILD", build, 1))
+			n.Apply("taskruns/ci/"+run.GetName(), fmt.Sprintf(
+				`status: {completionTime: %q, conditions: [{type: Succeeded, status: %q}], annotations: {%s: %q}}`,
+				time.Now().Format(time.RFC3339), status, crds.StatusEdits, report))
+			run, err = r.client.AwaitRun(t.Context(), run)
+			must(t, cmp.Or(err, r.reportWhatWasTested(t.Context(), run)))
+
+			warned, want := strings.Contains(r.printed.String(), "warning"), shell(t, "app", "cat main; echo build; ls")
+			if status == "True" && (!warned && tested != want || warned && script == "BUILD") {
+				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, &r.printed)
+			}
+			counts[fmt.Sprint(status, " ", warned)]++
+		}
+	}
+	if counts["True true"] < 5 || counts["True false"] < 10 {
+		t.Errorf("too few cases: %v", counts)
+	}
+}
+
+func TestLastLineNamesTheTasksThatSawTheChanges(t *testing.T) {
+	const doubt = ", so your version may not have been tested"
+	for reports, want := range map[string][]string{
+		"a=s intact,b=,finally=s removed during f": {"Your latest changes were seen by a; not seen by b, finally\n"},
+		"a=s intact,b=s reverted during f,c=s reverted before f": {
+			"Your latest changes were seen by a; not seen by b, c\n", `f was reverted during step "b/s"` + doubt,
+		},
+		"a=s rewritten during f g,b=s rewritten before f g": {
+			"Your latest changes were seen in altered form by a, b\n", `f g was rewritten during step "a/s"` + doubt,
+		},
+		"a=": {"", "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, " +
+			"and that the controller is 0.6.0 or later"},
+	} {
+		children := pure.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
+			name, report, _ := strings.Cut(entry, "=")
+			return decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {labels: {tekton.dev/pipelineTask: %s, tekton.dev/memberOf: %[1]s}},
+				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))
+		})
+		line, warnings := weighEvidence(decode[crds.PipelineRun](t, `status: {conditions: [{type: Succeeded, status: "True"}]}`), children)
+		require.Equal(t, append([]string{line}, warnings...), want)
+	}
+}

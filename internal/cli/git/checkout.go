@@ -1,0 +1,59 @@
+package git
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"path"
+	"regexp"
+	"strings"
+)
+
+// A Checkout describes the commit that a work tree is on. What is unknown is empty.
+type Checkout struct {
+	Commit, Time, Tag     string
+	Branch, DefaultBranch string
+	URL                   string   // of origin, or else of the first remote
+	Remotes               []string // the URLs of all remotes; see WebURL
+}
+
+// Checkout describes the work tree that contains c.Dir.
+func (c Client) Checkout(ctx context.Context) (found Checkout) {
+	remote := ""
+	remotes, _ := c.Run(ctx, "remote", "--verbose") // outside a work tree, there are no remotes
+	for line := range strings.Lines(remotes) {
+		fields, address := append(strings.Fields(line), "", ""), ""
+		if web := WebURL(fields[1]); web != nil {
+			address, found.Remotes = web.String(), append(found.Remotes, web.String())
+		}
+		if remote == "" || remote != "origin" && fields[0] == "origin" {
+			remote, found.URL = fields[0], address
+		}
+	}
+	found.Commit, found.Time, _ = strings.Cut(c.Line(ctx, "log", "-1", "--no-show-signature", "--format=%H %ct"), " ")
+	if found.Commit == "" {
+		return Checkout{Remotes: found.Remotes}
+	}
+	remoteRefs := "refs/remotes/" + remote + "/"
+	found.Branch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", "HEAD"), "refs/heads/")
+	found.DefaultBranch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", remoteRefs+"HEAD"), remoteRefs)
+	found.Tag = c.Line(ctx, "tag", "--points-at", "HEAD")
+	return found
+}
+
+// scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.
+var scpAddress = regexp.MustCompile(`^((?:[^/:@]+@)?[^/:@]{2,}):([^/:].*|/[^/].*)$`)
+
+// WebURL converts a git remote's address to an HTTP(S) URL without user, password, query or fragment. It returns nil for a
+// local path. It also returns nil if an "@" follows the host, because the text before it may be a credential.
+func WebURL(address string) *url.URL {
+	parsed, err := url.Parse(scpAddress.ReplaceAllString(address, "ssh://$1/$2"))
+	if err != nil || parsed.Host == "" || strings.Contains(parsed.Path+parsed.RawQuery+parsed.Fragment, "@") {
+		return nil
+	}
+	web := &url.URL{Scheme: parsed.Scheme, Host: parsed.Host, Path: strings.TrimSuffix(path.Clean(cmp.Or(parsed.Path, "/")), ".git")}
+	if web.Scheme != "http" && web.Scheme != "https" {
+		web.Scheme, web.Host = "https", strings.TrimSuffix(parsed.Host, ":"+parsed.Port())
+	}
+	return web
+}

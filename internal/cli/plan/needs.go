@@ -1,0 +1,148 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
+
+	"millrace/crds"
+	"millrace/internal/cli/runspec"
+)
+
+// The kinds of a Need, besides those of definitions.
+const (
+	KindServiceAccount = "ServiceAccount"
+	KindSecret         = "Secret"
+	KindConfigMap      = "ConfigMap"
+	KindClaim          = "PersistentVolumeClaim"
+)
+
+// A Need is an object that a run expects in the cluster.
+type Need struct {
+	Kind, Name string
+	Namespace  string // if not the run's
+	URL        string // where Pipelines-as-Code gets a definition, if known
+	Task       string // the top-level pipeline task that needs the object, if known
+	Workspace  string // the workspace that binds it, if any
+	PerTask    bool   // taskRunSpecs names the ServiceAccount, so --service-account does not replace it
+	Key        string // of a Secret or ConfigMap, if known
+}
+
+// objectField matches the paths of the fields in a step, volume or workspace binding that name an object. Its group is the kind.
+var objectField = regexp.MustCompile(`\.(secret|configMap|persistentVolumeClaim)(?:KeyRef|Ref)?\.(?:name|secretName|claimName)$`)
+
+// Needs returns the objects that the run refers to by a known name. It also returns, for each task that starts first, those without which
+// the task certainly cannot start. Any other object may yet be created by a task.
+func (p *Plan) Needs() (all []Need, ofFirstTasks [][]Need) {
+	mounts := map[string]mount{}
+	for _, name := range runspec.Workspaces(p.Run) {
+		mounts[name] = mount{upload: name}
+	}
+	tasks := p.sourceTasks(p.Run, mounts)
+	var upFront []Need // the controller resolves these before it starts any task
+	for _, n := range p.unresolved {
+		if len(content.IsDNS1123Subdomain(n.Name)) > 0 {
+			continue
+		}
+		if all = append(all, n); !p.isResolvedLater(n) {
+			upFront = append(upFront, n)
+		}
+	}
+	for _, t := range tasks {
+		own := p.needsOf(t)
+		all = append(all, own...)
+		// A run that stays as written waits for its volumes and Secrets, which another program may create for it.
+		own = slices.DeleteFunc(own, func(n Need) bool {
+			return t.guarded || !t.hasPod || p.args.substitution == nil && n.Kind != KindServiceAccount
+		})
+		if !t.final && !slices.ContainsFunc(tasks, t.follows) {
+			ofFirstTasks = append(ofFirstTasks, append(own, upFront...))
+		}
+	}
+	return all, ofFirstTasks
+}
+
+// isResolvedLater reports whether only a child run looks up a definition.
+func (p *Plan) isResolvedLater(n Need) bool {
+	run, ok := p.Run.(*crds.PipelineRun)
+	return ok && run.Spec.PipelineSpec != nil && !slices.ContainsFunc(runspec.Tasks(run.Spec.PipelineSpec), func(t *crds.PipelineTask) bool {
+		return n.Kind == crds.KindTask && t.TaskRef != nil && t.Name == n.Task
+	})
+}
+
+func (p *Plan) needsOf(t *sourceTask) (needs []Need) {
+	task, _, _ := strings.Cut(path.Join(t.path...), "/")
+	values := valuesOf(t.inherited, t.params)
+	add := func(n Need) {
+		n.Task = task
+		n.Name, _ = p.inputs.Unmask(values.Text(n.Name)) // a variable or a placeholder makes the name invalid
+		if len(content.IsDNS1123Subdomain(n.Name)) == 0 && !slices.ContainsFunc(p.Secrets, func(s corev1.Secret) bool { return s.Name == n.Name }) {
+			needs = append(needs, n)
+		}
+	}
+	scan := func(workspace string, parts ...any) {
+		runspec.EachString(runspec.Tree(parts), "", func(parent map[string]any, path, field string) {
+			if m := objectField.FindStringSubmatch(path); m != nil && parent["optional"] != true {
+				key, _ := parent["key"].(string)
+				add(Need{Kind: strings.ToUpper(m[1][:1]) + m[1][1:], Name: fmt.Sprint(parent[field]), Workspace: workspace, Key: values.Text(key)})
+			}
+		})
+	}
+	add(serviceAccountOf(p.Run, task))
+	for _, name := range slices.Sorted(maps.Keys(t.mounts)) {
+		scan(t.mounts[name].upload, runspec.Binding(p.Run, t.mounts[name].upload))
+	}
+	if t.spec == nil {
+		return needs
+	}
+	containers := []any{t.spec.Steps, t.spec.StepTemplate, t.spec.Sidecars}
+	scan("", containers...)
+	for _, volume := range t.spec.Volumes {
+		if strings.Contains(jsonOf(containers), `"name":`+jsonOf(volume.Name)) { // the kubelet ignores a volume that nothing mounts
+			scan("", volume)
+		}
+	}
+	return needs
+}
+
+func serviceAccountOf(run runspec.Run, task string) Need {
+	n := Need{Kind: KindServiceAccount}
+	switch run := run.(type) {
+	case *crds.TaskRun:
+		n.Name = run.Spec.ServiceAccountName
+	case *crds.PipelineRun:
+		n.Name = run.Spec.TaskRunTemplate.ServiceAccountName
+		for _, spec := range run.Spec.TaskRunSpecs {
+			if spec.PipelineTaskName == task && spec.ServiceAccountName != "" {
+				n.Name, n.PerTask = spec.ServiceAccountName, true
+			}
+		}
+	}
+	return n
+}
+
+// WithConsumers returns the given pipeline tasks and all that need their results, which --skip can leave out together. It returns nil
+// if no task would remain.
+func (p *Plan) WithConsumers(tasks []string) []string {
+	run, ok := p.Run.(*crds.PipelineRun)
+	if !ok || run.Spec.PipelineSpec == nil || len(p.args.Only) > 0 {
+		return nil
+	}
+	for i := 0; i < len(tasks); i++ { //nolint:intrange // the list grows
+		for _, t := range runspec.Tasks(run.Spec.PipelineSpec) {
+			if mentions(t, "$(tasks."+tasks[i]+".") {
+				appendOnce(&tasks, t.Name)
+			}
+		}
+	}
+	if !slices.ContainsFunc(run.Spec.PipelineSpec.Tasks, func(t crds.PipelineTask) bool { return !slices.Contains(tasks, t.Name) }) {
+		return nil
+	}
+	return tasks
+}

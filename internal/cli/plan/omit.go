@@ -1,0 +1,213 @@
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/crds/reference"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+)
+
+func (a Arguments) omitsTasks() bool { return len(a.Skip)+len(a.Only) > 0 }
+
+// omits reports whether a task of the top-level pipeline is left out, by a flag or because the working tree replaces it.
+func (a Arguments) omits(task string) bool {
+	return a.omitsByFlag(task) || a.substitution != nil && a.substitution.tasksLeftOut[task]
+}
+
+func (a Arguments) omitsByFlag(task string) bool {
+	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task)
+}
+
+// omitTasks removes the tasks that --skip or --only leaves out, and applies --result. The argument owner is the local Pipeline or
+// PipelineRun that the run's pipelineSpec came from. Call omitTasks before any definitions are embedded in that spec.
+func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
+	spec := run.Spec.PipelineSpec
+	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() && args.substitution == nil {
+		return err
+	}
+	omitted := map[string]crds.PipelineTask{}
+	for _, t := range runspec.Tasks(spec) {
+		if args.omits(t.Name) {
+			omitted[t.Name] = *t
+		}
+	}
+	keepOrder(spec, args)
+	isOmitted := func(t crds.PipelineTask) bool { return args.omits(t.Name) }
+	spec.Tasks, spec.Finally = slices.DeleteFunc(spec.Tasks, isOmitted), slices.DeleteFunc(spec.Finally, isOmitted)
+	if len(spec.Tasks)+len(spec.Finally) == 0 {
+		return fmt.Errorf("--skip leaves %s without tasks; skip fewer", definitions.Describe(owner))
+	}
+	supplier := &resultSupplier{embedder: e, owner: owner, spec: &run.Spec, omitted: omitted, onlyFinally: len(spec.Tasks) == 0}
+	if err := supplier.supply(args.Results); err != nil {
+		return err
+	}
+	if supplier.onlyFinally { // spec.tasks must not be empty, so the finally tasks become ordinary tasks
+		spec.Tasks, spec.Finally = spec.Finally, nil
+		rewrite(&spec.Results, func(name string) (string, bool) {
+			rest, ok := strings.CutPrefix(name, "finally.")
+			return "$(tasks." + rest + ")", ok
+		})
+		if timeouts := run.Spec.Timeouts; timeouts != nil {
+			timeouts.Tasks, timeouts.Finally = timeouts.Finally, nil
+		}
+	}
+	run.Spec.TaskRunSpecs = slices.DeleteFunc(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) bool { return args.omits(s.PipelineTaskName) })
+	crds.DropMatrixLimits(run.Annotations, args.omits)
+	return nil
+}
+
+func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments) error {
+	flag := "--skip"
+	switch {
+	case !args.omitsTasks() && len(args.Results) > 0 && args.substitution == nil:
+		return errors.New("--result supplies a result of a task that is left out; add --skip or --only, or remove the flag")
+	case !args.omitsTasks():
+		return nil
+	case len(args.Skip) > 0 && len(args.Only) > 0:
+		return errors.New("--skip and --only cannot be combined; use one of them")
+	case len(args.Only) > 0:
+		flag = "--only"
+	}
+	if spec == nil {
+		return fmt.Errorf("%s: the files do not define the Pipeline of %s; add the definition with -f", flag, definitions.Describe(owner))
+	}
+	known := pure.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
+	for _, name := range slices.Concat(args.Skip, args.Only) {
+		if !slices.Contains(known, name) {
+			if s := args.substitution; s != nil {
+				known = slices.DeleteFunc(known, func(task string) bool { return s.tasksLeftOut[task] })
+			}
+			return fmt.Errorf("%s %s: %w", flag, name, declarations{owner: definitions.Describe(owner)}.unknown("task", known))
+		}
+	}
+	if len(args.Only) > 0 && !slices.ContainsFunc(args.Only, func(task string) bool { return !args.omits(task) }) {
+		return fmt.Errorf("--only %s: your files replace that task; name another task, or %s", strings.Join(args.Only, ","), orAsWritten)
+	}
+	return nil
+}
+
+// keepOrder preserves the order of the remaining tasks: if C waited for A through an omitted task B, C now runs after A.
+func keepOrder(spec *crds.PipelineSpec, args Arguments) {
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has already reported any errors
+	inherited := make([][]string, len(g.Nodes))     // for each task, the kept tasks that it depends on through omitted tasks
+	for _, i := range g.Order {
+		t := &spec.Tasks[i]
+		for _, need := range g.Nodes[i].Needs {
+			if name := g.Nodes[need].Name; args.omits(name) {
+				inherited[i] = append(inherited[i], inherited[need]...)
+			} else if args.omits(t.Name) {
+				inherited[i] = append(inherited[i], name)
+			}
+		}
+		slices.Sort(inherited[i])
+		inherited[i] = slices.Compact(inherited[i])
+		t.RunAfter = slices.DeleteFunc(t.RunAfter, args.omits)
+		for _, name := range inherited[i] {
+			appendOnce(&t.RunAfter, name)
+		}
+	}
+}
+
+// dropUnusedInputs removes the params and workspaces that no remaining task uses, so that the user need not supply them. It
+// keeps those given with -p or -w. Call it after the run's definitions are embedded.
+func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
+	spec := run.Spec.PipelineSpec
+	u := inputUsage{specs: visibleParams(spec.Params, run.Spec.Params), params: map[string]bool{}, workspaces: map[string]bool{}}
+	for _, assignment := range args.Params {
+		name, _, _ := strings.Cut(assignment, "=")
+		u.scan("$(params."+name+")", nil)
+	}
+	for _, assignment := range args.Workspaces {
+		name, _, _ := strings.Cut(assignment, "=")
+		u.workspaces[name] = true
+	}
+	for _, t := range runspec.Tasks(spec) {
+		u.scanTask(t)
+	}
+	spec.Workspaces = slices.DeleteFunc(spec.Workspaces, func(w crds.PipelineWorkspaceDeclaration) bool { return !u.workspaces[w.Name] })
+	run.Spec.Workspaces = slices.DeleteFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return !u.workspaces[b.Name] })
+
+	u.scan([]any{
+		run.Annotations[crds.AnnotationConcurrencyGroup], run.Spec.Workspaces, run.Spec.TaskRunTemplate, run.Spec.TaskRunSpecs, spec.DisplayName, spec.Results,
+	}, nil)
+	for count := -1; count != len(u.params); { // repeat until nothing is added, because a param's default can refer to other params
+		count = len(u.params)
+		for _, p := range spec.Params {
+			if u.params[p.Name] {
+				u.scan(p.Default, nil)
+			}
+		}
+	}
+	spec.Params = slices.DeleteFunc(spec.Params, func(p crds.ParamSpec) bool { return !u.params[p.Name] })
+	run.Spec.Params = slices.DeleteFunc(run.Spec.Params, func(p crds.Param) bool { return !u.params[p.Name] })
+}
+
+// An inputUsage collects the params and workspaces of a pipeline that are used.
+type inputUsage struct {
+	specs              crds.ParamSpecs
+	params, workspaces map[string]bool
+}
+
+func (u inputUsage) scanTask(t *crds.PipelineTask) {
+	outside := *t
+	outside.TaskSpec, outside.PipelineSpec = nil, nil
+	u.scan(outside, nil)
+	for _, w := range t.Workspaces {
+		u.workspaces[cmp.Or(w.Workspace, w.Name)] = true
+	}
+	if t.PipelineSpec != nil {
+		u.scan(t.PipelineSpec, t)
+		u.inherit(t.PipelineSpec.Params, t)
+	}
+	if t.TaskSpec != nil {
+		u.scan([]any{t.TaskSpec.WithoutDescriptions(), t.TaskSpec.Metadata, t.TaskSpec.Spec}, t)
+		u.inherit(t.TaskSpec.Params, t)
+		for _, w := range t.TaskSpec.Workspaces {
+			u.workspaces[w.Name] = u.workspaces[w.Name] || !w.Optional && !passesWorkspace(t, w.Name)
+		}
+	}
+}
+
+// inherit marks a pipeline param as used if t's embedded spec requires a param of that name and t does not pass one.
+func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
+	for _, p := range specs {
+		if p.Default == nil && !alwaysPasses(t, p.Name) {
+			u.params[p.Name] = true
+		}
+	}
+}
+
+// scan finds the pipeline params and workspaces that a part of a spec refers to, and marks them as used. If the part is in a task's embedded spec,
+// embeddedIn is that task. The params and workspaces that this task passes explicitly shadow the pipeline's, so scan skips those names.
+func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
+	eachReference(part, func(name string) {
+		p, selector := referencedParam(u.specs, name)
+		isKey := strings.HasPrefix(selector, ".") // an object param is not shadowed: its keys are merged with those of the pipeline's param
+		if p != nil && (embeddedIn == nil || isKey || !alwaysPasses(embeddedIn, p.Name)) {
+			u.params[p.Name] = true
+		}
+		if w, ok := reference.Of("workspaces", name); ok && (embeddedIn == nil || !passesWorkspace(embeddedIn, w.Name)) {
+			u.workspaces[w.Name] = true
+		}
+	})
+}
+
+// alwaysPasses reports whether t passes param to all of its child runs, through params or matrix.params.
+func alwaysPasses(t *crds.PipelineTask, param string) bool {
+	return hasParam(t.Params, param) || t.Matrix != nil && hasParam(t.Matrix.Params, param)
+}
+
+func passesWorkspace(t *crds.PipelineTask, name string) bool {
+	return slices.ContainsFunc(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) bool { return w.Name == name })
+}

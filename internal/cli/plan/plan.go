@@ -1,0 +1,151 @@
+// Package plan is the second phase of "millrace run". It computes the run to create, and uses no client, file or process.
+//
+//	replace the clone (workingtree.go) ─▶ build the run (build.go) ─▶ add transfers and secrets ─▶ verify (verify.go)
+//
+// Guarantees:
+//
+//  1. New never modifies its input.
+//  2. An embedded definition behaves like a referenced one. Where it cannot, New returns an error or a warning.
+//  3. New rejects an unknown or missing param, workspace, result or placeholder.
+//  4. If the scripts suggest that the run may not test what the user sent, New and VerifyCompleted return an error or a warning.
+//  5. New guesses only if Input.WorkingTree is set, and Plan.Summary reports every guess.
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
+)
+
+// Arguments holds the flags that the plan interprets itself.
+type Arguments struct {
+	Params, Workspaces []string
+	Skip, Only         []string // task names
+	Results            []string // of the tasks that Skip or Only omits
+	Caches, FromHub    []string
+	ServiceAccount     string
+	StorageClass       string
+	Debug              bool
+	AllowClone         bool     // let a task clone a repository over uploaded files
+	CloneTasks         []string // the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
+
+	substitution *substitution // set in Plan.args if the working tree replaces the run's clone
+}
+
+// An Input holds everything that a Plan depends on.
+type Input struct {
+	Arguments
+
+	Namespace   string // from -n, or empty
+	Definitions *definitions.Set
+	WorkingTree *WorkingTree      // nil if the run stays as written
+	Uploads     []worktree.Source // the directories in Arguments.Workspaces
+	Outputs     []Output
+	Secrets     map[string]*Secret // by the name that the YAML uses
+	ReadAt      time.Time
+}
+
+// A WorkingTree is the directory to test in place of the run's clone.
+type WorkingTree struct {
+	Source   worktree.Source
+	Err      error // why the directory cannot be uploaded
+	Checkout git.Checkout
+}
+
+// A Plan is a run that is ready to be created, with its transfers and its explanation. It does not change after New.
+type Plan struct {
+	Run     runspec.Run // nil if it could not be built
+	Uploads []worktree.Source
+	Outputs []Output
+	Secrets []corev1.Secret
+	Debug   bool
+	ReadAt  time.Time // a download keeps the files that changed later
+
+	Findings []lint.Finding
+	Summary  []string // what runs, on which files, and which values were guessed
+	Warnings []string
+	Notes    []string
+	External []string // the definitions that the controller looks up, such as `Task "build"`
+
+	args           Arguments // the user's flags, and the changes that make the run test the working tree
+	inputs         *lint.Inputs
+	shared         map[string]mount     // the workspaces that are directories of an uploaded one
+	unresolved     []Need               // the references by name that have no local definition
+	doubts         []string             // warnings that the run may not use the definitions or files that the user intends
+	earlierUploads []string             // for a run exported from a cluster, the workspaces that still hold the original run's upload
+	actions        map[actionKey]string // the inlined StepActions whose names suggest a git clone
+}
+
+// New returns the plan for in. After an error, the plan is incomplete but not nil, because its Findings and Summary may explain the error.
+func New(in Input) (*Plan, error) {
+	e := newEmbedder(&in)
+	p, set := e.plan, in.Definitions
+	if set.Target == nil { // keep the errors of undecodable objects, because the user may have meant to run one of them
+		p.reportOn(set, func(o *lint.Object, _ lint.Finding) bool { return o.Typed == nil }, nil)
+		return p, set.Err
+	}
+	err := errors.Join(useWorkingTree(&in, p), set.Err)
+	used := p.selectFindings(set)
+	if err != nil {
+		return p, err
+	}
+	if lintErrors := slices.DeleteFunc(slices.Clone(p.Findings), func(f lint.Finding) bool { return f.Severity != lint.Error }); len(lintErrors) > 0 {
+		e.missing = append(e.missing, errors.New("nothing was created; fix the errors above"))
+		// Unknown fields do not keep the first attempt in a repository from finding what else is missing.
+		if in.WorkingTree == nil || slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return !strings.Contains(f.Message, "unknown field") }) {
+			return p, e.missing[0]
+		}
+		if mentions(lintErrors, `unknown field "serviceAccountName"`) { // the value is lost, so the cluster cannot be checked for it
+			e.missing = append(e.missing, errors.New("if the cluster lacks that ServiceAccount, also pass --service-account default"))
+		}
+	}
+	p.args = p.withUploadsAsPVCs()
+	in.Arguments = p.args
+	err = e.build(set.Target, p.args)
+	e.explain(used)
+	if err != nil {
+		p.Run = nil
+		return p, err
+	}
+	p.Run.SetNamespace(cmp.Or(in.Namespace, p.Run.GetNamespace()))
+	missing := errors.Join(append(e.missing, e.checkPlaceholders(), e.checkHubFlags())...)
+	if err := cmp.Or(missing, p.addTransfers(set.Target.Typed), p.addSecrets(in.Secrets)); err != nil {
+		return p, err
+	}
+	return p, p.verifyAsWritten()
+}
+
+func newEmbedder(in *Input) *embedder {
+	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
+	p.inputs = in.Definitions.Inputs
+	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
+}
+
+// explain sets the plan's Summary, and adds to its Notes.
+func (e *embedder) explain(used []*lint.Object) {
+	p, set := e.plan, e.Definitions
+	var fromCheckout []string
+	for _, name := range definitions.PlaceholdersIn(used) {
+		if value, ok := set.FromCheckout[name]; ok {
+			fromCheckout = append(fromCheckout, name+"="+value)
+		}
+	}
+	if e.WorkingTree != nil || len(e.CloneTasks) > 0 {
+		p.Summary = p.summarize(set.Target, fromCheckout)
+	} else if len(fromCheckout) > 0 {
+		p.Notes = append(p.Notes, "Placeholders from the git checkout: "+strings.Join(fromCheckout, ", "))
+	}
+	if len(p.External) > 0 {
+		p.Notes = append(p.Notes, "Not in the files, so resolved in the cluster: "+strings.Join(p.External, ", "))
+	}
+}

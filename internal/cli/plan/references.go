@@ -1,0 +1,154 @@
+package plan
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/validate/content"
+
+	"millrace/crds"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+	"millrace/reconcile/variables"
+)
+
+// This file handles the references that do not name a local definition, and the placeholders that have no value.
+
+var wholePlaceholder = regexp.MustCompile(`^\{\{\s*([\w-]+)\s*\}\}$`)
+
+// inCluster returns the definition that a reference names directly or through the cluster resolver. For any other reference, its Name is empty.
+func inCluster(kind, name string, remote crds.ResolverRef) Need {
+	switch params := variables.Values(nil, remote.Params); {
+	case remote.Resolver == "":
+		return Need{Kind: kind, Name: name}
+	case remote.Resolver == "cluster" && len(content.IsDNS1123Label(params["namespace"].StringVal)) == 0:
+		return Need{Kind: kind, Name: params["name"].StringVal, Namespace: params["namespace"].StringVal}
+	default:
+		return Need{}
+	}
+}
+
+// useHub applies --from-hub to a reference.
+func (e *embedder) useHub(ref *crds.TaskRef) {
+	named := inCluster(crds.KindTask, ref.Name, ref.ResolverRef).Name
+	for _, flag := range e.FromHub {
+		if name, version, _ := strings.Cut(flag, "="); name == named && name != "" {
+			*ref = crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "hub", Params: crds.Params{
+				{Name: "kind", Value: crds.NewString("task")},
+				{Name: "name", Value: crds.NewString(name)},
+				{Name: "version", Value: crds.NewString(cmp.Or(version, ">= 0"))},
+			}}}
+		}
+	}
+}
+
+// checkHubFlags rejects a --from-hub for a Task that no file names. The Task of a task that is left out is accepted, because the flag may be saved.
+func (e *embedder) checkHubFlags() (err error) {
+	for _, flag := range e.FromHub {
+		name, _, _ := strings.Cut(flag, "=")
+		text := jsonOf([]any{e.plan.Run, e.Definitions.Objects})
+		if !strings.Contains(text, `"taskRef":{"name":`+jsonOf(name)) && !strings.Contains(text, `{"name":"name","value":`+jsonOf(name)) {
+			err = errors.Join(err, fmt.Errorf("--from-hub %s: no taskRef has that name; use NAME or NAME=VERSION", flag))
+		}
+	}
+	return err
+}
+
+// findInRepository returns the local definition for a git reference to the working tree's own repository, or nil. If the reference
+// may mean a local file that is not used, it adds a warning.
+func (e *embedder) findInRepository(kind string, remote crds.ResolverRef) (local *lint.Object, _ error) {
+	if e.WorkingTree == nil || remote.Resolver != "git" {
+		return local, nil
+	}
+	if run, ok := e.Definitions.Target.Typed.(*crds.PipelineRun); ok {
+		remote = runspec.Substitute(remote, variables.Values(nil, run.Spec.Params))
+	}
+	params, checkout := variables.Values(nil, remote.Params), e.WorkingTree.Checkout
+	name, revision := params["pathInRepo"].StringVal, strings.TrimPrefix(params["revision"].StringVal, "refs/heads/")
+	own, known := e.isOwn(cmp.Or(params["url"].StringVal, "https://host/"+params["repo"].StringVal))
+	var why string
+	file := e.Definitions.InRepository[name]
+	switch {
+	case !own && (known || file == nil):
+		return local, nil
+	case !own:
+		why = "its URL may be another repository's"
+	case !slices.Contains([]string{"", "HEAD", "main", "master", checkout.Branch, checkout.DefaultBranch, checkout.Commit}, revision):
+		why = "it names the revision " + revision
+	case file == nil || len(file.Objects) != 1 || file.Objects[0].Kind != kind:
+		why = "no local file of that path holds just that " + kind
+	default:
+		for _, f := range file.Report.Findings {
+			if f.Severity == lint.Error && !checkedByNew.MatchString(f.Field+": "+f.Message) {
+				return nil, errors.New(f.String())
+			}
+		}
+		appendOnce(&e.plan.Notes, fmt.Sprintf("Using your %s for the git reference to this repository", name))
+		return e.counted(file.Objects[0])
+	}
+	appendOnce(&e.plan.doubts, fmt.Sprintf("the %s %s comes from the git server, without your changes, because %s", kind, name, why))
+	return local, nil
+}
+
+// warnOfRemoteDefinitions warns if a Task or Pipeline is missing from the local files and a Pipelines-as-Code annotation may
+// point to it. This is not an error, because the cluster may have the definition.
+func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
+	for i, ref := range e.plan.unresolved {
+		var locations []string
+		for _, d := range definitions.Annotated(target, pipeline) {
+			hubName, _, _ := strings.Cut(d.Location, ":")
+			isLoaded := slices.ContainsFunc(e.Definitions.Objects, func(o *lint.Object) bool {
+				return strings.HasSuffix(filepath.ToSlash(o.File()), filepath.ToSlash(filepath.Clean(d.Location)))
+			})
+			if d.Kind == ref.Kind && ref.Namespace == "" && (hubName == ref.Name || strings.Contains(d.Location, "/") && !isLoaded) {
+				locations = append(locations, fmt.Sprintf("%s (%s)", d.Location, d.Annotation))
+				if strings.Contains(d.Location, "://") && strings.Contains(d.Location, "/"+ref.Name) {
+					e.plan.unresolved[i].URL = d.Location
+				}
+			}
+		}
+		if len(locations) > 0 {
+			advice := "add its file with -f"
+			if e.plan.args.substitution != nil { // -f would turn the substitution off
+				advice = "use --from-hub, put a copy beside the run"
+			}
+			e.warnf("%s %q is not in the files, and only Pipelines-as-Code fetches %s; %s, or apply it to the cluster",
+				ref.Kind, ref.Name, strings.Join(locations, " or "), advice)
+		}
+	}
+}
+
+// checkPlaceholders returns an error for each {{ NAME }} placeholder that is still unfilled after the run is built.
+func (e *embedder) checkPlaceholders() error {
+	if run, ok := e.plan.Run.(*crds.PipelineRun); ok && e.Definitions.PipelinesAsCode {
+		for _, p := range run.Spec.Params {
+			if custom := wholePlaceholder.FindStringSubmatch(p.Value.StringVal); custom != nil {
+				e.warnf("the param %q stays %s; if a Repository defines that name, %s", p.Name, custom[0], placeholderAdvice(custom[1]))
+			}
+		}
+	}
+	raw, err := json.Marshal(e.plan.Run)
+	_, missing := e.Definitions.Unmask(string(raw))
+	for _, name := range missing {
+		advice := placeholderAdvice(name)
+		if s := e.plan.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && e.Definitions.PipelinesAsCode {
+			advice = "the repository has no commit, so commit once, or " + advice
+		}
+		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, advice))
+	}
+	return err
+}
+
+func placeholderAdvice(name string) string {
+	if strings.ContainsAny(name, " []()'\"$`\\|&<>*?!;") {
+		return "pass --placeholder '" + strings.ReplaceAll(name, "'", `'\''`) + "=VALUE'"
+	}
+	return "pass --placeholder " + name + "=VALUE"
+}

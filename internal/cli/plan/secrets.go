@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/cli/runspec"
+)
+
+// A Secret holds the values that --secret gives for one name.
+type Secret struct {
+	corev1.Secret // with a generated name
+
+	Typed bool              // a flag is from the command line, not from the project's file
+	Files map[string]string // the files that were read, as the user named them, by absolute path
+	Err   error             // why a value could not be read
+}
+
+// addSecrets points the run's references at the new Secrets. It ignores a saved --secret that only omitted tasks may refer to.
+func (p *Plan) addSecrets(secrets map[string]*Secret) error {
+	for _, name := range slices.Sorted(maps.Keys(secrets)) {
+		secret := secrets[name]
+		switch found, err := renameSecret(p.Run, name, &secret.Secret); {
+		case !found && !secret.Typed && p.args.omitsTasks():
+			continue
+		case secret.Err != nil:
+			return secret.Err
+		case !found:
+			return fmt.Errorf("--secret %s: the run refers to no Secret of that name; "+
+				"correct the name, or bind a workspace with -w WORKSPACE=secret:%[1]s", name)
+		case err != nil:
+			return fmt.Errorf("--secret %s: %w", name, err)
+		}
+		p.Secrets = append(p.Secrets, secret.Secret)
+		for _, s := range p.Uploads {
+			for _, e := range s.Tree.Entries {
+				if file := secret.Files[filepath.Join(s.Root, e.Name)]; file != "" {
+					appendOnce(&p.Warnings, file+" holds a secret, but is also uploaded for every task to read; add it to .gitignore")
+				}
+			}
+		}
+	}
+	return nil
+}
+
+var (
+	// secretNameField matches the paths of the fields that name a Secret in a step, volume, workspace binding or pod template.
+	secretNameField = regexp.MustCompile(`\.(secretKeyRef|secretRef|nodePublishSecretRef|imagePullSecrets|secret)\.(name|secretName)$`)
+	// secretParam matches the names of params that probably name a Secret. It is needed for Tasks that are not in the local files.
+	secretParam = regexp.MustCompile(`(?i)(secret|token|auth|cred(ential)?s?)([-_]?(name|ref))?$`)
+)
+
+// renameSecret makes run refer to secret wherever it refers to the Secret called name, directly or through params.
+func renameSecret(run metav1.Object, name string, secret *corev1.Secret) (found bool, err error) {
+	object, _ := runspec.Tree(run).(map[string]any)
+	params := map[string]bool{} // the params whose value becomes the name of a Secret
+
+	for count := -1; count != len(params); { // repeat until nothing is added, because one param can take its value from another
+		count = len(params)
+		runspec.EachString(object["spec"], "", func(parent map[string]any, path, field string) {
+			param, _ := parent["name"].(string)
+			isParam := strings.HasSuffix(path, ".params.value") || strings.HasSuffix(path, ".params.default")
+			if !secretNameField.MatchString(path) && (!isParam || !params[param] && !secretParam.MatchString(param)) {
+				return
+			}
+			value, _ := parent[field].(string)
+			if from := wholeParam(value); from != "" {
+				params[from] = true
+			} else if value == name {
+				parent[field], found = secret.Name, true
+				if key, _ := parent["key"].(string); key != "" && parent["optional"] != true && secret.Data[key] == nil && !strings.Contains(key, "$(") {
+					err = fmt.Errorf("a step also needs the key %q; add --secret %s/%[1]s=env:VARIABLE", key, name)
+				}
+			}
+		})
+	}
+	runspec.Convert(object, run)
+	return found, err
+}

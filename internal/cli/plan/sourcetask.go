@@ -1,0 +1,167 @@
+package plan
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/internal/base/pure"
+	"millrace/reconcile/variables"
+)
+
+// A sourceTask describes a task that may run, and the uploaded workspaces that it mounts. Each task of a nested pipeline has its own sourceTask.
+type sourceTask struct {
+	path    []string        // the pipeline task names from the top-level pipeline down to this task; empty for a TaskRun
+	names   []string        // the pipeline task's name, then the possible names of its Task
+	spec    *crds.TaskSpec  // nil if the Task is not in the local files
+	needs   map[string]bool // the paths of the tasks and nested pipelines that complete before it starts
+	guarded bool            // a when expression may skip it
+	final   bool
+	hasPod  bool // it is neither a custom task nor a Pipeline in the cluster
+
+	params     map[string]crds.ParamValue // its own
+	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
+	workspaces []string                   // the names of all workspaces that the task binds
+	mounts     map[string]mount           // the task's workspaces that hold uploaded files, by name
+	actions    map[actionKey]string       // the inlined StepActions whose names suggest a git clone
+}
+
+// A mount is the part of an uploaded workspace that a task sees. The field upload is the workspace's name in the run.
+type mount struct{ upload, subPath string }
+
+// An actionKey identifies a step into which a local StepAction was inlined.
+type actionKey struct{ step, image string }
+
+func (t *sourceTask) uses(upload string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(t.mounts)), func(m mount) bool { return m.upload == upload })
+}
+
+func (t *sourceTask) follows(other *sourceTask) bool {
+	for i := range other.path {
+		if t.needs[strings.Join(other.path[:i+1], "/")] {
+			return true
+		}
+	}
+	return false
+}
+
+// sourceTasks returns the tasks of run, which is p.Run or a variant of it. mounts holds the workspaces of interest.
+func (p *Plan) sourceTasks(run any, mounts map[string]mount) []*sourceTask {
+	top := sourceTask{mounts: mounts, actions: p.actions}
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		return top.pipelineTasks(run.Spec.PipelineSpec, run.Spec.Params)
+	case *crds.TaskRun:
+		top.workspaces = pure.Map(run.Spec.Workspaces, bindingName)
+		top.define("", run.Labels, run.Spec.TaskRef, run.Spec.TaskSpec, run.Spec.Params)
+	}
+	return []*sourceTask{&top}
+}
+
+func (t *sourceTask) define(name string, labels map[string]string, ref *crds.TaskRef, spec *crds.TaskSpec, passed crds.Params) {
+	t.names, t.spec = []string{name, labels[crds.LabelTask]}, spec
+	if ref != nil {
+		t.names = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...)
+	}
+	t.hasPod = spec != nil || refersToTask(ref)
+	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)
+}
+
+// pipelineTasks returns the tasks of spec. Here t stands for the whole pipeline. If spec is nil (the Pipeline is only in the cluster), the result is just t.
+func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) (all []*sourceTask) {
+	if spec == nil {
+		return []*sourceTask{t}
+	}
+	params := map[string]crds.ParamValue{}
+	maps.Copy(params, t.inherited)
+	maps.Copy(params, variables.Values(spec.Params, passed))
+	values := valuesOf(params)
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // lint has already reported any errors
+	order, needs := slices.Clone(g.Order), make([]map[string]bool, len(g.Nodes))
+	for i := range spec.Finally {
+		order = append(order, len(spec.Tasks)+i)
+	}
+	for _, i := range order {
+		node := g.Nodes[i]
+		needs[i] = map[string]bool{}
+		maps.Copy(needs[i], t.needs)
+		for _, need := range node.Needs {
+			maps.Copy(needs[i], needs[need])
+			needs[i][path.Join(path.Join(t.path...), g.Nodes[need].Name)] = true
+		}
+		runs, certain := evaluate(node.When, values)
+		if !runs {
+			continue
+		}
+		child := &sourceTask{
+			path: append(slices.Clip(t.path), node.Name), needs: needs[i], guarded: t.guarded || !certain, final: t.final || node.Final,
+			inherited: params, actions: t.actions,
+		}
+		child.bind(node.PipelineTask, t.mounts, values)
+		switch own := values.Params(node.Params); {
+		case node.PipelineSpec != nil:
+			all = append(all, child.pipelineTasks(node.PipelineSpec, own)...)
+			continue
+		case node.TaskSpec != nil && !node.TaskSpec.IsCustom():
+			child.define(node.Name, node.TaskSpec.Metadata.Labels, node.TaskRef, &node.TaskSpec.TaskSpec, own)
+		default:
+			child.define(node.Name, nil, node.TaskRef, nil, own)
+		}
+		all = append(all, child)
+	}
+	return all
+}
+
+// bind sets t.workspaces and t.mounts from the task's bindings. outer holds the enclosing pipeline's workspaces that contain uploaded files.
+func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, values variables.Set) {
+	t.mounts = map[string]mount{}
+	propagated := inputUsage{params: map[string]bool{}, workspaces: map[string]bool{}}
+	embedded := crds.PipelineTask{TaskSpec: task.TaskSpec, Params: task.Params}
+	propagated.scanTask(&embedded)
+	for name, m := range outer {
+		// A nested pipeline inherits every uploaded workspace. Each of its tasks is checked separately for the ones that it uses.
+		if (propagated.workspaces[name] || task.PipelineSpec != nil) && !passesWorkspace(task, name) {
+			t.mounts[name] = m
+		}
+	}
+	for _, w := range task.Workspaces {
+		t.workspaces = append(t.workspaces, w.Name)
+		if m, ok := outer[cmp.Or(w.Workspace, w.Name)]; ok {
+			t.mounts[w.Name] = mount{m.upload, path.Join(m.subPath, values.Text(w.SubPath))}
+		}
+	}
+}
+
+// valuesOf merges maps of params into one set of variables. A later map overrides an earlier one.
+func valuesOf(sets ...map[string]crds.ParamValue) variables.Set {
+	values := variables.New()
+	for _, params := range sets {
+		values.SetParams(params)
+	}
+	return values
+}
+
+// evaluate checks the when expressions of a task or step. It returns runs=false if they are known to skip the task or step.
+// It returns certain=false if the outcome depends on CEL, or on a variable whose value is unknown.
+func evaluate(when crds.WhenExpressions, values variables.Set) (runs, certain bool) {
+	certain = true
+	for _, w := range when {
+		input, allowed := values.Text(w.Input), make([]string, 0, len(w.Values))
+		for _, value := range w.Values {
+			allowed = append(allowed, values.Elements(value)...)
+		}
+		switch {
+		case w.CEL != "" || strings.Contains(input+strings.Join(allowed, ""), "$("):
+			certain = false
+		case slices.Contains(allowed, input) != (w.Operator == "in"):
+			return false, true
+		}
+	}
+	return true, certain
+}

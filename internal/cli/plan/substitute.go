@@ -1,0 +1,304 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/crds/reference"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/worktree"
+)
+
+// This file applies what the planner has decided, and supplies the values that the clone would have produced.
+
+// These match the normalized names of params and results.
+var (
+	commitName        = regexp.MustCompile(`^(chains)?(git|source|head|full)?(commit(sha|id|hash)?|sha|revision)$|^mergedsha$`)
+	shortCommitName   = regexp.MustCompile(`^(git)?(short(commit|sha|hash|commitsha)|(commit|sha|commitsha)short)$`)
+	commitTimeName    = regexp.MustCompile(`^(committerdate|committimestamp)$`)
+	branchName        = regexp.MustCompile(`^(git|source|repo)?branch(name)?$`)
+	repositoryURLName = regexp.MustCompile(`^(chains)?(git(repo|repository)(url)?|(git|repo|repository)url)$`)
+)
+
+// commitFacts holds what a clone task reports about its checkout. A fact that is unknown is empty.
+type commitFacts struct{ commit, time, branch, url string }
+
+// A substitution holds the changes that make a run test the working tree. Its maps use the name of a pipeline task, or "" for a TaskRun.
+type substitution struct {
+	facts commitFacts
+
+	tasksLeftOut map[string]bool
+	steps        map[string][]int     // the steps to leave out of the tasks that stay
+	stepNames    map[string][]string  // the names of those steps
+	stepResults  map[string]constants // the values of the $(steps.STEP.results.NAME) of those steps
+	lostResults  map[string]bool      // the task results that those steps write, as TASK.NAME
+	params       map[string]string    // values for the params that name the clone's URL and revision
+	uploads      map[string]string    // the subdirectory that receives the working tree, by workspace
+	cloneTargets map[string]bool      // the workspaces that other repositories are cloned into
+	harmless     map[string]bool      // the tasks that look like clones, but are known to leave the upload alone
+
+	problems     []error // reported together with the missing inputs
+	warnings     []string
+	supplied     []string // the values that were guessed, as the flags that override them
+	dropped      []string // what was left out for lack of a value
+	clusterTasks []string // the names of the ClusterTasks that are looked up as Tasks
+}
+
+func newSubstitution(c git.Checkout) *substitution {
+	facts := commitFacts{c.Commit, c.Time, c.Branch, c.URL}
+	if strings.Contains(facts.branch, "$") { // it could start a variable
+		facts.branch = ""
+	}
+	return &substitution{
+		facts: facts, tasksLeftOut: map[string]bool{}, steps: map[string][]int{}, stepNames: map[string][]string{}, stepResults: map[string]constants{},
+		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{}, cloneTargets: map[string]bool{}, harmless: map[string]bool{},
+	}
+}
+
+// value returns the fact that a param or result of this name holds, or "".
+func (f commitFacts) value(name string) string {
+	switch name = normalize(name); {
+	case commitName.MatchString(name):
+		return f.commit
+	case shortCommitName.MatchString(name):
+		return f.commit[:min(len(f.commit), 7)]
+	case commitTimeName.MatchString(name):
+		return f.time
+	case branchName.MatchString(name):
+		return f.branch
+	case repositoryURLName.MatchString(name):
+		return f.url
+	default:
+		return ""
+	}
+}
+
+// result returns the value of a clone's result, or "".
+func (f commitFacts) result(name string) string {
+	if strings.EqualFold(name, "url") {
+		return f.url
+	}
+	return f.value(name)
+}
+
+// explainMissing returns the error for a result of a clone that has no value. source says where the result would have come from.
+func (f commitFacts) explainMissing(result, source, flag string) error {
+	if complete := (commitFacts{"-", "-", "-", "-"}); f.commit == "" && complete.result(result) != "" {
+		return fmt.Errorf("the run needs %s, but the repository has no commit; commit once, or pass --result %[1]s=VALUE", flag)
+	}
+	return fmt.Errorf("the run needs %s that is left out; pass --result %s=VALUE", source, flag)
+}
+
+// wholeParam returns NAME if text is $(params.NAME), or else "".
+func wholeParam(text string) string {
+	variable, _ := reference.Whole(text)
+	param, _ := reference.Of("params", variable)
+	return param.Name
+}
+
+// noteParam records a value for the param that text refers to, if any.
+func (s *substitution) noteParam(text, value string) {
+	if name := wholeParam(text); name != "" {
+		s.params[name] = value
+	}
+}
+
+// noteStepResults records the results that are lost with step i of t. It takes the flags --result STEP.NAME=VALUE out of args.
+func (s *substitution) noteStepResults(t *sourceTask, i int, args *Arguments) {
+	task, prefix := path.Join(t.path...), "steps."+t.stepName(i)+".results."
+	for _, result := range t.spec.Results {
+		if mentions(t.spec.Steps[i], "$(results."+result.Name+".path)") || mentions(result.Value, "$("+prefix) {
+			s.lostResults[task+"."+result.Name] = true
+		}
+	}
+	if s.stepResults[task] == nil {
+		s.stepResults[task] = constants{}
+	}
+	eachReference(t.spec.Steps, func(variable string) {
+		result, ok := strings.CutPrefix(variable, prefix)
+		if _, done := s.stepResults[task][variable]; !ok || done || len(t.path) > 0 && args.omitsByFlag(task) {
+			return
+		}
+		flag, value := t.stepName(i)+"."+result+"=", s.facts.result(result)
+		if j := slices.IndexFunc(args.Results, func(given string) bool { return strings.HasPrefix(given, flag) }); j >= 0 {
+			value = strings.TrimPrefix(args.Results[j], flag)
+			args.Results = slices.Delete(args.Results, j, j+1)
+		} else if value == "" {
+			s.problems = append(s.problems, s.facts.explainMissing(result, "$("+variable+") from a step", strings.TrimSuffix(flag, "=")))
+		} else {
+			appendOnce(&s.supplied, "--result "+flag+value)
+		}
+		s.stepResults[task][variable] = value
+	})
+}
+
+// replaces reports whether ref refers to a task or a result that the working tree replaces.
+func (s *substitution) replaces(ref reference.Task) bool {
+	return s != nil && (s.tasksLeftOut[ref.Task] || ref.Kind == reference.Result && s.lostResults[ref.Task+"."+ref.Result])
+}
+
+// supplyResult gives w a value from the git checkout, if w belongs to a replaced clone and --result has not set it.
+func (s *substitution) supplyResult(w *wantedResult) {
+	if w.value != nil || !s.replaces(w.ref) || slices.ContainsFunc(w.uses, func(use reference.Variable) bool { return use.Rest != "" }) {
+		return
+	}
+	value := s.facts.result(w.ref.Result)
+	if w.ref.Kind == reference.State {
+		value = "Succeeded"
+	}
+	if value == "" {
+		if w.required {
+			w.missing = s.facts.explainMissing(w.ref.Result, w.flag+" from a task", w.flag)
+		}
+		return
+	}
+	if w.value = new(crds.NewString(value)); w.required {
+		appendOnce(&s.supplied, "--result "+w.flag+"="+value)
+	}
+}
+
+// dropSteps removes the replaced steps from the spec of a task, with the volumes, params and credential workspaces that only they use.
+// passed holds the params that the task receives. dropSteps returns the names of the workspaces that it removed.
+func (s *substitution) dropSteps(task string, spec *crds.TaskSpec, passed *crds.Params) (workspaces []string) {
+	if s == nil || len(s.steps[task]) == 0 {
+		return nil
+	}
+	var gone []any
+	for _, i := range slices.Backward(s.steps[task]) {
+		gone, spec.Steps = append(gone, spec.Steps[i]), slices.Delete(spec.Steps, i, i+1)
+	}
+	spec.Results = slices.DeleteFunc(spec.Results, func(result crds.TaskResult) bool {
+		return s.lostResults[task+"."+result.Name] && !mentions(spec.Steps, "$(results."+result.Name+".path)")
+	})
+	rewrite(&spec.Steps, s.stepResults[task].replace)
+	rest := []any{spec.Steps, spec.StepTemplate, spec.Sidecars}
+	for i, volume := range slices.Backward(spec.Volumes) {
+		if name := jsonOf(volume.Name); strings.Contains(jsonOf(gone), name) && !strings.Contains(jsonOf(rest), name) {
+			gone, spec.Volumes = append(gone, volume), slices.Delete(spec.Volumes, i, i+1)
+		}
+	}
+	spec.Workspaces = slices.DeleteFunc(spec.Workspaces, func(w crds.WorkspaceDeclaration) bool {
+		isIn := func(steps []any) bool {
+			return mentions(steps, "workspaces."+w.Name+".") || mentions(steps, cmp.Or(w.MountPath, path.Join(crds.PathWorkspaces, w.Name)))
+		}
+		if !credentialWorkspace.MatchString(w.Name) || !isIn(gone) || isIn(rest) {
+			return false
+		}
+		workspaces = append(workspaces, w.Name)
+		return true
+	})
+	specs := visibleParams(spec.Params, *passed)
+	before, after := inputUsage{specs, map[string]bool{}, map[string]bool{}}, inputUsage{specs, map[string]bool{}, map[string]bool{}}
+	before.scan(gone, nil)
+	after.scan(spec, nil)
+	spec.Params = slices.DeleteFunc(spec.Params, func(p crds.ParamSpec) bool { return before.params[p.Name] && !after.params[p.Name] })
+	*passed = slices.DeleteFunc(*passed, func(p crds.Param) bool { return before.params[p.Name] && !after.params[p.Name] })
+	return workspaces
+}
+
+// dropPipelineSteps calls dropSteps for a task of the top-level pipeline.
+func (e *embedder) dropPipelineSteps(t *crds.PipelineTask, spec *crds.TaskSpec, s scope) {
+	if s.topLevelTask == "" {
+		unused := e.plan.args.substitution.dropSteps(t.Name, spec, &t.Params)
+		t.Workspaces = slices.DeleteFunc(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) bool { return slices.Contains(unused, w.Name) })
+	}
+}
+
+// replaceClusterTask makes a reference to a ClusterTask refer to the Task of that name. Tekton has removed ClusterTasks, but many repositories use them.
+func (s *substitution) replaceClusterTask(ref *crds.TaskRef) {
+	if s != nil && ref.Kind == "ClusterTask" {
+		ref.Kind = ""
+		appendOnce(&s.clusterTasks, ref.Name)
+	}
+}
+
+// supplyInputs fills in the required params and workspaces that are neither secrets nor settings. It also drops the labels, annotations and
+// optional workspaces that need a placeholder without a value, because those describe an event of Pipelines-as-Code.
+func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[]crds.WorkspaceBinding) {
+	s := e.plan.args.substitution
+	if s == nil {
+		return
+	}
+	e.missing, e.plan.Warnings = append(e.missing, s.problems...), append(e.plan.Warnings, s.warnings...)
+	for _, p := range d.params {
+		value := cmp.Or(s.facts.value(p.Name), s.params[p.Name])
+		if value != "" && p.Default == nil && !hasParam(*params, p.Name) && defaulting.ParamType(p) == crds.ParamTypeString && len(p.Enum) == 0 {
+			*params = append(*params, crds.Param{Name: p.Name, Value: crds.NewString(value)})
+			appendOnce(&s.supplied, "-p "+p.Name+"="+value)
+		}
+	}
+	lacksValue := func(text string) bool { _, missing := e.Definitions.Unmask(text); return len(missing) > 0 }
+	for _, w := range d.workspaces {
+		switch i := slices.IndexFunc(*bindings, func(b crds.WorkspaceBinding) bool { return b.Name == w.Name }); {
+		case i >= 0 && w.Optional && (*bindings)[i].Secret != nil && lacksValue((*bindings)[i].Secret.SecretName):
+			*bindings = slices.Delete(*bindings, i, i+1)
+			appendOnce(&s.dropped, fmt.Sprintf("the optional workspace %q", w.Name))
+		case i < 0 && !w.Optional && (s.cloneTargets[w.Name] || scratchWorkspace.MatchString(w.Name) && !settingsWorkspace.MatchString(w.Name)):
+			binding, _ := parseBinding(w.Name, "new-pvc:1Gi")
+			*bindings = append(*bindings, binding)
+			appendOnce(&s.supplied, "-w "+w.Name+"=new-pvc:1Gi")
+		}
+	}
+	for _, metadata := range []map[string]string{e.plan.Run.GetLabels(), e.plan.Run.GetAnnotations()} {
+		for _, key := range slices.Sorted(maps.Keys(metadata)) {
+			if lacksValue(metadata[key]) && !strings.HasPrefix(key, crds.KeyPrefix) {
+				delete(metadata, key)
+				appendOnce(&s.dropped, key)
+			}
+		}
+	}
+}
+
+// summarize returns at most two lines for Plan.Summary. fromCheckout holds the placeholders that git has supplied, as NAME=VALUE.
+func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
+	s := cmp.Or(p.args.substitution, &substitution{})
+	first := fmt.Sprintf("Running %s from %s", definitions.Describe(target), cmp.Or(target.File(), "stdin"))
+	switch {
+	case len(p.Uploads) > 0:
+		first += " on your files (-w " + strings.Join(pure.Map(p.Uploads, worktree.Source.String), " -w ") + ")"
+	case p.args.substitution == nil:
+		first += " as written, without your files"
+	case len(s.tasksLeftOut)+len(s.steps) > 0:
+		first += " without an upload (no task that runs uses your files)"
+	default:
+		first += "; found no workspace for your files, so none are uploaded"
+	}
+	leftOut := pure.Map(slices.Sorted(maps.Keys(s.tasksLeftOut)), func(task string) string { return fmt.Sprintf("task %q", task) })
+	for _, task := range slices.Sorted(maps.Keys(s.steps)) {
+		for _, step := range s.stepNames[task] {
+			appendOnce(&leftOut, fmt.Sprintf("step %q", path.Join(task, step)))
+		}
+	}
+	if len(leftOut) > 0 {
+		first += ", leaving out " + strings.Join(leftOut, ", ")
+	}
+	second, values := []string{}, slices.Clone(s.supplied)
+	for _, assignment := range fromCheckout {
+		if _, value, _ := strings.Cut(assignment, "="); p.args.substitution == nil || mentions(p.Run, value) { // the others were only for the clone
+			values = append(values, "--placeholder "+assignment)
+		}
+	}
+	if len(values) > 0 {
+		second = append(second, strings.Join(values, " "))
+	}
+	if len(s.clusterTasks) > 0 {
+		second = append(second, "the kind Task for the ClusterTask "+pure.List(s.clusterTasks))
+	}
+	if len(s.dropped) > 0 {
+		second = append(second, "nothing for "+pure.List(s.dropped))
+	}
+	if len(second) == 0 {
+		return []string{first}
+	}
+	return []string{first, "Supplied " + strings.Join(second, ", and ")}
+}

@@ -1,0 +1,142 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/git"
+)
+
+// This file decides which workspace and directory receive the working tree.
+
+var (
+	sourceWorkspace = regexp.MustCompile(`(?i)(^|[-_])(sources?|src|code|git|repo(sitory)?)($|[-_])`)
+	// scratchWorkspace matches the names of workspaces that can start empty.
+	scratchWorkspace  = regexp.MustCompile(`(?i)cache|te?mp|scratch|output|artifact|report|result|m2|gradle|(maven|local)[-_]?repo`)
+	settingsWorkspace = regexp.MustCompile(`(?i)` + credentialWorkspace.String() + `|settings|token|key|npmrc`)
+)
+
+// upload adds the upload that puts the working tree in f's destination. It keeps the options of a flag that the user passed.
+func (p *planner) upload(f fetch) error {
+	if !slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.runs(t) && t.uses(f.workspace) }) {
+		return nil
+	}
+	if dir, done := p.uploads[f.workspace]; done && dir != f.dir {
+		return fmt.Errorf("the repository is cloned into both %s and %s of workspace %q, but an upload goes to one place; %s",
+			dir, f.dir, f.workspace, orAsWritten)
+	} else if done {
+		return nil
+	}
+	tree, i := p.WorkingTree.Source, slices.Index(p.plan.Uploaded(), f.workspace)
+	switch flag := slices.IndexFunc(p.Workspaces, func(flag string) bool { return strings.HasPrefix(flag, f.workspace+"=") }); {
+	case i >= 0:
+	case flag >= 0:
+		return fmt.Errorf("-w %s: this workspace receives your files in place of %s; remove the flag, or %s", p.Workspaces[flag], f, orAsWritten)
+	case p.WorkingTree.Err != nil:
+		return fmt.Errorf("-w %s=%s: %w", f.workspace, tree.Dir, p.WorkingTree.Err)
+	default:
+		tree.Workspace = f.workspace
+		i, p.plan.Uploads = len(p.plan.Uploads), append(p.plan.Uploads, tree)
+	}
+	s := &p.plan.Uploads[i]
+	switch dir, placeholders := p.Definitions.Unmask(f.dir); {
+	case dir == "." || strings.Contains(s.Options, ",into="):
+	case strings.ContainsAny(dir, "$,*`") || len(placeholders) > 0 || !filepath.IsLocal(dir):
+		p.problems = append(p.problems, fmt.Errorf("%s clones into %s, which is not known before the run; pass the value that it needs, or -w %s,into=DIR",
+			f, dir, s))
+	default:
+		s.Into, s.Options = dir, s.Options+",into="+dir
+	}
+	if p.facts.commit != "" && s.IsRepository && s.Dir == tree.Dir && !strings.Contains(s.Options, ",git=") {
+		s.Git, s.Options = true, s.Options+",git=true"
+	}
+	p.uploads[f.workspace] = f.dir
+	return nil
+}
+
+// uploadWithoutClone uploads the working tree to the workspace that obviously holds the source, in a run that does not clone this repository.
+func (p *planner) uploadWithoutClone() error {
+	if len(p.plan.Uploads) > 0 {
+		return nil
+	}
+	candidates := prefer(slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) }), sourceWorkspace.MatchString)
+	for _, f := range p.fetches {
+		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
+			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",
+				f, displayURL(f.url), f.name(), orAsWritten)
+			if p.replace(f) != nil || p.checkRemainingTasks([]fetch{f}) != nil {
+				return err
+			}
+			p.problems = append(p.problems, err) // plan as if the user had followed the advice, to find what else is missing
+			return nil
+		}
+	}
+	for _, t := range p.tasks {
+		if p.runs(t) && !p.args.AllowClone && (p.isRepositoryURL(paramLike(t.params, urlParam)) || len(candidates) == 0 && p.mentionsRepository(t)) {
+			return fmt.Errorf("%s gets the repository's URL, so it may fetch the source itself; pass --clone-task %s if it only clones, "+
+				"--allow-clone if it does not clone, or %s", t, cmp.Or(path.Join(t.path...), "STEP"), strings.TrimPrefix(orAsWritten, "pass "))
+		}
+	}
+	switch {
+	case len(candidates) == 0:
+		p.plan.doubts = append(p.plan.doubts,
+			"no task gets your files; add a workspace for them, or check the when expressions; --clone-task none turns this warning off")
+		return nil
+	case len(candidates) == 1 && !sourceWorkspace.MatchString(candidates[0]) && slices.ContainsFunc(p.bindings, func(b crds.WorkspaceBinding) bool {
+		return b.Name == candidates[0] && b.PersistentVolumeClaim != nil
+	}):
+		return fmt.Errorf("cannot tell whether the PVC of workspace %q holds the source or other data; pass -w %[1]s=%s to test your files there, or %s",
+			candidates[0], p.root, orAsWritten)
+	case len(candidates) == 1:
+		return p.upload(fetch{workspace: candidates[0], dir: "."})
+	default:
+		return fmt.Errorf("cannot tell which of the workspaces %s takes your files; name it, as in -w %s=%s", pure.List(candidates), candidates[0], p.root)
+	}
+}
+
+// displayURL returns an address without its credentials.
+func displayURL(address string) string {
+	if web := git.WebURL(address); web != nil {
+		return web.String()
+	}
+	return "a repository"
+}
+
+// isRepositoryURL reports whether a param's value is the URL of this repository, or will be once substitute.go fills it in.
+func (p *planner) isRepositoryURL(value string) bool {
+	own, _ := p.isOwn(value)
+	return own || repositoryURLName.MatchString(normalize(wholeParam(value)))
+}
+
+// mentionsRepository reports whether a param or step of t contains the address of this repository.
+func (p *planner) mentionsRepository(t *sourceTask) bool {
+	parts := []any{t.params}
+	if t.spec != nil {
+		parts = append(parts, valuesOf(t.inherited).Text(jsonOf(t.spec.Steps)))
+	}
+	text, placeholders := p.Definitions.Unmask(jsonOf(parts))
+	text = strings.ToLower(strings.ReplaceAll(text, ":", "/")) // an SSH address has a colon after the host
+	return slices.Contains(placeholders, "repo_url") || slices.ContainsFunc(p.WorkingTree.Checkout.Remotes, func(remote string) bool {
+		_, address, _ := strings.Cut(strings.ToLower(remote), "://")
+		return strings.Contains(text, strings.ReplaceAll(address, ":", "/"))
+	})
+}
+
+func (p *planner) mayHoldSource(workspace string) bool {
+	if p.binds(workspace) || settingsWorkspace.MatchString(workspace) || scratchWorkspace.MatchString(workspace) ||
+		!slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return t.uses(workspace) }) {
+		return false
+	}
+	i := slices.IndexFunc(p.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == workspace })
+	if i < 0 || p.bindings[i].PersistentVolumeClaim != nil || p.bindings[i].VolumeClaimTemplate != nil {
+		return true
+	}
+	return p.bindings[i].EmptyDir != nil && sourceWorkspace.MatchString(workspace)
+}

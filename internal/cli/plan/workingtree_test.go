@@ -1,0 +1,355 @@
+package plan
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"millrace/internal/base/pure"
+	"millrace/test/util/require"
+)
+
+// enterRepository changes to a new repository with one commit, whose remote is https://example.com/team/app. It returns the commit.
+func enterRepository(t *testing.T) string {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	t.Setenv("GIT_COMMITTER_DATE", "1700000000 +0000")
+	out, err := exec.CommandContext(t.Context(), "sh", "-ec", "git init -qb topic; git remote add origin git@example.com:team/app.git; "+
+		"git -c user.name=n -c user.email=e commit -q --allow-empty -m m; git rev-parse HEAD").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// substitute does what `millrace run` does without -f. It returns the report with its warnings and errors, and the run as YAML.
+func substitute(t *testing.T, files string, args Arguments) (report, run string) {
+	t.Helper()
+	source := fromText(files)
+	if !slices.Contains(args.CloneTasks, CloneNone) {
+		source.Root = "."
+	}
+	r, err := buildFrom(t, source, args)
+	lines := slices.Concat(r.Summary, r.Warnings)
+	if err != nil {
+		return strings.Join(append(lines, "error: "+err.Error()), "\n"), ""
+	}
+	text, _ := yaml.Marshal(r.Run)
+	return strings.Join(lines, "\n"), string(text)
+}
+
+const (
+	output    = `workspaces: [{name: output, workspace: ws}]`
+	fromParam = `params: [{name: url, value: $(params.url)}]`
+	catalog   = `{name: fetch, taskRef: {name: git-clone}, ` + fromParam + `, ` + output + `}`
+	makeTask  = `{name: test, runAfter: [fetch], taskRef: {name: make}, workspaces: [{name: ws}]}`
+	replaced  = `Running Pipeline "p" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"`
+)
+
+func pipelineOfTasks(tasks ...string) string {
+	return withSpec("Pipeline", "p", `params: [{name: url}], workspaces: [{name: ws}], tasks: [`+strings.Join(tasks, ",")+`]`)
+}
+
+// scripted returns a pipeline task whose steps s0, s1 and so on run the scripts in the workspace ws. rest holds more of the task's fields.
+func scripted(name, rest string, scripts ...string) string {
+	for i, script := range scripts {
+		scripts[i] = `{name: s` + string(rune('0'+i)) + `, image: i, workingDir: $(workspaces.ws.path), script: '` + script + `'}`
+	}
+	return `{name: ` + name + `, ` + rest + `workspaces: [{name: ws}], taskSpec: {workspaces: [{name: ws}], steps: [` + strings.Join(scripts, ",") + `]}}`
+}
+
+func remoteClone(resolver, params string) string {
+	return `{name: fetch, taskRef: {resolver: ` + resolver + `, params: [` + params + `]}, ` + fromParam + `, ` + output + `}`
+}
+
+func TestWorkingTreeReplacesEachKindOfCloneTask(t *testing.T) {
+	enterRepository(t)
+	for name, fetch := range map[string]string{
+		"catalog":     catalog,
+		"ClusterTask": strings.Replace(catalog, "git-clone", "git-clone, kind: ClusterTask", 1),
+		"hub":         remoteClone("hub", `{name: name, value: git-clone}`),
+		"cluster":     remoteClone("cluster", `{name: name, value: git-clone}, {name: namespace, value: tasks}`),
+		"http":        remoteClone("http", `{name: url, value: "https://example.com/0.9/git-clone.yaml"}`),
+		"git":         remoteClone("git", `{name: url, value: "https://example.com/c"}, {name: pathInRepo, value: t/git-clone.yaml}`),
+		"by name":     strings.Replace(catalog, "git-clone", "get-source", 1),
+		"script":      scripted("fetch", "", `git clone $(params.url) .`),
+		"fork":        scripted("fetch", "", `git clone https://example.org/upstream/app.git .`),
+		"steps":       scripted("fetch", "", `rm -rf ./*`, `git clone $(params.url) .`, `git checkout main`),
+	} {
+		report, run := substitute(t, pipelineOfTasks(fetch, makeTask), Arguments{})
+		if report != replaced || strings.Contains(run, "fetch") || strings.Contains(run, "url") {
+			t.Errorf("%s: %s\n%s", name, report, run)
+		}
+	}
+}
+
+func TestWorkingTreeDecisions(t *testing.T) {
+	enterRepository(t)
+	with := func(params string) string { return strings.Replace(catalog, "params: [", "params: ["+params+", ", 1) }
+	other := func(name, url, dir string) string {
+		return `{name: ` + name + `, taskRef: {name: git-clone}, params: [{name: url, value: "` + url + `"},
+			{name: subdirectory, value: ` + dir + `}], ` + output + `}`
+	}
+	after := func(task string) string {
+		return strings.Replace(catalog, "taskRef", "runAfter: ["+task+"], taskRef", 1)
+	}
+	const bundle = `{name: bundle, value: "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"}, {name: name, value: git-clone}, {name: kind, value: task}`
+	noClone := strings.Replace(makeTask, "runAfter: [fetch], ", "", 1)
+	for name, test := range map[string]struct {
+		files string
+		args  Arguments
+		want  string // a part of the report, which has an error only if this has one
+	}{
+		"subdirectory": {files: pipelineOfTasks(with(`{name: SUBDIRECTORY, value: app}`), makeTask), want: "(-w ws=.,into=app,git=true)"},
+		"subPath": {
+			files: pipelineOfTasks(strings.Replace(with(`{name: subdirectory, value: b}`), "workspace: ws", "workspace: ws, subPath: a", 1), makeTask),
+			want:  "(-w ws=.,into=a/b,git=true)",
+		},
+		"Konflux": {files: pipelineOfTasks(remoteClone("bundles", bundle), makeTask), want: "(-w ws=.,into=source,git=true)"},
+		"OCI artifact": {
+			files: pipelineOfTasks(remoteClone("bundles", strings.ReplaceAll(bundle, "git-clone", "git-clone-oci-ta")), makeTask),
+			want:  `error: task "fetch" passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload;`,
+		},
+		"unknown directory": {
+			files: pipelineOfTasks(with(`{name: subdirectory, value: $(context.pipelineRun.name)}`), makeTask),
+			want:  `error: task "fetch" clones into $(context.pipelineRun.name), which is not known before the run`,
+		},
+		"user's options": {
+			files: pipelineOfTasks(with(`{name: subdirectory, value: app}`), makeTask), args: Arguments{Workspaces: []string{"ws=.,size=5Gi,git=false"}},
+			want: "(-w ws=.,size=5Gi,git=false,into=app)",
+		},
+		"user's volume": {
+			files: pipelineOfTasks(catalog, makeTask), args: Arguments{Workspaces: []string{"ws=emptyDir"}},
+			want: "error: -w ws=emptyDir: this workspace receives",
+		},
+		"none": {
+			files: pipelineOfTasks(catalog, makeTask),
+			args:  Arguments{CloneTasks: []string{"none"}, Params: []string{"url=u"}, Workspaces: []string{"ws=emptyDir"}},
+			want:  "from stdin as written, without your files",
+		},
+		"--only": {files: pipelineOfTasks(catalog, makeTask), args: Arguments{Only: []string{"test"}}, want: replaced},
+		"--only the clone": {
+			files: pipelineOfTasks(catalog, makeTask), args: Arguments{Only: []string{"fetch"}}, want: "error: --only fetch: your files replace that task",
+		},
+		"--skip a clone that does more": {
+			files: pipelineOfTasks(scripted("fetch", "", `git clone $(params.url) . && make`), makeTask), args: Arguments{Skip: []string{"fetch"}},
+			want: replaced,
+		},
+		"only a clone": {files: pipelineOfTasks(catalog), want: "error: the run only clones"},
+		"cleanup": {
+			files: pipelineOfTasks(scripted("init", "", `D=$(workspaces.ws.path); rm -rf "${D:?}"/*`), after("init"), makeTask),
+			want:  `task "fetch", task "init"`,
+		},
+		"cleanup that does more": {
+			files: pipelineOfTasks(scripted("init", "", `rm -rf *; make`), after("init"), makeTask),
+			want:  `error: task "init" may delete the files in workspace "ws"`,
+		},
+		"remote task before the clone": {
+			files: pipelineOfTasks(`{name: init, taskRef: {name: prepare}, workspaces: [{name: ws}]}`, after("init"), makeTask),
+			want:  `error: task "init" may delete the files in workspace "ws" before task "fetch", which the upload replaces; pass --skip init`,
+		},
+		"second repository": {files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "c"), makeTask), want: replaced},
+		"second repository on top": {
+			files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "."), makeTask),
+			want:  `error: task "charts" looks like a clone`,
+		},
+		"only another repository": {
+			files: pipelineOfTasks(other("fetch", "https://user:token@example.com/team/lib", "."), makeTask),
+			want:  `error: task "fetch" clones https://example.com/team/lib, which is not a remote of this repository; pass --clone-task fetch`,
+		},
+		"named": {
+			files: pipelineOfTasks(other("fetch", "https://example.com/team/lib", "."), makeTask), args: Arguments{CloneTasks: []string{"fetch"}},
+			want: replaced,
+		},
+		"misspelt": {
+			files: pipelineOfTasks(catalog, makeTask), args: Arguments{CloneTasks: []string{"fetc"}},
+			want: "error: --clone-task fetc: no such task or step runs; use auto, none, fetch, test",
+		},
+		"two unknown repositories": {
+			files: pipelineOfTasks(catalog, other("lib", "$(params.url)-lib", "lib"), makeTask),
+			want:  `error: cannot tell which of task "fetch", task "lib" clones`,
+		},
+		"two directories": {
+			files: pipelineOfTasks(catalog, other("again", "$(params.url)", "b"), makeTask),
+			want:  `error: the repository is cloned into both . and b of workspace "ws"`,
+		},
+		"clone and test in one step": {
+			files: pipelineOfTasks(scripted("ci", "", `git clone $(params.url) . && make`)),
+			want:  `error: step "ci/s0" clones the repository and also does other work`,
+		},
+		"remote task that clones and tests": {
+			files: pipelineOfTasks(strings.Replace(catalog, "git-clone", "git-clone-and-test", 1), makeTask),
+			want:  `error: task "fetch" clones the repository and also`,
+		},
+		"unrecognized clone among steps": {
+			files: pipelineOfTasks(scripted("clone", fromParam+", ", `./get $(params.url)`, `make test`)),
+			want:  `error: task "clone" clones the repository and also`,
+		},
+		"clone outside the workspace": {
+			files: pipelineOfTasks(catalog, makeTask, scripted("ci", "", `git clone $(params.url) /tmp/a`, `make -C /tmp/a`)),
+			want:  `error: step "ci/s0" does not seem to clone into a workspace`,
+		},
+		"clone of the reported URL": {
+			files: pipelineOfTasks(catalog, scripted("ci", "", `git clone $(tasks.fetch.results.url) /tmp/a`, `make -C /tmp/a`)),
+			want:  `error: step "ci/s0" does not seem to clone into a workspace`,
+		},
+		"tool": {
+			files: pipelineOfTasks(catalog, scripted("ci", "runAfter: [fetch], ", `git clone https://example.com/bats /tmp/bats; make`)),
+			want:  replaced,
+		},
+		"reset": {
+			files: pipelineOfTasks(catalog, scripted("ci", "runAfter: [fetch], ", `git reset --hard; make`)),
+			want:  `error: step "ci/s0" runs a git command such as`,
+		},
+		"push": {
+			files: pipelineOfTasks(catalog, makeTask, scripted("tag", "runAfter: [test], ", `git checkout main; git push`)),
+			want:  `task "tag" runs git push, which may`,
+		},
+		"matrix": {
+			files: pipelineOfTasks(strings.Replace(catalog, "taskRef", "matrix: {params: [{name: revision, value: [a, b]}]}, taskRef", 1), makeTask),
+			want:  `error: task "fetch" clones once for each combination`,
+		},
+		"nested": {
+			files: pipelineOfTasks(`{name: outer, workspaces: [{name: ws}],
+				pipelineSpec: {workspaces: [{name: ws}], tasks: [` + catalog + `,` + makeTask + `]}}`),
+			want: `error: task "outer/fetch" clones inside a nested pipeline`,
+		},
+		"remote Pipeline": {
+			files: withSpec("PipelineRun", "r", `pipelineRef: {name: p}`),
+			want:  `error: PipelineRun "r" runs Pipeline "p", which is not in your files`,
+		},
+		"no clone": {files: pipelineOfTasks(noClone), want: "on your files (-w ws=.,git=true)"},
+		"a service named checkout": {
+			files: pipelineOfTasks(noClone, `{name: checkout, runAfter: [test], taskRef: {name: kaniko}}`), want: "on your files (-w ws=.,git=true)",
+		},
+		"no workspace": {files: withSpec("Task", "t", echo), want: "found no workspace for your files, so none are uploaded\nno task gets your files"},
+		"new PVC": {
+			files: withSpec("TaskRun", "r", `workspaces: [{name: shared, volumeClaimTemplate: {}}], taskSpec: {workspaces: [{name: shared}], `+echo+`}`),
+			want:  "(-w shared=.,git=true)",
+		},
+		"unknown fetch": {
+			files: pipelineOfTasks(`{name: s2i, taskRef: {name: s2i}, params: [{name: GIT_URL, value: "https://example.com/team/app"}]}`),
+			want:  `error: task "s2i" gets the repository's URL, so it may fetch the source itself`,
+		},
+		"remote build": {
+			files: pipelineOfTasks(`{name: oc, taskRef: {name: oc}, params: [{name: SCRIPT, value: "oc new-build git@example.com:Team/app.git"}]}`),
+			want:  `error: task "oc" gets the repository's URL`,
+		},
+		"existing PVC": {
+			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}],
+				taskSpec: {workspaces: [{name: data}], `+echo+`}`),
+			want: `error: cannot tell whether the PVC of workspace "data" holds the source`,
+		},
+		"two workspaces": {
+			files: withSpec("Task", "t", `workspaces: [{name: a}, {name: b}], `+echo),
+			want:  "error: cannot tell which of the workspaces a, b takes your files",
+		},
+		"source and cache": {
+			files: withSpec("Task", "t", `workspaces: [{name: cache}, {name: source}], `+echo),
+			want:  "(-w source=.,git=true)\nSupplied -w cache=new-pvc:1Gi",
+		},
+		"ClusterTask": {
+			files: pipelineOfTasks(catalog, strings.Replace(makeTask, "make", "make, kind: ClusterTask", 1)),
+			want:  "Supplied the kind Task for the ClusterTask make",
+		},
+	} {
+		report, _ := substitute(t, test.files, test.args)
+		if !strings.Contains(report, test.want) || strings.Contains(report, "error: ") != strings.Contains(test.want, "error: ") {
+			t.Errorf("%s: got\n%s\nwant\n%s", name, report, test.want)
+		}
+	}
+}
+
+func TestWorkingTreeSuppliesTheClonesResults(t *testing.T) {
+	commit := enterRepository(t)
+	files := func(results ...string) string {
+		uses := strings.Join(pure.Map(results, func(r string) string { return "$(tasks.fetch.results." + r + ")" }), " ")
+		return withSpec("Pipeline", "p", `params: [{name: url}], workspaces: [{name: ws}], results: [{name: c, value: $(tasks.fetch.results.commit)}],
+			tasks: [`+catalog+`, {name: test, taskRef: {name: make}, workspaces: [{name: ws}], params: [{name: a, value: "`+uses+`"}]}],
+			finally: [{name: report, taskRef: {name: report}, params: [{name: a, value: $(tasks.fetch.status)}]}]`)
+	}
+	report, run := substitute(t, files("CHAINS-GIT_COMMIT", "commit", "committer-date", "short-commit", "url"),
+		Arguments{Results: []string{"fetch.commit=mine"}})
+	require.Equal(t, report, replaced+"\nSupplied --result fetch.CHAINS-GIT_COMMIT="+commit+" --result fetch.committer-date=1700000000 "+
+		"--result fetch.short-commit="+commit[:7]+" --result fetch.status=Succeeded --result fetch.url=https://example.com/team/app")
+	require.Contains(t, run, "name: millrace-fetch-commit\n    value: mine\n", "name: millrace-fetch-status\n    value: Succeeded\n")
+	report, _ = substitute(t, files("version"), Arguments{})
+	require.Contains(t, report, "error: the run needs fetch.version from a task that is left out; pass --result fetch.version=VALUE")
+}
+
+// Guarantees 3 and 5.
+func TestWorkingTreeAsksOnlyForSecretsAndSettings(t *testing.T) {
+	commit := enterRepository(t)
+	files := object("PipelineRun", "r", `, annotations: {pipelinesascode.tekton.dev/on-event: push, number: "{{ pull_request_number }}"}}, spec: {
+		params: [{name: url, value: "{{ repo_url }}"}],
+		workspaces: [{name: ws, emptyDir: {}}, {name: auth, secret: {secretName: "{{ git_auth_secret }}"}},
+		  {name: netrc, secret: {secretName: "{{ sender }}"}}],
+		pipelineSpec: {params: [{name: url}, {name: rev}, {name: depth}, {name: image}, {name: git-branch}],
+		workspaces: [{name: ws}, {name: auth}, {name: netrc, optional: true}, {name: maven-repo}, {name: docker-config}], tasks: [
+		{name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: ws}, {name: basic-auth, workspace: auth}],
+		  params: [{name: url, value: $(params.url)}, {name: revision, value: $(params.rev)}, {name: depth, value: $(params.depth)}]},
+		{name: build, runAfter: [fetch], taskRef: {name: build}, params: [{name: a, value: "$(params.image):$(params.rev) $(params.git-branch)"}],
+		  workspaces: [{name: ws}, {name: netrc}, {name: maven-repo}, {name: docker-config}]}]}`)
+	report, _ := substitute(t, files, Arguments{})
+	require.Equal(t, report, `Running PipelineRun "r" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"
+Supplied -p rev=`+commit+` -p git-branch=topic -w maven-repo=new-pvc:1Gi, and nothing for the optional workspace "netrc", number
+error: PipelineRun "r" requires the param "image"; pass -p image=VALUE
+PipelineRun "r" requires the workspace "docker-config"; pass -w docker-config=SOURCE, where SOURCE is `+WorkspaceSources)
+}
+
+func TestWorkingTreeReplacesOneStepOfATask(t *testing.T) {
+	commit := enterRepository(t)
+	task := withSpec("Task", "ci", `params: [{name: url}], workspaces: [{name: src, mountPath: /go/src}, {name: ssh}],
+		results: [{name: commit, value: $(steps.get.results.commit)}], steps: [
+		{name: get, ref: {name: git-clone}, params: [{name: url, value: $(params.url)}, {name: output-path, value: $(workspaces.src.path)/app},
+		  {name: ssh-directory-path, value: $(workspaces.ssh.path)}]},
+		{name: test, image: i, command: [make], args: [$(steps.get.results.commit)]}]`)
+	action := withSpec("StepAction", "git-clone", `params: [{name: url}, {name: output-path}, {name: ssh-directory-path}],
+		results: [{name: commit}], image: i,
+		env: [{name: U, value: $(params.url)}, {name: P, value: $(params.output-path)}, {name: S, value: $(params.ssh-directory-path)}],
+		script: 'prepare; /ko-app/git-init -url="$U" -path="$P"'`)
+	for _, files := range []string{task, task + action} {
+		report, run := substitute(t, files, Arguments{})
+		require.Equal(t, report, `Running Task "ci" from stdin on your files (-w src=.,into=app,git=true), leaving out step "get"`+
+			"\nSupplied --result get.commit="+commit)
+		if !strings.Contains(run, "args:\n      - "+commit) || strings.Contains(run, "ssh") || strings.Contains(run, "url") {
+			t.Errorf("the run is\n%s", run)
+		}
+	}
+	pipeline := withSpec("Pipeline", "p", `params: [{name: url}], workspaces: [{name: src}, {name: ssh}], tasks: [
+		{name: ci, taskRef: {name: ci}, `+fromParam+`, workspaces: [{name: src}, {name: ssh}]},
+		{name: tag, taskRef: {name: tag}, params: [{name: a, value: $(tasks.ci.results.commit)}]}]`)
+	report, run := substitute(t, task+pipeline, Arguments{Results: []string{"get.commit=mine"}})
+	require.Contains(t, report, `leaving out step "ci/get"`+"\nSupplied --result ci.commit="+commit)
+	require.Contains(t, run, "args:\n          - mine\n", "runAfter:\n      - ci\n")
+}
+
+func TestWorkingTreeDropsTheVolumesOfAReplacedStep(t *testing.T) {
+	enterRepository(t)
+	report, run := substitute(t, withSpec("Task", "ci", `params: [{name: secret}], workspaces: [{name: src}],
+		volumes: [{name: key, secret: {secretName: $(params.secret)}}, {name: kept, emptyDir: {}}], steps: [
+		{image: alpine/git, args: [clone, "https://example.com/team/app", /workspace/src],
+		  volumeMounts: [{name: key, mountPath: /k}, {name: kept, mountPath: /t}]},
+		{image: i, script: make, volumeMounts: [{name: kept, mountPath: /t}]}]`), Arguments{})
+	if !strings.HasSuffix(report, `leaving out step "unnamed-0"`) || strings.Contains(run, "secret") ||
+		!strings.Contains(run, "emptyDir: {}\n      name: kept") {
+		t.Errorf("%s\n%s", report, run)
+	}
+}
+
+func TestWorkingTreeIsNotConfusedWithAFileNamedLikeTheFlag(t *testing.T) {
+	enterRepository(t)
+	if err := os.Symlink(t.TempDir(), ".,git=true"); err != nil {
+		t.Fatal(err)
+	}
+	source := fromText(pipelineOfTasks(catalog, makeTask))
+	source.Root = "."
+	p, err := buildFrom(t, source, Arguments{})
+	require.NoError(t, err)
+	require.Equal(t, []any{p.Uploads[0].Dir, p.Uploads[0].Tree.Files}, []any{".", 1})
+}

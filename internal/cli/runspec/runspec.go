@@ -1,0 +1,137 @@
+// Package runspec reads the fields of a run without regard to its kind.
+package runspec
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	kjson "k8s.io/apimachinery/pkg/util/json"
+
+	"millrace/crds"
+	"millrace/reconcile/rerun"
+)
+
+// LabelPipelineTask is on every run that a PipelineRun created.
+const LabelPipelineTask = "tekton.dev/pipelineTask"
+
+// A Run is a *crds.PipelineRun or a *crds.TaskRun.
+type Run interface {
+	metav1.Object
+	Succeeded() crds.Condition
+	IsPending() bool
+	IsDone() bool
+}
+
+// Kind returns the kind of a run.
+func Kind(run metav1.Object) string {
+	if _, ok := run.(*crds.TaskRun); ok {
+		return crds.KindTaskRun
+	}
+	return crds.KindPipelineRun
+}
+
+// OwnedBy returns an owner reference to run. Its Controller field is unset, so that the owned object is not mistaken for a child of the run.
+func OwnedBy(run metav1.Object) []metav1.OwnerReference {
+	return []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: Kind(run), Name: run.GetName(), UID: run.GetUID()}}
+}
+
+// Bindings returns the workspace bindings of a run, without copying them.
+func Bindings(run metav1.Object) []crds.WorkspaceBinding {
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		return run.Spec.Workspaces
+	case *crds.TaskRun:
+		return run.Spec.Workspaces
+	default:
+		return nil
+	}
+}
+
+// Binding returns a run's binding of a workspace, or nil.
+func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
+	bindings := Bindings(run)
+	if i := slices.IndexFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.Name == workspace }); i >= 0 {
+		return &bindings[i]
+	}
+	return nil
+}
+
+// Workspaces returns the names of the workspaces that a run binds.
+func Workspaces(run metav1.Object) (names []string) {
+	for _, b := range Bindings(run) {
+		names = append(names, b.Name)
+	}
+	return names
+}
+
+// IsRerun reports whether run reuses tasks of an earlier run. crds.AnnotationRerunOf alone does not show that, because a copy of a rerun has it too.
+func IsRerun(run metav1.Object) bool {
+	pipelineRun, ok := run.(*crds.PipelineRun)
+	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)
+}
+
+// Name returns a run's kind, namespace and name, for messages.
+func Name(run metav1.Object) string {
+	return Kind(run) + " " + run.GetNamespace() + "/" + run.GetName()
+}
+
+// Tasks returns pointers to a pipeline's tasks, including finally.
+func Tasks(spec *crds.PipelineSpec) (tasks []*crds.PipelineTask) {
+	for _, list := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {
+		for i := range list {
+			tasks = append(tasks, &list[i])
+		}
+	}
+	return tasks
+}
+
+// EachString calls visit for each string field below a decoded JSON value. The path has no list indexes.
+func EachString(value any, path string, visit func(parent map[string]any, path, field string)) {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			EachString(item, path, visit)
+		}
+	case map[string]any:
+		for field, inner := range value {
+			if _, ok := inner.(string); ok {
+				visit(value, path+"."+field, field)
+			} else {
+				EachString(inner, path+"."+field, visit)
+			}
+		}
+	}
+}
+
+// Substitute returns a copy of value in which each $(params.NAME) that names a string param is replaced with that param's value.
+func Substitute[T any](value T, params map[string]crds.ParamValue) T {
+	var pairs []string
+	for name, param := range params {
+		if quoted, err := json.Marshal(param.StringVal); err == nil && param.Type == crds.ParamTypeString {
+			pairs = append(pairs, "$(params."+name+")", string(quoted[1:len(quoted)-1]))
+		}
+	}
+	var replaced T
+	text, err := json.Marshal(value)
+	if err != nil || json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(text))), &replaced) != nil {
+		return value
+	}
+	return replaced
+}
+
+// Tree returns an API object, or a part of one, as decoded JSON.
+func Tree(value any) (tree any) {
+	Convert(value, &tree)
+	return tree
+}
+
+// Convert copies from to the value that to points to, through JSON.
+func Convert(from, to any) {
+	raw, err := json.Marshal(from)
+	if err = errors.Join(err, kjson.Unmarshal(raw, to)); err != nil {
+		panic(err) // cannot happen, because the value was decoded from JSON and only its strings change
+	}
+}

@@ -1,0 +1,162 @@
+package upload
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/helperpod"
+)
+
+// This file decides which PVCs of earlier uploads are no longer needed.
+
+const (
+	// keptFailures is how many failed runs per generateName keep their PVCs, so that "millrace rerun --failed" can reuse the uploaded files.
+	keptFailures = 2
+	// checkoutIdleLimit is how long a checkout counts as in use after its latest upload.
+	checkoutIdleLimit = 7 * 24 * time.Hour
+)
+
+// A claimUser is a TaskRun or PipelineRun, reduced to the fields that show whether it still needs a PVC.
+type claimUser struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		Params     crds.Params             `json:"params"`
+		Workspaces []crds.WorkspaceBinding `json:"workspaces"`
+		Status     string                  `json:"status"`
+	} `json:"spec"`
+	Status struct {
+		Conditions     crds.Conditions `json:"conditions"`
+		CompletionTime *metav1.Time    `json:"completionTime"`
+	} `json:"status"`
+}
+
+func (u *claimUser) uses(claim string) bool {
+	return slices.ContainsFunc(u.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == claim }) ||
+		slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim
+		})
+}
+
+// writesTo reports whether the run may still change a PVC's files, and has not been told to stop.
+func (u *claimUser) writesTo(claim string) bool {
+	return u.uses(claim) && u.Status.CompletionTime == nil && u.DeletionTimestamp == nil && !strings.Contains(u.Spec.Status, "Cancelled") &&
+		!slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim && b.PersistentVolumeClaim.ReadOnly
+		})
+}
+
+// An inventory holds the PVCs that "millrace run" has created in a namespace, latest run first, and the runs that may use them.
+type inventory struct {
+	claims, expired []*metav1.PartialObjectMetadata
+	runs            []*claimUser
+}
+
+// takeInventory returns an empty inventory if it cannot list everything.
+func (v *Volumes) takeInventory(ctx context.Context) *inventory {
+	claims, _ := cluster.List[metav1.PartialObjectMetadata](ctx, v.API.Get().Namespace(v.Namespace).Resource(cluster.ResourceClaims))
+	claims = slices.DeleteFunc(claims, func(claim *metav1.PartialObjectMetadata) bool {
+		return !labels.Set(claim.Labels).Has(crds.LabelTemporary) && claim.Annotations[crds.AnnotationUploadRecord] == ""
+	})
+	if len(claims) == 0 {
+		return &inventory{}
+	}
+	runs, err := v.listRuns(ctx)
+	if err != nil {
+		return &inventory{}
+	}
+	sortClaims(claims, runs)
+	temporary := slices.DeleteFunc(slices.Clone(claims), func(claim *metav1.PartialObjectMetadata) bool {
+		return !labels.Set(claim.Labels).Has(crds.LabelTemporary)
+	})
+	isOwn := func(key string) bool {
+		return slices.ContainsFunc(v.sources, func(s source) bool { return s.Key == key })
+	}
+	return &inventory{claims: claims, expired: expiredClaims(temporary, runs, isOwn, time.Now()), runs: runs}
+}
+
+// listRuns lists the runs that are not tasks of a pipeline.
+func (v *Volumes) listRuns(ctx context.Context) (runs []*claimUser, _ error) {
+	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
+		listed, err := cluster.List[claimUser](ctx, v.RunRequest(v.API.Get(), kind).Param("labelSelector", "!tekton.dev/pipelineTask"))
+		if err != nil {
+			return nil, err
+		}
+		runs = append(runs, listed...)
+	}
+	return runs, nil
+}
+
+// ownerOf returns the first owner of a PVC that still exists, or nil. A PVC has two owners while a run takes it over.
+func ownerOf(claim *metav1.PartialObjectMetadata, runs []*claimUser) *claimUser {
+	for _, owner := range claim.OwnerReferences {
+		if i := slices.IndexFunc(runs, func(run *claimUser) bool { return run.UID == owner.UID }); i >= 0 {
+			return runs[i]
+		}
+	}
+	return nil
+}
+
+// sortClaims puts the PVCs of later runs first. A PVC that was taken over is older than its run.
+func sortClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser) {
+	used := map[string]int64{}
+	for _, claim := range claims {
+		used[claim.Name] = max(claim.CreationTimestamp.Unix(), cmp.Or(ownerOf(claim, runs), &claimUser{}).CreationTimestamp.Unix())
+	}
+	slices.SortStableFunc(claims, func(a, b *metav1.PartialObjectMetadata) int {
+		return cmp.Or(cmp.Compare(used[b.Name], used[a.Name]), cmp.Compare(b.Labels[crds.LabelUpload], a.Labels[crds.LabelUpload]))
+	})
+}
+
+// expiredClaims returns the PVCs that may be deleted because every run that uses them has completed. Among runs with the same generateName,
+// the most recent failed ones keep their PVCs. A checkout that is in use counts its failures separately, and only its own uploads
+// replace its latest cache. isOwn reports whether a sourceKey belongs to this command.
+func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, isOwn func(key string) bool, now time.Time) []*metav1.PartialObjectMetadata {
+	var expired []*metav1.PartialObjectMetadata
+	sortClaims(claims, runs)
+	failures := map[string][]types.UID{} // the failed runs that keep their PVCs, by group
+	inUse := map[string]bool{}           // by sourceKey
+	unfinished := func(run *claimUser) bool { return run.Status.CompletionTime == nil }
+	for _, claim := range claims {
+		owner := ownerOf(claim, runs)
+		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) })
+		if owner == nil {
+			continue
+		}
+		key, group := recordOf(claim).Key, owner.GenerateName
+		isLatest := key != "" && !inUse[key] && now.Sub(owner.CreationTimestamp.Time) < checkoutIdleLimit
+		if inUse[key] = inUse[key] || isLatest; inUse[key] {
+			group += key
+		}
+		if unfinished(owner) || len(users) == 0 || slices.ContainsFunc(users, unfinished) {
+			continue
+		}
+		last := slices.MaxFunc(users, func(a, b *claimUser) int {
+			return cmp.Or(a.Status.CompletionTime.Compare(b.Status.CompletionTime.Time), cmp.Compare(a.Labels[crds.LabelUpload], b.Labels[crds.LabelUpload]))
+		})
+		outcome, _ := last.Status.Conditions.Get(crds.ConditionSucceeded)
+		switch cleanup, kept := owner.Annotations[crds.AnnotationAutoCleanupPVC], failures[group]; {
+		case crds.UploadReplaced(owner, claim): // a later run took the PVC over, but did not start with it
+			expired = append(expired, claim)
+		case cleanup == "false", slices.Contains(kept, owner.UID):
+		case claim.Labels[crds.LabelTemporary] == awaitingDownload && now.Sub(last.Status.CompletionTime.Time) < helperpod.Timeout:
+		case cleanup != "true" && outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && len(kept) < keptFailures &&
+			claim.Labels[crds.LabelTemporary] != superseded:
+			failures[group] = append(kept, owner.UID)
+		case cleanup != "true" && isLatest && !isOwn(key) && claim.Labels[crds.LabelUploadCache] != "":
+		default:
+			expired = append(expired, claim)
+		}
+	}
+	return expired
+}

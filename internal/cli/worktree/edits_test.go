@@ -1,0 +1,32 @@
+package worktree
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"millrace/internal/base/pure"
+	"millrace/internal/files/edits"
+	"millrace/test/util/filetest"
+	"millrace/test/util/require"
+)
+
+func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
+	const commit = "git add -A 2>&1; git -c user.name=n -c user.email=e commit -qm m; "
+	for _, c := range []struct{ dir, script, want string }{
+		{".", "", "."},
+		{".", "w ci.yaml new", "."},
+		{".", "w src/a new; w added x; rm b", "src/a b added"},
+		{".", "w src/a new; " + commit + "w notes x", "notes src/a"},
+		{".", "w lib/x new", "lib/x"},
+		{"./src", "w src/a new; w b new", "a"},
+		{"./dist", "w dist/app x", "app"},
+	} {
+		filetest.InNewDir(t, "src/a=a", "b=b", "lib/x=x", "ci.yaml", ".gitignore=dist")
+		shell(t, ".", "cd lib; git init -q; "+commit+"cd ..; git init -q; "+commit+"git update-ref refs/remotes/origin/main HEAD; "+c.script)
+		s, err := ParseSource("w", c.dir)
+		must(t, err)
+		s.Definitions = []string{filepath.Join(s.Root, "ci.yaml")}
+		require.Equal(t, strings.Join(pure.Map(s.Edits(t.Context(), s.Tree), func(f edits.File) string { return f.Path }), " "), c.want)
+	}
+}

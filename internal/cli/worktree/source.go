@@ -1,0 +1,96 @@
+// Package worktree reads the user's directories: which files git does not ignore, which differ from HEAD, and when they change.
+package worktree
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"millrace/internal/files/uploads"
+)
+
+// A Source is a directory to upload: the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true].
+type Source struct {
+	Workspace, Dir string
+	Options        string // as written, each after a comma
+	Into, Size     string
+	Git            bool
+	Caches         []string // the values of --cache, relative to the workspace
+	Definitions    []string // the absolute paths of the files that the run embeds, which no step needs to see
+
+	Root         string        // Dir as an absolute path without symlinks
+	IsRepository bool          // Root is the top directory of a git repository
+	Tree         *uploads.Tree // the files that Dir held when the flag was parsed
+	Warnings     []string      // about ignore rules that do not apply
+}
+
+func (s Source) String() string { return s.Workspace + "=" + s.Dir + s.Options }
+
+// ParseSource parses the value of -w for a directory, and lists the files to upload.
+func ParseSource(workspace, value string) (Source, error) {
+	s := Source{Workspace: workspace, Dir: value, Into: "."}
+	// A directory's name may contain a comma. So strip one ",option" at a time from the end, and stop as soon as the remaining path exists.
+	for _, err := os.Stat(s.Dir); err != nil; _, err = os.Stat(s.Dir) {
+		comma := strings.LastIndex(s.Dir, ",")
+		if comma < 0 {
+			return s, fmt.Errorf("%w; name an existing directory", err)
+		}
+		switch key, text, _ := strings.Cut(s.Dir[comma+1:], "="); key {
+		case "into":
+			s.Into = path.Clean(text)
+		case "size":
+			if size, err := resource.ParseQuantity(text); err != nil || size.Sign() <= 0 {
+				return s, errors.New("specify a size such as size=5Gi")
+			}
+			s.Size = text
+		case "git":
+			if s.Git = text == "true"; !s.Git && text != "false" {
+				return s, errors.New("specify git=true or git=false")
+			}
+		default:
+			return s, fmt.Errorf("unknown option %q; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true]", key)
+		}
+		s.Dir = s.Dir[:comma]
+	}
+	if info, err := os.Stat(s.Dir); err != nil || !info.IsDir() {
+		return s, fmt.Errorf("%s is not a directory; name the directory that holds it", s.Dir)
+	}
+	if !filepath.IsLocal(s.Into) {
+		return s, errors.New("into must be a relative path inside the workspace")
+	}
+	s.Options = strings.TrimPrefix(value, s.Dir)
+	var err error
+	if s.Root, err = Resolve(s.Dir); err != nil {
+		return s, err
+	}
+	err = checkRepository(s.Root)
+	if s.IsRepository = err == nil; s.IsRepository || !s.Git {
+		s.Tree, s.Warnings, err = Scan(s.Dir)
+	}
+	return s, err
+}
+
+// IsSource reports whether a value of -w names a local directory.
+func IsSource(flag string) bool {
+	_, source, _ := strings.Cut(flag, "=")
+	return strings.HasPrefix(source, ".") || strings.HasPrefix(source, "/")
+}
+
+// checkRepository returns an error unless root is the top directory of a git repository.
+func checkRepository(root string) error {
+	for parent := range Ancestors(root) {
+		switch {
+		case !Exists(filepath.Join(parent, ".git")):
+		case parent == root:
+			return nil
+		default:
+			return fmt.Errorf("git=true needs the whole repository; upload %s, or remove the option", parent)
+		}
+	}
+	return errors.New("git=true needs a git repository; run git init, or remove the option")
+}
