@@ -416,7 +416,10 @@ func TestWatchIgnoresItsOwnOutput(t *testing.T) {
 
 func TestRunChecksTaskNamesOnceARemotePipelineIsResolved(t *testing.T) {
 	s := newStage(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: ci}, spec: {pipelineRef: {name: remote}}}`)
-	s.Apply("pipelines/team/remote", "spec: {}")
+	s.Handle("/pipelines/remote$", func(w http.ResponseWriter, _ *http.Request) { // a stored Pipeline would change the run's generated name
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"apiVersion": "tekton.dev/v1", "kind": "Pipeline", "metadata": {"name": "remote"}, "spec": {}}`)
+	})
 	term := s.run("--task tset", 120, 24)
 	term.Await("PipelineRun team/ci-00001  ")
 	s.Apply("pipelineruns/team/ci-00001", `status: {pipelineSpec: {tasks: [{name: test}]}}`)

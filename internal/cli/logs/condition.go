@@ -103,7 +103,7 @@ func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.Na
 
 func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
 	if c.Status == corev1.ConditionFalse {
-		if !p.OmitFailures {
+		if !p.OmitFailures || p.Hint != nil && p.Hint(c.Message) != "" { // a hint needs its cause
 			p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
 		}
 		p.reportHint(c.Message)
