@@ -46,7 +46,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	userEdits := []string{"w main $V", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":"}
 	resets := []string{
 		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git diff --quiet HEAD main || w main other; BUILD",
-		"git stash -q -- main; BUILD git stash pop -q >/dev/null 2>&1 || :",
+		"git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
 	}
 	counts := map[string]int{}
 	for seed := range uint64(4) {

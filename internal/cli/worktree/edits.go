@@ -107,7 +107,7 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") != "" {
 		names, _ := repository.Run(ctx, "log", "-20", "-z", "--format=", "--name-only", "--no-show-signature", "HEAD", "--not", "--remotes", "--", ".")
 		for name := range strings.FieldsFuncSeq(names, isEnd) { // there are none without a commit
-			changes = append(changes, change{name: nameOf(name), kind: unpushed})
+			changes = append(changes, change{nameOf(name), unpushed, !Exists(filepath.Join(root, nameOf(name)))})
 		}
 	}
 	return changes, true

@@ -18,6 +18,7 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		{".", "w ci.yaml new", "."},
 		{".", "w src/a new; w added x; rm b", "src/a b added"},
 		{".", "w src/a new; " + commit + "w notes x", "notes src/a"},
+		{".", "rm b; " + commit, "b"},
 		{".", "w lib/x new", "lib/x"},
 		{"./src", "w src/a new; w b new", "a"},
 		{"./dist", "w dist/app x", "app"},

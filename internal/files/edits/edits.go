@@ -120,17 +120,21 @@ func ParseReports(text string) (reports []Report) {
 // Check looks at the files, and returns a function that looks again after the step's command. Its result is Intact, or "STATE WHEN PATH".
 func Check(files []File) (finish func() string) {
 	states, times := make([]string, len(files)), make([]int64, len(files))
+	var absent []string
 	for i, f := range files {
-		states[i], times[i] = f.inspect()
+		if states[i], times[i] = f.inspect(); f.Uploaded == "" && !f.IsDir {
+			absent = append(absent, f.Path)
+		}
 	}
+	finishWatch := watchAbsent(absent)
 	return func() string {
-		report := Intact
+		report, appeared := Intact, finishWatch()
 		for i, f := range files {
 			state, when := states[i], Before
 			switch now, modified := f.inspect(); {
 			case now != Intact && now != state:
 				state, when = now, During
-			case state == Intact && modified != times[i]: // the command may have put the file back, as git stash pop does
+			case state == Intact && (modified != times[i] || appeared[f.Path]): // the command may have put the file back, as git stash pop does
 				state, when = Rewritten, During
 			}
 			if state != Intact && (report == Intact || state == Reverted) {
