@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+	"unsafe"
+	"weak"
 
 	"millrace/examples/learn/lab"
 )
@@ -58,10 +61,15 @@ func leaks(use func(key string)) bool {
 		runtime.ReadMemStats(&stats)
 		return int64(stats.HeapAlloc)
 	}
-	before := heap()
+	before, originals := heap(), make([]weak.Pointer[byte], keys)
 	for n := range keys {
-		use(fmt.Sprint(n) + strings.Repeat("x", size))
+		key := fmt.Sprint(n) + strings.Repeat("x", size)
+		originals[n] = weak.Make(unsafe.StringData(key))
+		use(key)
 	}
 	defer runtime.KeepAlive(use)
-	return heap()-before > keys*size*3/4
+	// Only the heap's growth reveals copies of the keys. It is not enough by itself, because an earlier check's memory may be freed meanwhile.
+	growth := heap() - before
+	originals = slices.DeleteFunc(originals, func(p weak.Pointer[byte]) bool { return p.Value() == nil })
+	return len(originals) > keys*3/4 || growth > keys*size*3/4
 }
