@@ -198,7 +198,7 @@ unit-fips: ### unit fips: test the packages that use cryptography in Go's FIPS 1
 
 # SIMULATION runs the tests that match $(1). It filters go test's own output, so that the summary is the last line.
 SIMULATION = $(GO) test -count=1 -timeout 0 -v -run '$(1)' . | \
-	grep --line-buffered -v -E '^(=== RUN|PASS$$|--- (PASS|SKIP)|ok  )|_test.go:[0-9]+: .*select other simulations$$'
+	{ grep --line-buffered -v -E '^(=== RUN|PASS$$|--- (PASS|SKIP)|ok  )|_test.go:[0-9]+: .*select other simulations$$' || [ $$? = 1 ]; }
 
 sim: ## run the controller in a simulated cluster with injected faults (SEED=7: one seed)
 	$(VARIANT)
