@@ -20,3 +20,11 @@ func TestStepReportsWhatHappenedToAnEditedFile(t *testing.T) {
 		step.wantMessage("3/Edits", strings.ReplaceAll(want, "F", file.Path))
 	}
 }
+
+func TestStepWarnsInItsLogIfTheReportDoesNotFit(t *testing.T) {
+	p := newPod(t)
+	file := edits.File{Path: p.path(strings.Repeat("long", 50)), Uploaded: edits.Sum(strings.NewReader("new"), 3)}
+	p.must(os.WriteFile(file.Path, []byte("new"), 0o644))
+	p.sh("rm "+file.Path, "-max_message", "200", "-edits", edits.EncodeFlag([]edits.File{file})).wantExit(0).
+		wantStderr("warning: " + file.Path + " was removed during this step")
+}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"millrace/internal/files/edits"
 )
 
 // maxMessageBytes is the kubelet's termination message limit. Pods with many containers get less.
@@ -71,6 +73,9 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 	// The report is left out if it would take the room of a result.
 	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
 		all = more
+	} else if len(s.edits) > 0 && exit.edits != edits.Intact {
+		r := edits.ParseReports("this " + exit.edits)[0]
+		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
 	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
 }
