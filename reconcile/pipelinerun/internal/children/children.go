@@ -13,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/graph"
+	"millrace/internal/base/pac"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/expand"
@@ -236,8 +237,11 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	// Drop the annotations that admission would drop, because child runs bypass admission.
 	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnlyAnnotation(name) })
 	crds.PreventSigning(annotations)
-	if kind != crds.KindPipelineRun { // only a pipeline can be prestarted
-		delete(annotations, crds.AnnotationPrestart)
+	if kind == crds.KindPipelineRun {
+		pac.Hide(labels, annotations)
+	} else {
+		pac.Restore(labels, annotations)
+		delete(annotations, crds.AnnotationPrestart) // only a pipeline can be prestarted
 	}
 	controls.Inherit(annotations, kind, run)
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))

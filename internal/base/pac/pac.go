@@ -1,0 +1,62 @@
+// Package pac reads the labels and annotations that Pipelines-as-Code (PAC) puts on the PipelineRuns that it creates.
+// PAC overwrites these keys, so the author of a pull request cannot choose their values.
+package pac
+
+import (
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// These keys are annotations. The first three are also labels.
+const (
+	Repository   = Prefix + "repository"      // the name of the Repository object
+	State        = Prefix + "state"           // the label is set at creation, and the annotation after PAC's first report
+	SHA          = Prefix + "sha"             // the commit
+	SourceURL    = Prefix + "source-repo-url" // the repository that has the commit, which may be a fork
+	SourceBranch = Prefix + "source-branch"
+	TargetBranch = Prefix + "branch"
+	PullRequest  = Prefix + "pull-request"    // the number; PAC does not overwrite it for a push
+	GitSecret    = Prefix + "git-auth-secret" // the name of a Secret that only this run uses
+
+	Prefix = "pipelinesascode.tekton.dev/"
+)
+
+// Created reports whether PAC created the run, or one of its ancestors.
+func Created(run metav1.Object) bool {
+	return run.GetLabels()[Repository] != "" || run.GetAnnotations()[Repository] != ""
+}
+
+// Unreported reports whether PAC has yet to report the outcome of the PipelineRun that has this metadata.
+func Unreported(labels, annotations map[string]string) bool {
+	state, ok := annotations[State]
+	if !ok {
+		state = labels[State]
+	}
+	return state == "started" || state == "queued"
+}
+
+// hiddenPrefix replaces Prefix in the keys that Hide renames.
+const hiddenPrefix = "pac.millrace.dev/"
+
+// Hide renames the keys by which PAC would take a nested PipelineRun for one of its own. PAC reports every run
+// with the annotation State, and selects runs by its labels for /retest, /cancel and cleanup.
+func Hide(labels, annotations map[string]string) {
+	rename(labels, Prefix, hiddenPrefix)
+	rename(annotations, State, hiddenPrefix+"state")
+}
+
+// Restore reverses Hide, so that the steps of a nested pipeline see the same metadata as other steps.
+func Restore(labels, annotations map[string]string) {
+	rename(labels, hiddenPrefix, Prefix)
+	rename(annotations, hiddenPrefix, Prefix)
+}
+
+func rename(metadata map[string]string, oldPrefix, newPrefix string) {
+	for key, value := range metadata {
+		if rest, ok := strings.CutPrefix(key, oldPrefix); ok {
+			delete(metadata, key)
+			metadata[newPrefix+rest] = value
+		}
+	}
+}
