@@ -123,11 +123,9 @@ func (g *Groups) readQueueLocked(group groupKey) queue {
 			m := before[cached.UID()]
 			if m == nil {
 				m = &member{firstSeen: time.Now()}
+				m.rootRunName, m.rootRunUID = g.rootRun(s, cached)
 			}
 			if m.resourceVersion == cached.ResourceVersion() || s.refreshMember(m, cached) {
-				if m.rootRunUID == "" {
-					m.rootRunUID = g.rootRunUID(s, cached.Key(), m.UID)
-				}
 				current[m.UID], q = m, append(q, m)
 			}
 		}
@@ -138,8 +136,9 @@ func (g *Groups) readQueueLocked(group groupKey) queue {
 	return q
 }
 
-// rootRunUID returns the UID of a run's top-level PipelineRun, or its own UID if it has no parent.
-func (g *Groups) rootRunUID(s *runKind, key types.NamespacedName, uid types.UID) types.UID {
+// rootRun identifies a run's top-level PipelineRun, or the run itself if it has no parent.
+func (g *Groups) rootRun(s *runKind, cached indexer.Glance) (string, types.UID) {
+	key, uid := cached.Key(), cached.UID()
 	run, _ := s.cache.Object(key)
 	for visited := map[types.UID]bool{}; run != nil && !visited[uid]; {
 		visited[uid] = true
@@ -147,9 +146,9 @@ func (g *Groups) rootRunUID(s *runKind, key types.NamespacedName, uid types.UID)
 		if !ok || owner.Kind != crds.KindPipelineRun {
 			break
 		}
-		uid, run = types.UID(strings.Clone(string(owner.UID))), g.cachedOwnerRun(key.Namespace, owner)
+		key.Name, uid, run = owner.Name, owner.UID, g.cachedOwnerRun(key.Namespace, owner)
 	}
-	return uid
+	return strings.Clone(key.Name), types.UID(strings.Clone(string(uid)))
 }
 
 // Admit reserves a slot for a run that has [Joined] its group and has not started. It
@@ -217,7 +216,7 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 		q = g.readQueueLocked(group)
 		free = g.hasFreeSlotLocked(group, q, m)
 	}
-	newest, superseded := q.supersededMembers()
+	newest, superseded := q.cancellationsFor(m)
 	age := time.Since(m.firstSeen)
 	d.wait = &Wait{}
 	if !free {

@@ -42,6 +42,9 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	if m != head {
 		held += heldWhenQueuedMessageSuffix
 	}
+	if highest := q.highestOrigin(m); m.Cancel && highest > m.origin {
+		held += fmt.Sprintf("; this run does not cancel runs that %s created", highest)
+	}
 	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s",
 		m.Group, m.Limit, held, Label, group.nameHash)
 }

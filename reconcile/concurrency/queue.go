@@ -18,7 +18,9 @@ type member struct {
 	resourceVersion  string
 	created          time.Time
 	rootRunUID       types.UID // the UID of the outermost enclosing PipelineRun, or of the run itself
-	conditionMessage string    // the message of the Succeeded condition
+	rootRunName      string
+	origin           origin
+	conditionMessage string // the message of the Succeeded condition
 
 	started      bool // the run has started and is not being deleted
 	admitted     bool // this process has allowed the run to start
@@ -31,6 +33,9 @@ type member struct {
 
 func (m *member) holdsSlot() bool { return m.started || m.admitted }
 func (m *member) isWaiting() bool { return !m.holdsSlot() && !m.willNotStart }
+
+// isLive reports whether m can supersede other members, and be superseded.
+func (m *member) isLive() bool { return !m.cancelled && (m.holdsSlot() || m.isWaiting()) }
 
 func (m *member) kindAndName() string { return m.kind.describeRun(m.key.Name) }
 
@@ -66,23 +71,48 @@ func (q queue) oldestWaiting() (head *member) {
 	return head
 }
 
-// supersededMembers returns the newest member with cancel-in-progress, and the older members that must be
-// cancelled to make room for it. Tasks of one PipelineRun never cancel each other.
-func (q queue) supersededMembers() (newest *member, older []*member) {
-	live := func(m *member) bool { return !m.cancelled && (m.holdsSlot() || m.isWaiting()) }
+// cancellationsFor returns the result of supersededMembers in which m is cancelled, or else the one in which m cancels others.
+func (q queue) cancellationsFor(m *member) (newest *member, older []*member) {
+	for o := numOrigins - 1; o >= m.origin; o-- {
+		if newest, older = q.supersededMembers(o); newest == m || slices.Contains(older, m) {
+			return newest, older
+		}
+	}
+	return nil, nil
+}
+
+// supersededMembers returns the newest member of an origin with cancel-in-progress, and the older members that it
+// cancels to make room for itself. Tasks of one PipelineRun never cancel each other.
+func (q queue) supersededMembers(o origin) (newest *member, older []*member) {
 	for _, m := range q {
-		if m.Cancel && live(m) && (newest == nil || compareByAge(m, newest) > 0) {
+		if m.Cancel && m.origin == o && m.isLive() && (newest == nil || compareByAge(m, newest) > 0) {
 			newest = m
 		}
 	}
 	if newest == nil {
 		return nil, nil
 	}
+	spareSlots := newest.Limit - 1
 	for _, m := range q {
-		if live(m) && compareByAge(m, newest) < 0 && m.rootRunUID != newest.rootRunUID {
+		switch {
+		case !m.isLive() || compareByAge(m, newest) >= 0 || m.rootRunUID == newest.rootRunUID:
+		case m.origin > o:
+			spareSlots = max(0, spareSlots-1)
+		default:
 			older = append(older, m)
 		}
 	}
 	slices.SortFunc(older, compareByAge)
-	return newest, older[:max(0, len(older)-(newest.Limit-1))]
+	return newest, older[:max(0, len(older)-spareSlots)]
+}
+
+// highestOrigin returns the highest origin among m and the live members that are older.
+func (q queue) highestOrigin(m *member) origin {
+	highest := m.origin
+	for _, other := range q {
+		if other.origin > highest && other.isLive() && compareByAge(other, m) < 0 {
+			highest = other.origin
+		}
+	}
+	return highest
 }

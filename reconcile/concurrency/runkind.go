@@ -120,6 +120,7 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	m.membership, m.kind, m.resourceVersion, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.cancelRejected = time.Time{}
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+	m.origin = originOf(&run, m.rootRunName)
 	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil

@@ -50,7 +50,7 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 # The reconcilers. walls_test.go has further rules for them.
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
-reconcile/concurrency: [crds, crds/validation, fifo, indexer, reconcile, reconcile/call, reconcile/variables, wire]
+reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/pac, reconcile, reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
 reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wire]
 reconcile/frozen: [crds]

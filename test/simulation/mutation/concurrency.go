@@ -26,7 +26,7 @@ func concurrencyMutations() []Mutation {
 		{
 			Name: "sibling-superseded", Description: "a task cancels another task of its PipelineRun", CaughtBy: "I17c",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: tasks of one run"),
-			Old: `&& m.rootRunUID != newest.rootRunUID {`, New: `&& (m.rootRunUID != newest.rootRunUID || mutated("sibling-superseded")) {`,
+			Old: `m.rootRunUID == newest.rootRunUID:`, New: `m.rootRunUID == newest.rootRunUID && !mutated("sibling-superseded"):`,
 		},
 		{
 			Name: "head-not-enqueued", Description: "freeing a slot does not enqueue the next run", CaughtBy: "I18",
