@@ -45,9 +45,12 @@ func (c *Child) Done() bool {
 // name alone is ambiguous: combination 0 of task "a" and task "a-0" get the same name.
 func (c *Child) MayBelongTo(task string) bool { return c.PipelineTask == "" || c.PipelineTask == task }
 
+// ReasonCustomRunCancelled is the conventional reason of a CustomRun that has stopped after a cancellation.
+const ReasonCustomRunCancelled = "CustomRunCancelled"
+
 func (c *Child) wasCancelled() bool {
 	switch c.Reason {
-	case string(crds.TaskRunReasonCancelled), "CustomRunCancelled":
+	case string(crds.TaskRunReasonCancelled), ReasonCustomRunCancelled:
 		return true
 	case string(crds.PipelineRunReasonCancelled):
 		return c.Kind == crds.KindPipelineRun

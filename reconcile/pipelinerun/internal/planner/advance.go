@@ -25,6 +25,12 @@ import (
 
 // advanceRun plans the next step of a run that has started.
 func (p *planner) advanceRun() Plan {
+	if hasOverdueCustomRuns(&p.Observation, p.now) {
+		if !p.ChildrenListed && p.Run.Status.FinallyStartTime == nil {
+			return Plan{Why: "a custom task has not stopped, or the cache is stale", Kinds: allChildKinds()}
+		}
+		p.Children = withCustomRunsStopped(p.Children)
+	}
 	if f := p.loadPipeline(p.Run.Status.PipelineSpec); f != nil {
 		return p.failRun(f) // status.pipelineSpec was valid when the controller wrote it, so another client has modified it
 	}
@@ -64,6 +70,9 @@ func (p *planner) evaluateTasks() (_ Plan, ok bool) {
 
 // scheduleTasks cancels the children that must stop, starts the ready tasks and writes the status.
 func (p *planner) scheduleTasks() Plan {
+	if deadline := unstoredCustomTaskDeadline(p.dag, p.Children, p.now); deadline != nil {
+		return p.storeThenAdvance(deadline)
+	}
 	blocked, retry, f := p.checkRejectedCreates()
 	if f != nil {
 		return p.failRun(f)
@@ -120,6 +129,8 @@ func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
 	if status.CompletionTime == nil {
+		grace, _ := customTaskGraceLeft(p.Run, p.now)
+		retry = pure.Soonest(retry, grace)
 		plan.Requeue = pure.Soonest(pure.Soonest(plan.Requeue, retry), runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).UntilNext(&status, p.now))
 	} else if kinds := p.childKindsToList(); len(kinds) > 0 && p.dag.EndsEarly() {
 		return Plan{Why: "the run is stopping early and may have uncached children", Kinds: kinds}

@@ -89,6 +89,9 @@ func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
 			}
 		}
 	}
+	if slices.ContainsFunc(actions, cancelsCustomRun) {
+		plan.Requeue = time.Millisecond // starts customTaskGracePeriod; a change to a child's spec enqueues nothing
+	}
 	plan.Actions = actions
 	return plan
 }
@@ -117,6 +120,10 @@ func (p *planner) cancelAndComplete(f *failure.Failure, childMessage string) Pla
 	return plan
 }
 
+func allChildKinds() []string {
+	return []string{crds.KindTaskRun, crds.KindCustomRun, crds.KindPipelineRun}
+}
+
 // childKindsToList returns the kinds of children to list from the API server before a run ends
 // early. A previous leader may have created a child that neither the status nor the cache shows.
 func (p *planner) childKindsToList() (kinds []string) {
@@ -126,7 +133,7 @@ func (p *planner) childKindsToList() (kinds []string) {
 		return nil
 	}
 	if p.dag == nil {
-		return []string{crds.KindTaskRun, crds.KindCustomRun, crds.KindPipelineRun}
+		return allChildKinds()
 	}
 	for _, t := range p.dag.Tasks {
 		if known := t.Recorded && t.Matrix == nil; !known && !slices.Contains(kinds, t.Kind()) {
