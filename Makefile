@@ -107,6 +107,7 @@ verify: ### test all: add make lint and the slow suites: race detector, simulati
 	$(MAKE) sim-replay
 	$(MAKE) sim SEEDS=500
 	$(MAKE) sim-features SEEDS=500
+	$(MAKE) sim-retests SEEDS=300
 	$(MAKE) sim-prestart SEEDS=500
 	$(MAKE) sim-controls SEEDS=500
 	$(MAKE) sim-registry SEEDS=125
@@ -209,6 +210,9 @@ sim-random: ### sim random: SEEDS (100) runs with random faults, starting at see
 sim-features: ### sim features: random faults on concurrency groups, reruns and cleanup, with a leader and then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)
 	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,ShardsWriteOnly)
+
+sim-retests: ### sim retests: random faults on runs with a reuse key, with cleanup and two retests at once
+	@WORKLOAD=retests $(MAKE) sim FROM=$(FROM)
 
 sim-prestart: ### sim prestart: random faults on pipelines that create their pods early
 	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)

@@ -86,8 +86,14 @@ func runController(ctx context.Context, on simulation.Machine, collector http.Ro
 		Random:    on.Random,
 		Handling:  on.Handling,
 		Collector: collector,
+		Registry:  unreachable{},
 	}, wiring)
 }
+
+// unreachable is the controller's transport to the workspace registry, which only the simulated pods can reach.
+type unreachable struct{}
+
+func (unreachable) RoundTrip(*http.Request) (*http.Response, error) { return nil, os.ErrPermission }
 
 // simulate runs a plan in its own synctest bubble.
 func simulate(t *testing.T, p simulation.Plan) *simulation.Result {

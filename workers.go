@@ -136,6 +136,8 @@ func (a *app) addPipelineRunWorkers() {
 			PipelineRuns: a.pipelineRuns.Indexer,
 			TaskRuns:     a.taskRuns.Indexer,
 			CustomRuns:   a.customRuns.Indexer,
+
+			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.serviceAccounts.Indexer).Get,
 		},
 		Client:   a.Tracer.Children(client),
 		Gate:     c.gate,
@@ -147,8 +149,10 @@ func (a *app) addPipelineRunWorkers() {
 		Groups:     &a.concurrencyGroups,
 		Objects:    client,
 		Pins:       client,
+		Reuse:      client,
 		Prestart:   a.waitingPods,
 
+		RegistryLacks:     a.RegistryLacks,
 		ConcurrentCancels: 16,
 	})
 	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)

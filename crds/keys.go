@@ -84,7 +84,7 @@ const (
 	AnnotationRetryMemory = "millrace.dev/retry-memory"
 )
 
-// Users write these annotations on a PipelineRun. It can inherit the first from its Pipeline.
+// Users write these annotations on a PipelineRun. It can inherit the first and the last from its Pipeline.
 // Read by pipelinerun, the first also by preflight, and the second also by rerun and prune.
 const (
 	// AnnotationPrestart makes Millrace create each task's pod while the tasks before it still run. The pod then waits,
@@ -101,6 +101,22 @@ const (
 	//   - Set on: PipelineRun, only when you create it
 	//   - See: Rerun (docs/use/rerun.md)
 	AnnotationRerunOf = "millrace.dev/rerun-of"
+	// AnnotationReuseKey makes a new PipelineRun continue the latest run with the same key, if that run failed and had
+	// the same definitions and params. The tasks that succeeded in that run do not run again.
+	//   - Value: text that identifies the code under test, such as a commit. It may use string params.
+	//   - Default: every task runs, as with an empty value
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Rerun (docs/use/rerun.md)
+	AnnotationReuseKey = "millrace.dev/reuse-key"
+)
+
+// Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
+const (
+	LabelReuse            = "millrace.dev/reuse"        // a digest of the key, by which later runs find this one
+	AnnotationContinuedBy = "millrace.dev/continued-by" // this run's UID, then "/NAME/UID" of the one run that may continue it
+	StatusReuseInputs     = "millrace.dev/reuse-inputs" // digests of the key, the definitions and the params, as JSON
+	StatusContinues       = "millrace.dev/continues"    // the name of the run whose tasks are reused
+	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs
 )
 
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.

@@ -90,7 +90,7 @@ func InFlight(object metav1.Object) bool {
 
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
-		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart,
+		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets)
 }
 
@@ -99,7 +99,7 @@ func knownAnnotations() []string {
 func writtenByController(name string) bool {
 	return slices.Contains([]string{
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
-		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage,
+		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage, crds.AnnotationContinuedBy,
 		crds.AnnotationDebug, crds.AnnotationEdits, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
 	}, name)
 }
@@ -183,6 +183,12 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 			r.addForbiddenf(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
 		} else if len(validation.IsDNS1123Subdomain(value)) > 0 {
 			r.addInvalidf(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
+		}
+	case crds.AnnotationReuseKey:
+		if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+			r.warnf(fldPath, "has no effect on a task: move it to the PipelineRun")
+		} else if value == "true" || value == "false" {
+			r.warnf(fldPath, "is a key, not a switch: use the commit, such as $(params.revision), or remove the annotation")
 		}
 	case crds.AnnotationWorkspaceRepository:
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {

@@ -60,6 +60,8 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 		return o.handleCreateResult(a.Request.Name, r.definitions.storeResolvedDefinition(ctx, a.Request))
 	case planner.ShareClaim:
 		return r.pvcsAndAssistants.addRunAsPVCOwner(ctx, o, a.Claim)
+	case planner.ReserveSource:
+		return true, r.reserveSource(ctx, o, a)
 	case planner.DeleteObject:
 		return false, r.cleanUpObject(ctx, o.Run, a)
 	default:

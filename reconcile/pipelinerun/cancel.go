@@ -4,12 +4,18 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
@@ -32,6 +38,35 @@ func leadingCancels(actions []planner.Action) (cancels []*cancellation) {
 		cancels = append(cancels, &cancellation{CancelChild: a})
 	}
 	return cancels
+}
+
+// showFirstFailure helps Pipelines-as-Code to show why a run failed fast. It quotes only the TaskRun that completed first, by whole
+// seconds, and skips TaskRuns with a reason that it does not know. So the cancellations repeat the failure's message,
+// and must wait for the returned time.
+func (r *Reconciler) showFirstFailure(key types.NamespacedName, o *observation, cancels []*cancellation) (wait time.Duration) {
+	task := o.Run.Status.Annotations[crds.StatusFailedFirst]
+	if task == "" || !pac.Created(o.Run) {
+		return 0
+	}
+	i := slices.IndexFunc(o.Children, func(c *dag.Child) bool {
+		return c.PipelineTask == task && c.Kind == crds.KindTaskRun && c.Status == corev1.ConditionFalse && !c.Cancelled
+	})
+	if i < 0 {
+		return 0
+	}
+	failed, _, _ := r.parts.Caches.TaskRun(keyInSameNamespace(key, o.Children[i].Name))
+	if failed.Status.CompletionTime == nil {
+		return 0
+	}
+	for _, c := range cancels {
+		if strings.Contains(c.Message, crds.AnnotationFailFast) {
+			c.Message += fmt.Sprintf(" Its failure: %s: %.300s.", failed.Succeeded().Reason, strings.TrimSpace(failed.Succeeded().Message))
+		}
+	}
+	if wait = time.Until(failed.Status.CompletionTime.Add(time.Second)); wait > time.Second {
+		return 0 // another replica's clock is ahead
+	}
+	return wait
 }
 
 // cancelChildren cancels children concurrently, and returns the first failure in the order of cancels. After a failure it sends

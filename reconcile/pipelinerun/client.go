@@ -62,6 +62,12 @@ type PinClient interface {
 	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
 }
 
+// ReuseClient reads what a run with crds.AnnotationReuseKey is compared with. *APIClient implements it.
+type ReuseClient interface {
+	SelectPipelineRuns(ctx context.Context, namespace, labelSelector string) ([]crds.PipelineRun, error)
+	GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error)
+}
+
 // APIClient implements Client with REST calls. It does not retry.
 type APIClient struct {
 	tektonV1      restclient.Interface // tekton.dev/v1
@@ -129,6 +135,17 @@ func (c *APIClient) ListCustomRuns(ctx context.Context, run types.NamespacedName
 // ListPipelineRuns lists the nested PipelineRuns that have a PipelineRun's label.
 func (c *APIClient) ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error) {
 	return call.List[crds.PipelineRun](ctx, withPipelineRunSelector(c.tektonV1.Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
+}
+
+// SelectPipelineRuns lists the PipelineRuns that match a label selector.
+func (c *APIClient) SelectPipelineRuns(ctx context.Context, namespace, labelSelector string) ([]crds.PipelineRun, error) {
+	request := c.tektonV1.Get().Namespace(namespace).Resource(crds.ResourcePipelineRuns).Param("labelSelector", labelSelector)
+	return call.List[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
+}
+
+// GetStepAction reads a StepAction.
+func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
+	return call.Get[crds.StepAction](ctx, withResourceName(c.tektonV1beta1.Get(), crds.ResourceStepActions, key), crds.KindStepAction)
 }
 
 // PatchPipelineRun applies a JSON merge patch to a PipelineRun.

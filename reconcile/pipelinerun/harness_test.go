@@ -1,10 +1,12 @@
 package pipelinerun
 
 import (
+	"context"
 	"encoding/json"
 	"slices"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -40,6 +42,7 @@ type settings struct {
 	DefaultTimeout    metav1.Duration // replaces the field of Config, so that it can be written as "2h"
 	ExternalResolvers []string        // the resolvers that are called through a ResolutionRequest
 	TrustedKey        string          // if set, a remote definition must have this value in its annotation "signature"
+	DeletedManifest   string          // a digest that the workspace registry no longer has
 	OnlyWarn          bool            // accept a remote definition even if its signature does not match TrustedKey
 	WithoutPins       bool            // behave like an earlier release, which did not store (pin) resolved definitions in ResolutionRequests
 }
@@ -82,6 +85,7 @@ func (h *harness) addCaches() {
 			TaskRunsOf(taskRuns, TaskRunFacets()), CustomRunsOf(customRuns, CustomRunFacets()), PipelineRunsOf(pipelineRuns, InnerFacets()),
 		},
 		PipelineRuns: pipelineRuns, TaskRuns: taskRuns, CustomRuns: customRuns,
+		ServiceAccount: indexer.Read[corev1.ServiceAccount](h.NewCache("ServiceAccount")).Get,
 	}
 }
 
@@ -96,7 +100,10 @@ func reportDecodes[T any](h *harness, kind string, cache *indexer.Indexer) func(
 func (h *harness) newReconciler() reconciletest.Reconciler {
 	client := NewAPIClient(reconciletest.TektonClient(h, "v1"), reconciletest.TektonClient(h, "v1beta1"), reconciletest.CoreClient(h))
 	parts := Parts{
-		Caches: h.caches, Client: client, Objects: client, Gate: h.Gate, Recorder: h, Prestart: &h.prestarter,
+		Caches: h.caches, Client: client, Objects: client, Gate: h.Gate, Recorder: h, Prestart: &h.prestarter, Reuse: client,
+		RegistryLacks: func(_ context.Context, _ *crds.PipelineRun, digests []string) bool {
+			return slices.Contains(digests, h.settings.DeletedManifest)
+		},
 		Resolution: resolution.Hooks{Fetch: h.fetch, Verify: h.verify},
 		Trace: Trace{
 			Planned: func(types.NamespacedName, Plan) { h.Showf("plans", "compute a plan") },

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -13,6 +14,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
+	"millrace/reconcile/internal/namespacedefaults"
 	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/dag"
@@ -151,6 +153,9 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	if err := r.observeConcurrency(ctx, o); err != nil || o.Wait != nil {
 		return err
 	}
+	if err := r.observeNamespaceDefaults(o); err != nil {
+		return err
+	}
 	setDefaultResolver(o.Run, o.config)
 	if rerun.Requested(o.Run) {
 		return rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}.observe(ctx, o)
@@ -159,6 +164,19 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 		return err
 	}
 	return r.definitions.loadPipeline(ctx, o)
+}
+
+// observeNamespaceDefaults skips a nested run, which gets what applies to it from its parent.
+func (r *Reconciler) observeNamespaceDefaults(o *observation) error {
+	if runinfo.IsNested(o.Run) {
+		return nil
+	}
+	defaults, warnings, err := namespacedefaults.Read(r.parts.Caches.ServiceAccount, o.Run.Namespace, crds.KindPipelineRun)
+	for _, warning := range warnings {
+		r.runClient.Event(o.Run, corev1.EventTypeWarning, namespacedefaults.EventInvalid, warning)
+	}
+	o.Defaults = defaults
+	return err
 }
 
 // observeConcurrency checks whether the run's concurrency group lets it start. If the run has not
@@ -181,6 +199,10 @@ func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedNam
 ) (replan bool, result reconcile.Result, err error) {
 	if p.Confirm {
 		return r.rereadRunFromAPIServer(ctx, key, o)
+	}
+	if p.Reuse != nil {
+		o.Reuse, err = rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}.findReuse(ctx, o, p.Reuse)
+		return true, result, err
 	}
 	if err := r.definitions.loadLocalDefinitions(ctx, o, p); err != nil {
 		return true, result, err
@@ -207,7 +229,7 @@ func (r *Reconciler) rereadRunFromAPIServer(ctx context.Context, key types.Names
 	case live.Run.UID != o.Run.UID:
 		return false, reconcile.Result{Requeue: true}, nil
 	case live.Run.ResourceVersion != o.Run.ResourceVersion:
-		o.Run, o.AllChildrenKnown = live.Run, false
+		o.Run, o.AllChildrenKnown, o.Reuse = live.Run, false, nil
 		if err := r.observePipeline(ctx, o); err != nil {
 			return false, result, err
 		}

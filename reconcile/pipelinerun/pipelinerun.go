@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
@@ -31,6 +32,9 @@ type Caches struct {
 	TaskRun     func(types.NamespacedName) (crds.TaskRun, bool, error)
 	CustomRun   func(types.NamespacedName) (crds.CustomRun, bool, error)
 	Children    []Children
+
+	// ServiceAccount supplies the default annotations of a namespace. Optional.
+	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
 
 	// The Gate uses these three caches to delay a reconcile until they show this process's writes.
 	PipelineRuns reconcile.Cache
@@ -79,6 +83,10 @@ type Parts struct {
 	// Pins stores each resolved remote Task and Pipeline, so that child runs use the same version.
 	// Optional.
 	Pins PinClient
+	// Reuse enables crds.AnnotationReuseKey, together with Objects. Optional.
+	Reuse ReuseClient
+	// RegistryLacks reports whether a run's workspace repository is known to lack one of these manifests. Optional.
+	RegistryLacks func(ctx context.Context, run *crds.PipelineRun, digests []string) bool
 	// Groups enforces the limits of concurrency groups. Optional.
 	Groups *concurrency.Groups
 	// Prestart creates pods early for runs with the annotation crds.AnnotationPrestart. Optional.
@@ -172,6 +180,9 @@ func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, 
 	for actions := p.Actions; len(actions) > 0; {
 		action, cancels := actions[0], leadingCancels(actions)
 		if len(cancels) > 0 {
+			if wait := r.showFirstFailure(key, o, cancels); wait > 0 {
+				return false, reconcile.Result{RequeueAfter: wait}, nil
+			}
 			action, err = r.cancelChildren(ctx, key, cancels, o.Run.Status.Annotations[crds.StatusFailedFirst] != "")
 		} else {
 			replan, err = r.performAction(ctx, key, o, action)

@@ -93,17 +93,8 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	if name := rerun.DifferingField(run.Spec, source.Spec); name != "" {
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
-	claims, f := planner.ClaimsByWorkspace(source, o.config.plannerConfig())
-	if f != nil {
-		return f.Message + rerun.RerunAll, nil
-	}
-	plan, err := rerun.Decide(source, r.newChildGetter(ctx, source.Namespace))
-	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
-		return unavailable.Error(), nil
-	} else if err != nil {
-		return "", err
-	}
-	if problem, err := r.findSourcePVCs(ctx, source, claims, s); problem != "" || err != nil {
+	plan, problem, err := r.decide(ctx, o, source, s)
+	if problem != "" || err != nil {
 		return problem, err
 	}
 	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && o.config.canStoreDefinitions {
@@ -121,6 +112,23 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
 	maps.Copy(s.Annotations, annotations)
 	return "", err
+}
+
+// decide returns which tasks of source to reuse, and adds the PVCs of source to s.
+func (r rerunSourceLoader) decide(ctx context.Context, o *observation, source *crds.PipelineRun, s *planner.Snapshot,
+) (plan rerun.Plan, problem string, err error) {
+	claims, f := planner.ClaimsByWorkspace(source, o.config.plannerConfig())
+	if f != nil {
+		return plan, f.Message + rerun.RerunAll, nil
+	}
+	plan, err = rerun.Decide(source, r.newChildGetter(ctx, source.Namespace))
+	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
+		return plan, unavailable.Error(), nil
+	} else if err != nil {
+		return plan, "", err
+	}
+	problem, err = r.findSourcePVCs(ctx, source, claims, s)
+	return plan, problem, err
 }
 
 func (r rerunSourceLoader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
@@ -234,13 +242,17 @@ func (r rerunSourceLoader) verifyCopiedPipeline(ctx context.Context, o *observat
 }
 
 func (m pvcAndAssistantManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
-	self := runinfo.OwnerReference(o.Run)
-	self.Controller = nil
-	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
+	err = m.addOwner(ctx, claim, o.Run)
 	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
 		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v",
 			crds.AnnotationRerunOf, claim.Name, err)
 		return true, nil
 	}
 	return false, err
+}
+
+func (m pvcAndAssistantManager) addOwner(ctx context.Context, claim *metav1.PartialObjectMetadata, run *crds.PipelineRun) error {
+	owner := runinfo.OwnerReference(run)
+	owner.Controller = nil
+	return m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), owner)})
 }

@@ -200,7 +200,7 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 // failureCountsPattern extracts the failed and cancelled task counts from a failed run's message.
 // It does not match a message that names a deleted child, because that child may have succeeded.
 var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+` +
-	`($|; (reused from|repeated|fail-fast:|timeouts\.finally:) )`)
+	`($|; (reused|repeated|fail-fast:|timeouts\.finally:) )`)
 
 // inferDeletedChildFailures marks deleted children as failed if nothing else explains the failure
 // count in the source run's message.

@@ -102,6 +102,8 @@ type Config struct {
 	ReserveLargestStep bool
 	// MaskSecrets makes the steps' logs show *** in place of their secrets. crds.AnnotationMaskSecrets on a run overrides it.
 	MaskSecrets bool
+	// RequireMaskSecrets lists the namespaces in which no annotation turns masking off. A name can have the wildcard "*".
+	RequireMaskSecrets []string
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
 	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "auto".
@@ -191,6 +193,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 			DisableCredentials: c.DisableCredentials, RequireKnownHosts: c.RequireKnownHosts,
 			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext, ReserveLargestStep: c.ReserveLargestStep, MaskSecrets: c.MaskSecrets,
 			RegistryCertificates: c.RegistryCertificates, WorkspacePlainHTTP: c.WorkspacePlainHTTP, OpenShift: c.OpenShift,
+			RequireMaskSecrets: c.RequireMaskSecrets,
 		},
 		GracePeriods:        status.GracePeriods{ImagePull: c.ImagePullBackOffTimeout, CreateContainer: c.CreateContainerErrorTimeout},
 		DefaultTimeout:      defaults.RunTimeout(),

@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/internal/namespacedefaults"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/taskspec"
@@ -49,7 +50,19 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 	} else {
 		o.Task = task
 	}
+	if err := l.observeNamespaceDefaults(o); err != nil {
+		return err
+	}
 	return l.observeStepActions(ctx, o, scope)
+}
+
+func (l definitionLoader) observeNamespaceDefaults(o *observation) error {
+	defaults, warnings, err := namespacedefaults.Read(l.deps.Caches.ServiceAccount, o.Run.Namespace, crds.KindTaskRun)
+	for _, warning := range warnings {
+		l.recordEvent(o.Run, corev1.EventTypeWarning, namespacedefaults.EventInvalid, warning)
+	}
+	o.Defaults = defaults
+	return err
 }
 
 func (l definitionLoader) observeStepActions(ctx context.Context, o *observation, scope *resolution.Scope) error {

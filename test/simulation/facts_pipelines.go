@@ -7,7 +7,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
@@ -110,9 +109,9 @@ func (r *Run) interruptedBy(t time.Time) bool {
 	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// sourcesOf returns the PipelineRuns that p's rerun-of annotation names. There can be several, because deleted runs with that name count too.
+// sourcesOf returns the PipelineRuns that p reruns or continues. There can be several, because deleted runs with that name count too.
 func (f *Facts) sourcesOf(p *Run) []*Run {
-	key := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.pipelineRun().Annotations[crds.AnnotationRerunOf]}
+	key := keyOf(p.Key.Namespace, cmp.Or(p.pipelineRun().Status.Annotations[crds.StatusContinues], p.pipelineRun().Annotations[crds.AnnotationRerunOf]))
 	return filtered(f.PipelineRuns, func(other *Run) bool { return other.Key == key })
 }
 

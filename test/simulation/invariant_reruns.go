@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -19,6 +20,7 @@ func reusedOnce(c checker) {
 		}
 		if reuses && reusable[p] == nil {
 			reusable[p] = succeededWork(c.sourcesOf(p), reusable)
+			c.checkContinuation(p, after)
 		}
 	})
 	c.onChildCreated(func(_ apiserver.Exchange, p, child *Run) {
@@ -31,6 +33,26 @@ func reusedOnce(c checker) {
 			c.reportf("%s replaces the PVC of the original run", e.Key)
 		}
 	})
+}
+
+// checkContinuation checks that a run with a reuse key continues only a run of the same key and repository, and is alone in that.
+func (c checker) checkContinuation(p *Run, run *crds.PipelineRun) {
+	name := run.Status.Annotations[crds.StatusContinues]
+	if name == "" {
+		return
+	}
+	for _, source := range c.sourcesOf(p) {
+		for _, key := range []string{crds.AnnotationReuseKey, pac.SourceURL} {
+			if source.pipelineRun().Annotations[key] != run.Annotations[key] {
+				c.reportf("%s continues %s, which has another %s", p, source, key)
+			}
+		}
+	}
+	for _, other := range c.PipelineRuns {
+		if other != p && !other.Deleted && other.Key.Namespace == p.Key.Namespace && other.pipelineRun().Status.Annotations[crds.StatusContinues] == name {
+			c.reportf("%s and %s both continue %s", p, other, name)
+		}
+	}
 }
 
 // announcesRepeatOf reports whether the status of a rerun tells the user that the task will run again.

@@ -33,6 +33,8 @@ type Workload struct {
 const (
 	// Random is the default, which mixes all kinds of runs and user actions.
 	Random = "storm"
+	// Retests exercises millrace.dev/reuse-key with cleanup and simultaneous retests.
+	Retests = "retests"
 	// Features exercises opt-in features, such as concurrency groups, reruns and cleanup.
 	Features = "features"
 	// Prestart exercises PipelineRuns that create a task's pod in advance, before its TaskRun exists.
@@ -65,6 +67,7 @@ func workload(name string) Workload {
 	randomized := []Workload{
 		{Name: Random, Duration: faultPeriod, Users: randomUsers},
 		{Name: Features, Duration: faultPeriod, Users: featureUsers},
+		{Name: Retests, Duration: retestsDuration, Users: retestUsers},
 		{Name: Prestart, Duration: prestartDuration, Users: prestartUsers},
 		{Name: Controls, Duration: controlsDuration, Users: controlUsers, PodFaults: podFault("evicted-pod", "evicted", 4*time.Second)},
 	}

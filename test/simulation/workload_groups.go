@@ -34,6 +34,7 @@ func featureWorkloads() []Workload {
 			w.joins(100*time.Second, "blue", "new", false, group(1, crds.ConcurrencyCancel))
 		}},
 		{Name: "rerun", Users: func(w *World) { w.reruns(soon, "blue", "p", nil) }},
+		{Name: "reuse key", Users: func(w *World) { w.retests(soon, time.Second, "blue", "p") }},
 		{Name: "PVC cleanup", Users: onePipelineRun(cleansUp())},
 	}
 }

@@ -18,9 +18,13 @@ const (
 	TargetBranch = Prefix + "branch"
 	PullRequest  = Prefix + "pull-request"    // the number; PAC does not overwrite it for a push
 	GitSecret    = Prefix + "git-auth-secret" // the name of a Secret that only this run uses
+	RunName      = Prefix + "original-prname" // the run's name in .tekton
 
 	Prefix = "pipelinesascode.tekton.dev/"
 )
+
+// GitSecretPrefix starts every name in the annotation GitSecret.
+const GitSecretPrefix = "pac-gitauth-" //nolint:gosec // a name, not a credential
 
 // Created reports whether PAC created the run, or one of its ancestors.
 func Created(run metav1.Object) bool {

@@ -1,13 +1,16 @@
 package lint
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"millrace/crds"
 	"millrace/crds/reference"
+	"millrace/internal/base/pac"
 )
-
-const pipelinesAsCodePrefix = "pipelinesascode.tekton.dev/"
 
 // A propagation holds the params and workspaces of a PipelineRun of Pipelines-as-Code. That tool
 // replaces pipelineRef and taskRef with embedded specs, which then inherit both from the run.
@@ -34,6 +37,7 @@ func markInlined(objects []*Object, index *objectIndex) {
 			}
 			if pipeline, decoded := holder.Typed.(*crds.Pipeline); decoded {
 				spec = &pipeline.Spec
+				reportDroppedAnnotations(holder, run)
 			}
 		}
 		if holder.inlinedWith == nil {
@@ -51,10 +55,20 @@ func markInlined(objects []*Object, index *objectIndex) {
 	}
 }
 
+// reportDroppedAnnotations warns about a Pipeline's annotations that a run of Pipelines-as-Code does not get. Those of a Task are kept.
+func reportDroppedAnnotations(pipeline *Object, run *crds.PipelineRun) {
+	for _, name := range slices.Sorted(maps.Keys(pipeline.Typed.GetAnnotations())) {
+		if _, overridden := run.Annotations[name]; !overridden && strings.HasPrefix(name, crds.KeyPrefix) {
+			pipeline.report(ruleAnnotation, Warning, annotationPath(name).String(), fmt.Sprintf(
+				"has no effect under Pipelines-as-Code, which copies only a Pipeline's spec: move it to the PipelineRun %q", cmp.Or(run.Name, run.GenerateName)))
+		}
+	}
+}
+
 // IsPipelinesAsCode reports whether a run has an annotation of Pipelines-as-Code.
 func IsPipelinesAsCode(run *crds.PipelineRun) bool {
 	for name := range run.Annotations {
-		if strings.HasPrefix(name, pipelinesAsCodePrefix) {
+		if strings.HasPrefix(name, pac.Prefix) {
 			return true
 		}
 	}

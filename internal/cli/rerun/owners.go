@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,13 +15,18 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/reconcile/call"
 )
 
-// localSecret matches the quoted name of a Secret that "millrace run --secret" has created.
-var localSecret = regexp.MustCompile(`"([a-z0-9.-]+` + crds.LocalSecretInfix + `[a-z0-9]{10})"`)
+var (
+	// perRunSecret matches the quoted name of a Secret that "millrace run --secret" or Pipelines-as-Code has created.
+	perRunSecret = regexp.MustCompile(`"([a-z0-9.-]+` + crds.LocalSecretInfix + `[a-z0-9]{10}|` + pac.GitSecretPrefix + `[a-z0-9]+)"`)
+	// secretField matches, in JSON, a field of a workspace, volume, variable or pod template that names a Secret.
+	secretField = regexp.MustCompile(`"(?:secretName|(?:secret|secretRef|secretKeyRef|imagePullSecrets)":\[?\{"name)":"([a-z0-9.-]+)"`)
+)
 
-// ShareInputs makes a rerun an additional owner of the PVCs and Secrets that "millrace run" created for its source, so that they outlive the source.
+// ShareInputs makes a rerun an additional owner of the PVCs and Secrets that its source uses and owns, so that they outlive the source.
 // The controller does the same for the PVCs that it has created.
 func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineRun, rerun types.NamespacedName) (warnings []string) {
 	type input struct{ kind, name string }
@@ -30,8 +36,8 @@ func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineR
 			inputs = append(inputs, input{"PersistentVolumeClaim", claim.ClaimName})
 		}
 	}
-	spec, _ := json.Marshal(source.Spec) //nolint:errchkjson // the value was decoded from JSON
-	for _, match := range localSecret.FindAllSubmatch(spec, -1) {
+	spec, _ := json.Marshal([]any{source.Spec, source.Status.PipelineSpec}) //nolint:errchkjson // the value was decoded from JSON
+	for _, match := range slices.Concat(perRunSecret.FindAllSubmatch(spec, -1), secretField.FindAllSubmatch(spec, -1)) {
 		if secret := (input{"Secret", string(match[1])}); !slices.Contains(inputs, secret) {
 			inputs = append(inputs, secret)
 		}
@@ -41,8 +47,8 @@ func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineR
 			return request.AbsPath("/api/v1").Namespace(source.Namespace).Resource(strings.ToLower(in.kind) + "s").Name(in.name)
 		}
 		stored, err := call.Get[metav1.PartialObjectMetadata](ctx, object(api.Get()), in.kind)
-		// A user who may not read PVCs could not have uploaded to one, so the PVC is probably not the source's own.
-		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) && in.kind != "Secret" ||
+		// An object that the user may not read is probably not the source's own, unless its name shows that.
+		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) && !perRunSecret.MatchString(strconv.Quote(in.name)) ||
 			err == nil && !slices.ContainsFunc(stored.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID }) {
 			continue
 		}

@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/base/pac"
 	"millrace/internal/cli/terminal"
 	"millrace/reconcile/call"
 	"millrace/reconcile/pipelinerun"
@@ -37,6 +38,9 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 	p := &Preview{upload: uploadWarning(source)}
 	if p.upload != "" {
 		p.warnf("%s", p.upload)
+	}
+	if pac.Created(source) {
+		p.warnf("Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
 	}
 	if !onlyFailed {
 		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))

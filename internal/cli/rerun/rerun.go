@@ -72,6 +72,9 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // at most 63 characters with the random suffix
 	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
+	if run.Annotations[crds.AnnotationReuseKey] != "" {
+		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
+	}
 	if onlyFailed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}

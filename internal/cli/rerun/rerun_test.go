@@ -1,11 +1,17 @@
 package rerun
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
+
 	"millrace/crds"
+	"millrace/test/util/reconciletest"
+	"millrace/test/util/require"
 )
 
 func TestRerunCopyDropsFinalizersAndPerRunMetadata(t *testing.T) {
@@ -28,4 +34,27 @@ func TestRerunCopyDropsFinalizersAndPerRunMetadata(t *testing.T) {
 	if got := copyForRerun(source, false).GenerateName; got != strings.Repeat("a", 54)+"-r-" {
 		t.Errorf("generateName of a long name: %s", got)
 	}
+}
+
+func TestRerunOfAPullRequestKeepsItsSecretsAndSaysThatTheCheckStays(t *testing.T) {
+	source := &crds.PipelineRun{}
+	require.NoError(t, yaml.UnmarshalStrict([]byte(`
+metadata: {namespace: ci, name: first, uid: first, annotations: {pipelinesascode.tekton.dev/repository: app, millrace.dev/reuse-key: abc}}
+spec:
+  params: [{name: auth, value: pac-gitauth-abcdef}]
+  workspaces: [{name: w, secret: {secretName: mounted}}]
+  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{env: [{name: T, valueFrom: {secretKeyRef: {name: token, key: k}}}]}]}}]}`), source))
+	server := &reconciletest.Stub{Answer: json.RawMessage(`{"metadata":{"ownerReferences":[{"uid":"first"}]}}`)}
+	api := reconciletest.CoreClient(server).RESTClient()
+	require.Equal(t, len(ShareInputs(t.Context(), api, source, types.NamespacedName{Namespace: "ci", Name: "again"})), 0)
+	var patched []string
+	for _, request := range server.Seen {
+		if rest, ok := strings.CutPrefix(request, "PATCH /api/v1/namespaces/ci/secrets/"); ok {
+			patched = append(patched, strings.Fields(rest)[0])
+		}
+	}
+	require.Equal(t, patched, []string{"pac-gitauth-abcdef", "token", "mounted"})
+	require.Equal(t, NewPreview(t.Context(), api, source, false).Warnings[0],
+		"Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
+	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationReuseKey: ""})
 }

@@ -42,6 +42,8 @@ type Host struct {
 	Handling func(resource string)
 	// Collector is the transport for exporting traces.
 	Collector http.RoundTripper
+	// Registry is the transport for checking that workspace files still exist.
+	Registry http.RoundTripper
 }
 
 func (m Host) withDefaults() Host {

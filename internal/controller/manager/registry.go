@@ -1,13 +1,19 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"os"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
+	"millrace/crds"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/network/registry"
 )
@@ -39,4 +45,24 @@ func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
 	}
 	return fmt.Sprintf("workspace files and the login go to %s over plain HTTP if TLS fails; in the ConfigMap config-defaults, "+
 		"set %s to none to require TLS, or to this host to accept that", parsed.RegistryStr(), plainhttp.Setting)
+}
+
+// RegistryLacks reports whether a run's workspace repository answers that it lacks one of these manifests. It uses the
+// logins of the run's ServiceAccount. Any other error counts as false, because pods may reach a registry that the controller cannot.
+func (s *Scope) RegistryLacks(ctx context.Context, run *crds.PipelineRun, digests []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	values := s.API.Settings.Now()
+	var secrets []corev1.Secret
+	accountName := cmp.Or(run.Spec.TaskRunTemplate.ServiceAccountName, values.DefaultServiceAccount, "default")
+	if account, err := s.API.CoreV1.ServiceAccounts(run.Namespace).Get(ctx, accountName, metav1.GetOptions{}); err == nil {
+		for _, ref := range account.Secrets {
+			if secret, err := s.API.CoreV1.Secrets(run.Namespace).Get(ctx, ref.Name, metav1.GetOptions{}); err == nil {
+				secrets = append(secrets, *secret)
+			}
+		}
+	}
+	transport := cmp.Or(s.process.host.Registry, http.DefaultTransport)
+	repository := crds.ExpandRepository(crds.StoredRegistryWorkspaces(run).Repository, run.Namespace)
+	return registry.Lacks(ctx, transport, values.WorkspacePlainHTTP, secrets, repository, digests)
 }

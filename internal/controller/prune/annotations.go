@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/internal/base/yamlread"
 	"millrace/wire"
 )
@@ -30,6 +31,8 @@ type runAnnotations struct {
 	invalidMessage string
 	// neededRun names the PipelineRun that this run is a rerun of. It is empty once the reconciler has read that PipelineRun.
 	neededRun string
+	// unreported is true if Pipelines-as-Code has yet to report the run's outcome. It would report a deleted run as cancelled.
+	unreported bool
 }
 
 func (m *runAnnotations) exemptFromCleanup() bool { return m.limits.TTL != nil && *m.limits.TTL == -1 }
@@ -51,13 +54,15 @@ func parseAnnotations(o *wire.Object) *runAnnotations {
 		Annotations map[string]string `json:"annotations"`
 	}
 	run, err := wire.Decode[struct {
+		Kind     string   `json:"kind"`
 		Metadata metadata `json:"metadata"`
 		Status   metadata `json:"status"`
 	}](o)
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
 	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation]}
 	m.nameLabelValue = labels[m.nameLabel]
-	if run.Status.Annotations[crds.StatusOrigin] == "" { // set once a rerun has read the original run
+	m.unreported = run.Kind != crds.KindTaskRun && pac.Unreported(labels, annotations) // a TaskRun only inherits these keys
+	if run.Status.Annotations[crds.StatusOrigin] == "" {                               // set once a rerun has read the original run
 		m.neededRun = annotations[crds.AnnotationRerunOf]
 	}
 	parse := func(s limitName, least int64) *int32 {

@@ -381,3 +381,17 @@ func TestOriginalRunIsKeptIfARerunIsCreatedDuringPruning(t *testing.T) {
 		c.pass("pipelineruns", "run-69")
 	})
 }
+
+func TestRunIsKeptUntilPipelinesAsCodeHasReportedIt(t *testing.T) {
+	state := func(kind, value string) string { return kind + ": {pipelinesascode.tekton.dev/state: " + value + "}" }
+	for _, limit := range []string{"ttlSecondsAfterFinished: 0", "historyLimit: 0"} {
+		require.Equal(t, names(planOf(t, policyOf(limit, ""),
+			fixture{name: "abandoned", age: 7 * 24 * 60, metadata: state("annotations", "started")},
+			fixture{name: "reported", age: 5, metadata: state("annotations", "completed")},
+			fixture{name: "given-up", age: 4, metadata: state("annotations", "failed")},
+			fixture{name: "started", age: 3, metadata: state("annotations", "started")},
+			fixture{name: "queued", age: 2, metadata: state("annotations", "queued")},
+			fixture{name: "just-created", age: 1, metadata: state("labels", "started")},
+		)), "abandoned reported given-up")
+	}
+}

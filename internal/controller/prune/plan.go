@@ -64,7 +64,7 @@ type planner struct {
 	runsByHistoryKey          map[historyGroupKey][]*Deletion
 	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
 	children                  []childRun
-	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that a rerun still has to read
+	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that a rerun or Pipelines-as-Code still has to read
 	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
 	problems, ignoredSettings []Problem
 }
@@ -149,6 +149,9 @@ func (p *planner) recordIgnoredSetting(problem Problem, affectedRun types.UID, m
 	}
 }
 
+// reportPeriod limits the wait for Pipelines-as-Code, which never reports a run whose Repository was deleted.
+const reportPeriod = 7 * 24 * time.Hour
+
 func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
 	created, createdErr := time.Parse(time.RFC3339, r.fieldValues[fieldCreationTimestamp])
 	completed, completedErr := time.Parse(time.RFC3339, r.fieldValues[fieldCompletionTime])
@@ -156,6 +159,9 @@ func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
 		return
 	}
 	key := r.object.Key()
+	if r.annotations.unreported && p.now.Sub(completed) < reportPeriod {
+		p.stillNeeded[key] = true
+	}
 	d := Deletion{Resource: r.resource, Namespace: key.Namespace, Name: key.Name, Completed: completed,
 		uid: r.object.UID(), resourceVersion: r.object.ResourceVersion(), createdUnix: created.Unix()}
 	historyName := failedHistoryLimit

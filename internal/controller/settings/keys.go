@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -139,6 +141,9 @@ func (v *Values) bindKeys() []Key {
 		{flags, "mask-secrets", NextPod,
 			"Makes each step's log show `***` in place of its [secrets](../use/mask-secrets.md).",
 			option.Boolean(&v.MaskSecrets, false)},
+		{flags, "require-mask-secrets", NextPod,
+			"Lists the namespaces in which secrets are always masked, separated by commas. In a name, `*` matches any text.",
+			option.Of(&v.RequireMaskSecrets, nil, "list", parseNamespaces, formatList)},
 		{flags, "enable-informer-cache-transforms", Restart,
 			"Saves memory by leaving `managedFields` and kubectl's last-applied annotation out of the controller's cache.",
 			option.Boolean(&v.CacheTransforms, true)},
@@ -258,6 +263,23 @@ func parseRepository(text string) (string, error) {
 
 func parseList(text string) ([]string, error) {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }), nil
+}
+
+var namespacePattern = regexp.MustCompile(`^[a-z0-9*-]+$`)
+
+// parseNamespaces parses a list of namespace patterns. As the whole value, "true" means all namespaces, and "false" none.
+func parseNamespaces(text string) ([]string, error) {
+	switch text = strings.ToLower(text); text {
+	case "true":
+		text = "*"
+	case "false":
+		text = ""
+	}
+	names, _ := parseList(text)
+	if slices.ContainsFunc(names, func(name string) bool { return !namespacePattern.MatchString(name) }) {
+		return nil, errors.New("want namespaces separated by commas, such as ci,team-*")
+	}
+	return names, nil
 }
 
 func formatList(words []string) string { return strings.Join(words, ",") }

@@ -44,6 +44,7 @@ type Values struct {
 	ImmutableLabels    bool
 	ReserveLargestStep bool
 	MaskSecrets        bool
+	RequireMaskSecrets []string
 
 	recordKeepDescriptions bool // whether a run's status.provenance lists keep-status-spec-descriptions; see descriptionsOption
 
@@ -94,7 +95,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.SetSecurityContext = v.SetSecurityContext
 	c.SurfacePodEvents = v.SurfacePodEvents
 	c.ReserveLargestStep = v.ReserveLargestStep
-	c.MaskSecrets = v.MaskSecrets
+	c.MaskSecrets, c.RequireMaskSecrets = v.MaskSecrets, v.RequireMaskSecrets
 	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL

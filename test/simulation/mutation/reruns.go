@@ -5,6 +5,11 @@ import "millrace/test/simulation"
 func rerunMutations() []Mutation {
 	return []Mutation{
 		{
+			Name: "continued-twice", Description: "two retests continue the same run", CaughtBy: "I19",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("reuse key"),
+			Old: `ok && types.UID(uid) != run.UID {`, New: `ok && types.UID(uid) != run.UID && !mutated("continued-twice") {`,
+		},
+		{
 			Name: "matrix-not-reused", Description: "a rerun repeats succeeded matrix combinations", CaughtBy: "I19",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("rerun"),
 			Old: `|| t.reusedRuns != nil {`, New: `|| t.reusedRuns != nil || t.Matrix != nil && mutated("matrix-not-reused") {`,

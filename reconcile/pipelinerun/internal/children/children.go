@@ -236,6 +236,7 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	}
 	// Drop the annotations that admission would drop, because child runs bypass admission.
 	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnlyAnnotation(name) })
+	delete(labels, crds.LabelReuse)
 	crds.PreventSigning(annotations)
 	if kind == crds.KindPipelineRun {
 		pac.Hide(labels, annotations)
@@ -264,7 +265,8 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnlyAnnotation(annotation string) bool {
-	return !resolution.IsInheritable(annotation) || annotation == crds.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
+	return !resolution.IsInheritable(annotation) || crds.IsReservedAnnotation(annotation) ||
+		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReuseKey || annotation == crds.AnnotationContinuedBy
 }
 
 // mergedRunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.

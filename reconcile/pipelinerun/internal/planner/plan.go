@@ -27,6 +27,7 @@ type Plan struct {
 
 	Pipelines []types.NamespacedName // nested Pipelines to look up
 	Remote    []RemoteRef            // remote Task and Pipeline references to resolve
+	Reuse     *ReuseQuery            // find the run that this run continues
 }
 
 // A RemoteRef is a pipeline task's reference to a Task or Pipeline that a resolver fetches.
@@ -37,7 +38,7 @@ type RemoteRef struct {
 
 // HasLookups reports whether the planner needs more information to continue.
 func (p Plan) HasLookups() bool {
-	return p.Confirm || len(p.Tasks)+len(p.Pipelines)+len(p.Remote)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
+	return p.Confirm || p.Reuse != nil || len(p.Tasks)+len(p.Pipelines)+len(p.Remote)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
 }
 
 func (p Plan) createsChild() bool {
@@ -83,6 +84,9 @@ func (p Plan) String() string {
 	}
 	for _, kind := range p.Kinds {
 		out.WriteString("\n  list the run's " + kind + "s from the API server")
+	}
+	if p.Reuse != nil {
+		out.WriteString("\n  find the latest run with the same reuse key")
 	}
 	if p.Confirm {
 		out.WriteString("\n  get the run from the API server")

@@ -15,6 +15,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/internal/base/pure"
 	"millrace/reconcile/internal/beside"
+	"millrace/reconcile/internal/namespacedefaults"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/children"
 	"millrace/reconcile/pipelinerun/internal/dag"
@@ -50,9 +51,11 @@ type Observation struct {
 	Pipeline    *crds.Pipeline     // the Pipeline that spec.pipelineRef refers to
 	Lookup      resolution.Outcome // the result of resolving spec.pipelineRef
 	Definitions check.Definitions
-	Snapshot    *Snapshot // set for a rerun that has not yet stored what it reuses from its source run
-	Wait        *Wait     // set while the run is queued in its concurrency group
-	Arrival     string    // the resourceVersion that orders the run in the queue, if it joins a concurrency group
+	Snapshot    *Snapshot         // set for a rerun that has not yet stored what it reuses from its source run
+	Reuse       *Reuse            // the answer to Plan.Reuse
+	Defaults    map[string]string // the annotations that the namespace gives to its PipelineRuns
+	Wait        *Wait             // set while the run is queued in its concurrency group
+	Arrival     string            // the resourceVersion that orders the run in the queue, if it joins a concurrency group
 
 	Takeover map[string]string // for a run that Tekton started, the status annotations that name its PVCs and assistants
 }
@@ -212,6 +215,12 @@ func (p *planner) inheritedMetadata() PatchMetadata {
 	patch := PatchMetadata{Labels: map[string]string{}}
 	if p.Pipeline != nil && !p.Run.IsPending() {
 		patch.Labels, patch.Annotations = resolution.Inherited(p.Pipeline, p.Run)
+	}
+	if (p.Pipeline != nil || p.Run.Spec.PipelineSpec != nil) && !p.Run.IsPending() {
+		patch.Annotations = namespacedefaults.Fill(patch.Annotations, p.Run, p.Defaults)
+	}
+	if p.Reuse != nil && p.Reuse.Label != "" && p.Reuse.Label != p.Run.Labels[crds.LabelReuse] {
+		patch.Labels[crds.LabelReuse] = p.Reuse.Label
 	}
 	if name := pipelineLabel(p.Run, p.Pipeline); p.Run.Labels[crds.LabelPipeline] != name && len(utilvalidation.IsValidLabelValue(name)) == 0 {
 		patch.Labels[crds.LabelPipeline] = name

@@ -44,8 +44,7 @@ func (p *planner) storeRerunSnapshot() Plan {
 		plan.Actions = slices.Insert(plan.Actions, 0, storeDefinitionAction(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
 	}
 	for _, claim := range p.Snapshot.Claims {
-		// Skip a PVC that has no owners, because a user orphaned it in order to keep it.
-		if owners := claim.OwnerReferences; len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == p.Run.UID }) {
+		if NeedsOwner(claim, p.Run) {
 			plan.Actions = slices.Insert(plan.Actions, 0, Action(ShareClaim{claim}))
 		}
 	}
@@ -130,3 +129,9 @@ func mayBecomeSource(run *crds.PipelineRun) bool { return !runinfo.IsNested(run)
 type ShareClaim struct{ Claim *metav1.PartialObjectMetadata }
 
 func (a ShareClaim) String() string { return "add an owner to PVC " + a.Claim.Name }
+
+// NeedsOwner reports whether run must become an owner of a PVC that it reuses. If the PVC has no owners, a user orphaned it in order to keep it.
+func NeedsOwner(claim *metav1.PartialObjectMetadata, run *crds.PipelineRun) bool {
+	owners := claim.OwnerReferences
+	return len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == run.UID })
+}

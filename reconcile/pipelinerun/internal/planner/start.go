@@ -60,6 +60,9 @@ func (p *planner) startRun() Plan {
 	if plan, ok := p.joinConcurrencyGroup(s); ok {
 		return plan
 	}
+	if plan, ok := p.prepareReuse(s, spec); ok {
+		return plan
+	}
 	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
 	maps.Copy(started.Run.Status.Annotations, check.BindingParams(s, p.Definitions))
 	plan := started.advanceRun()
@@ -78,6 +81,9 @@ func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRu
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
 	run.Status.Annotations = pure.Merged(run.Status.Annotations, startAnnotations(&p.Observation, p.config))
+	if p.Reuse != nil {
+		maps.Copy(run.Status.Annotations, p.Reuse.Annotations)
+	}
 	controls.Freeze(&run)
 	delete(run.Status.Annotations, crds.StatusSourcePipeline)
 	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {

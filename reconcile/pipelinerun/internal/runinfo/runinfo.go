@@ -115,7 +115,10 @@ func PVCOwnerUID(run *crds.PipelineRun) types.UID {
 }
 
 // HasCopiedPipeline reports whether the run is a rerun. A rerun copies its pipeline, already validated and substituted, from the original run.
-func HasCopiedPipeline(run *crds.PipelineRun) bool { return rerun.IsRerun(run) }
+// A run that continues another by its reuse key does not.
+func HasCopiedPipeline(run *crds.PipelineRun) bool {
+	return rerun.IsRerun(run) && run.Status.Annotations[crds.StatusContinues] == ""
+}
 
 // PipelineName returns the value of $(context.pipeline.name).
 func PipelineName(run *crds.PipelineRun) string {
@@ -124,6 +127,10 @@ func PipelineName(run *crds.PipelineRun) string {
 	}
 	if key, err := PipelineKey(PipelineRef(run), run.Namespace); err == nil && key.Name != "" {
 		return key.Name
+	}
+	if run.Status.Annotations[crds.StatusContinues] != "" {
+		name, _ := rerun.Origin(run)
+		return name
 	}
 	return run.Name
 }

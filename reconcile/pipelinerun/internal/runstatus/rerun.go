@@ -1,6 +1,7 @@
 package runstatus
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,7 +24,11 @@ func (b *Builder) describeReuse(withheld []crds.PipelineRunResult) (message stri
 				names[i] += fmt.Sprintf(" (%d of its combinations)", len(reused))
 			}
 		}
-		message += fmt.Sprintf("; reused from PipelineRun %q: %s", b.Run.Annotations[crds.AnnotationRerunOf], rerun.List(names))
+		source := cmp.Or(b.Run.Status.Annotations[crds.StatusContinues], b.Run.Annotations[crds.AnnotationRerunOf])
+		message += fmt.Sprintf("; reused from PipelineRun %q: %s", source, rerun.List(names))
+	}
+	if why := b.Run.Status.Annotations[crds.StatusNotReused]; why != "" {
+		message += "; reused nothing: " + why
 	}
 	repeats := make([]string, 0, len(b.DAG.Rerun.Steps))
 	for _, step := range b.DAG.Rerun.Steps {

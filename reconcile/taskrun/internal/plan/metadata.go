@@ -1,8 +1,11 @@
 package plan
 
 import (
+	"cmp"
+
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/reconcile/internal/namespacedefaults"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"
@@ -10,14 +13,13 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// inheritedMetadata returns the Task's labels and annotations that the run lacks, or nil.
-func inheritedMetadata(run *crds.TaskRun, task *crds.Task, c pod.Config) *PatchMetadata {
-	if task == nil {
-		return nil
-	}
-	labels, annotations := resolution.Inherited(task, run)
-	if run.Labels[crds.LabelTask] != task.Name {
-		labels[crds.LabelTask] = task.Name
+// inheritedMetadata returns the Task's labels and annotations, and the namespace's default annotations, that the run lacks, or nil.
+func inheritedMetadata(o *Observation, c pod.Config) *PatchMetadata {
+	run := o.Run
+	labels, annotations := resolution.Inherited(cmp.Or(o.Task, &crds.Task{}), run)
+	annotations = namespacedefaults.Fill(annotations, run, o.Defaults)
+	if o.Task != nil && run.Labels[crds.LabelTask] != o.Task.Name {
+		labels[crds.LabelTask] = o.Task.Name
 	}
 	if _, inherited := labels[layout.LabelManagedBy]; inherited {
 		labels[layout.LabelManagedBy] = c.ManagedByLabel // do not inherit managed-by: a tool such as Helm manages the Task, but not its runs
@@ -38,7 +40,7 @@ func (pl planner) failWithTaskMetadata(failed *failure.Error) Plan {
 	runStatus := pl.Run.Status
 	runStatus.TaskSpec = pl.config.Task.ForStatus(taskspec.Written(pl.Run, pl.Task))
 	var preceding []Action
-	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
+	if metadata := inheritedMetadata(&pl.Observation, pl.config.Pod); metadata != nil {
 		preceding = append(preceding, *metadata)
 		run := *pl.Run
 		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)

@@ -28,6 +28,7 @@ type Observation struct {
 
 	// These fields are filled in only while the attempt has no pod.
 	LimitRanges []corev1.LimitRange
+	Defaults    map[string]string // the annotations that the namespace gives to its TaskRuns
 	Credentials []pod.Credential
 	SecretErr   error     // set if the controller lacks RBAC permission to read the ServiceAccount's Secrets
 	NotBefore   time.Time // the earliest time to retry a rejected pod creation; zero if it had passed when the run was observed

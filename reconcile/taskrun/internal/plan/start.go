@@ -75,7 +75,7 @@ func (pl planner) taskLookupFailure() *failure.Error {
 func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 	preceding := []Action{}
 	run := *pl.Run
-	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
+	if metadata := inheritedMetadata(&pl.Observation, pl.config.Pod); metadata != nil {
 		preceding = append(preceding, *metadata)
 		run.Labels = pure.Merged(run.Labels, metadata.Labels)
 		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
@@ -167,7 +167,7 @@ func (pl planner) requeueOrFailAttempt(why string, preceding []Action, runStatus
 
 func (pl planner) joinConcurrencyGroupOrStart(spec *crds.TaskSpec) Plan {
 	run, patch := *pl.Run, PatchMetadata{}
-	if inherited := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); inherited != nil {
+	if inherited := inheritedMetadata(&pl.Observation, pl.config.Pod); inherited != nil {
 		patch = *inherited
 		run.Labels, run.Annotations = pure.Merged(run.Labels, patch.Labels), pure.Merged(run.Annotations, patch.Annotations)
 	}

@@ -25,6 +25,11 @@ const (
 
 // masksSecrets reports whether the steps' logs are masked. An invalid annotation that validation has not seen turns masking on.
 func (b podBuilder) masksSecrets() bool {
+	for _, pattern := range b.Config.RequireMaskSecrets {
+		if matches, err := path.Match(pattern, b.Run.Namespace); matches || err != nil {
+			return true
+		}
+	}
 	value, set := b.Run.Annotations[crds.AnnotationMaskSecrets]
 	return set && value != "false" || !set && b.Config.MaskSecrets
 }

@@ -45,6 +45,8 @@ type Config struct {
 
 	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext, MaskSecrets bool
 
+	RequireMaskSecrets []string // patterns of namespaces
+
 	ReserveLargestStep, OpenShift bool
 
 	RegistryCertificates, WorkspacePlainHTTP string
