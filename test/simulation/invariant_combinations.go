@@ -37,6 +37,13 @@ func noFalseSuccess(c checker) {
 			}
 		}
 	})
+	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
+		if before.Status.Annotations[crds.StatusContinues] != after.Status.Annotations[crds.StatusContinues] {
+			for _, source := range c.sourcesOf(p) {
+				k.source[p] = source
+			}
+		}
+	})
 	c.onChildCreated(k.checkStart)
 	c.onPipelineRunCompleted(k.checkCompletion)
 }

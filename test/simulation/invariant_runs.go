@@ -156,10 +156,22 @@ func timestampsAreConsistent(c checker) {
 // completedRunIsFinal checks part of invariant I5: the controller does not update a completed run.
 func completedRunIsFinal(c checker) {
 	c.onRunUpdate(func(e apiserver.Exchange, run *Run) {
-		if stateOf(e.Before).done && e.Verb != "delete" && !onlySidecarsStopped(e) { // a delete is allowed; it appears as an update if the run has a finalizer
+		// A delete is allowed. It appears as an update if the run has a finalizer.
+		if stateOf(e.Before).done && e.Verb != "delete" && !onlySidecarsStopped(e) && !onlyReserved(e) {
 			c.reportf("%s was modified after completion by %s", run, e.Request)
 		}
 	})
+}
+
+// onlyReserved reports whether e only adds crds.AnnotationContinuedBy to a failed PipelineRun that has a reuse key.
+func onlyReserved(e apiserver.Exchange) bool {
+	if e.Resource != "pipelineruns" {
+		return false
+	}
+	before, after := apiserver.As[crds.PipelineRun](e.Before), clone(apiserver.As[crds.PipelineRun](e.After))
+	delete(after.Annotations, crds.AnnotationContinuedBy)
+	after.ResourceVersion, after.ManagedFields = before.ResourceVersion, before.ManagedFields
+	return before.IsFailed() && before.Annotations[crds.AnnotationReuseKey] != "" && text(before) == text(after)
 }
 
 // onlySidecarsStopped reports whether e is a TaskRun update whose only status change is that sidecars have terminated.

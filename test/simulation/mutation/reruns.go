@@ -5,6 +5,12 @@ import "millrace/test/simulation"
 func rerunMutations() []Mutation {
 	return []Mutation{
 		{
+			Name: "reserved-wrongly", Description: "a retest changes another annotation of the run that it continues", CaughtBy: "I5",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("reuse key"),
+			Old: `crds.AnnotationContinuedBy, a.Source.UID`,
+			New: `map[bool]string{false: crds.AnnotationContinuedBy, true: "other"}[mutated("reserved-wrongly")], a.Source.UID`,
+		},
+		{
 			Name: "continued-twice", Description: "two retests continue the same run", CaughtBy: "I19",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("reuse key"),
 			Old: `ok && types.UID(uid) != run.UID {`, New: `ok && types.UID(uid) != run.UID && !mutated("continued-twice") {`,
