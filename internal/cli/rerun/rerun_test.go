@@ -3,6 +3,7 @@ package rerun
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -36,6 +37,18 @@ func TestRerunCopyDropsFinalizersAndPerRunMetadata(t *testing.T) {
 	}
 }
 
+// ownedObjects answers each request with a Secret or PipelineRun that the run "first" owns.
+type ownedObjects struct{ reconciletest.Stub }
+
+func (s *ownedObjects) RoundTrip(r *http.Request) (*http.Response, error) {
+	kind := crds.KindPipelineRun
+	if strings.Contains(r.URL.Path, "/secrets/") {
+		kind = "Secret"
+	}
+	s.Answer = json.RawMessage(`{"kind":"` + kind + `","metadata":{"ownerReferences":[{"uid":"first"}]}}`)
+	return s.Stub.RoundTrip(r)
+}
+
 func TestRerunOfAPullRequestKeepsItsSecretsAndSaysThatTheCheckStays(t *testing.T) {
 	source := &crds.PipelineRun{}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(`
@@ -44,7 +57,7 @@ spec:
   params: [{name: auth, value: pac-gitauth-abcdef}]
   workspaces: [{name: w, secret: {secretName: mounted}}]
   pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{env: [{name: T, valueFrom: {secretKeyRef: {name: token, key: k}}}]}]}}]}`), source))
-	server := &reconciletest.Stub{Answer: json.RawMessage(`{"metadata":{"ownerReferences":[{"uid":"first"}]}}`)}
+	server := &ownedObjects{}
 	api := reconciletest.CoreClient(server).RESTClient()
 	require.Equal(t, len(ShareInputs(t.Context(), api, source, types.NamespacedName{Namespace: "ci", Name: "again"})), 0)
 	var patched []string

@@ -56,21 +56,23 @@ reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wir
 reconcile/frozen: [crds]
 reconcile/internal/beside: [crds, crds/validation]
 reconcile/internal/describe: [crds]
+reconcile/internal/namespacedefaults: [crds, crds/validation]
 reconcile/internal/registryworkspaces: [crds]
 reconcile/internal/registryworkspaces/transfer: [crds, internal/base/pure, internal/network/plainhttp, reconcile/controls,
   reconcile/internal/registryworkspaces]
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/concurrency,
-  reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/registryworkspaces, reconcile/internal/shell,
-  reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
-  reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun,
-  reconcile/resolution, reconcile/variables, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
+reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/pure, reconcile, reconcile/call,
+  reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults,
+  reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
+  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner,
+  reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/golden,
+  test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/scope,
-  reconcile/resolution, reconcile/variables]
+reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pac, reconcile/controls,
+  reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
+  reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/variables]
@@ -78,9 +80,10 @@ reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variable
 reconcile/pipelinerun/internal/failure: [crds]
 reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
 reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/pure, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
-  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo,
-  reconcile/pipelinerun/internal/runstatus, reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/resolution, reconcile/variables]
+  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/check,
+  reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
+  reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/runstatus, reconcile/pipelinerun/internal/scope, reconcile/rerun,
+  reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/pipelinerun/internal/expand, reconcile/rerun,
   reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/pure, reconcile/internal/describe, reconcile/pipelinerun/internal/dag,
@@ -93,16 +96,16 @@ reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/ba
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout,
-  reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript,
-  test/util/verdicts]
+  reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/shell,
+  reconcile/resolution, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
+  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/golden,
+  test/util/reconciletest, test/util/transcript, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
 reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
-  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
+  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer,
+  reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod,
+  reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
 reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/files/edits, internal/retrymemory,
   reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
   reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime, test/util/fixture, test/util/require]
@@ -129,7 +132,7 @@ test/util/race: []
 test/util/released: []
 test/util/remotes: []
 test/util/require: []
-test/simulation: [crds, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/golden]
+test/simulation: [crds, internal/base/pac, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/golden]
 test/simulation/apiserver: [crds, wire]
 test/simulation/conformance: [test/simulation/apiserver, test/util/golden]
 test/simulation/kubelet: [test/simulation/apiserver, test/simulation/schedule]
@@ -193,8 +196,8 @@ internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/yamlread,
-  internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
+internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/pac,
+  internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
@@ -204,8 +207,8 @@ internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/vali
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
   internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git]
-internal/cli/rerun: [crds, crds/defaulting, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
-  reconcile/rerun, reconcile/resolution, reconcile/variables]
+internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule,
+  reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, reconcile/rerun]
@@ -240,16 +243,17 @@ internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/prune, internal/controller/runs,
   internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart, reconcile/taskrun, reflector, shard,
   test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire, workqueue]
+internal/base/pac: []
 internal/base/pure: []
-internal/network/registry: [internal/network/egress, internal/network/logins]
+internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,
   test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
 internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, test/util/require, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
 internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
-internal/controller/prune: [crds, fifo, indexer, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver, test/util/released,
-  test/util/require, test/util/testserver, wire]
+internal/controller/prune: [crds, fifo, indexer, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver,
+  test/util/released, test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, crds/validation, internal/base/yamlread, internal/controller/config/option, internal/network/plainhttp,
   internal/remote/trust, reconcile/coschedule, reconcile/pipelinerun, reconcile/taskrun, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, reconcile, reconcile/pipelinerun, reconcile/taskrun, reflector,
