@@ -10,6 +10,9 @@
 // A run can join only after it has resolved its Task or Pipeline, which may name the group.
 // While a run is unjoined, no newer run starts in a group that the unjoined run might join.
 //
+// A run in another controller's queue, such as Kueue's, joins while it is pending. It cancels and
+// is cancelled like any member, but no run waits for it: the two queues could deadlock.
+//
 // Caches lag, which could admit too many runs in two ways:
 //
 //   - This process has admitted a run whose start is not cached yet. [Groups] counts the

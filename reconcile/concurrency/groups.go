@@ -249,6 +249,9 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 
 // hasFreeSlotLocked reports whether m gets a slot after the slot holders and older queued runs.
 func (g *Groups) hasFreeSlotLocked(group groupKey, q queue, m *member) bool {
+	if m.queuedElsewhere {
+		return false
+	}
 	ahead, limit := q.positionAndLimit(m)
 	if ahead >= limit {
 		return false // the group is already full, so there is no need to count completed runs whose pods still run

@@ -22,11 +22,12 @@ type member struct {
 	origin           origin
 	conditionMessage string // the message of the Succeeded condition
 
-	started      bool // the run has started and is not being deleted
-	admitted     bool // this process has allowed the run to start
-	willNotStart bool // the run has a spec.status or is being deleted
-	cancelled    bool
-	firstSeen    time.Time
+	started         bool // the run has started and is not being deleted
+	admitted        bool // this process has allowed the run to start
+	willNotStart    bool // the run has a spec.status or is being deleted
+	queuedElsewhere bool // the run is pending until another controller admits it
+	cancelled       bool
+	firstSeen       time.Time
 
 	cancelRejected time.Time // when a request to cancel the run last failed at the run's current resourceVersion
 }
@@ -35,7 +36,9 @@ func (m *member) holdsSlot() bool { return m.started || m.admitted }
 func (m *member) isWaiting() bool { return !m.holdsSlot() && !m.willNotStart }
 
 // isLive reports whether m can supersede other members, and be superseded.
-func (m *member) isLive() bool { return !m.cancelled && (m.holdsSlot() || m.isWaiting()) }
+func (m *member) isLive() bool {
+	return !m.cancelled && (m.holdsSlot() || m.isWaiting() || m.queuedElsewhere)
+}
 
 func (m *member) kindAndName() string { return m.kind.describeRun(m.key.Name) }
 

@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/base/externalqueue"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
@@ -124,6 +125,7 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil
+	m.queuedElsewhere = run.Spec.Status == string(crds.PipelineRunSpecStatusPending) && externalqueue.Controller(&run) != ""
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
 	// Revoking the admission is safe: the run has changed, so a status write in flight that starts it fails with a conflict.
 	m.admitted = m.admitted && !m.willNotStart

@@ -142,8 +142,9 @@ func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Gl
 	n.firstResourceVersion = earlierResourceVersion(n.firstResourceVersion, run.Status.Annotations[AnnotationArrival])
 	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
 	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
-	// A run with a spec.status is pending or cancelled, so no group waits for it.
-	if managed && !run.started() && !Joined(&run) && run.Spec.Status == "" && run.DeletionTimestamp == nil {
+	// A run with a spec.status is pending or cancelled, so no group waits for it. Neither does a group wait for an upload.
+	ready := run.Spec.Status == "" && run.Labels[crds.LabelUploading] == ""
+	if managed && !run.started() && !Joined(&run) && ready && run.DeletionTimestamp == nil {
 		n.groupNamePattern = groupNameLiterals(&run)
 	}
 }

@@ -21,6 +21,8 @@ package pipelinerun
 //	    Prints which version of its remote Task each TaskRun gets.
 //	prestart [has-pods] [fails]
 //	    Prints the TaskRuns that the reconciler last announced for prestart, or else changes the fake Prestarter.
+//	groups
+//	    Enforces concurrency groups until the next restart.
 //	memory NAME
 //	    Prints what the reconciler keeps in memory about a PipelineRun.
 //
@@ -43,6 +45,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/indexer"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
@@ -62,8 +66,17 @@ func (h *harness) addCommands() {
 		"remote":      {Run: h.doRemote, Options: []string{"commit"}, TakesInput: true},
 		"remote-task": {Run: h.doRemoteTask},
 		"prestart":    {Run: h.doPrestart},
+		"groups":      {Run: h.doGroups},
 		"memory":      {Run: h.doMemory},
 	})
+}
+
+func (h *harness) doGroups(transcript.Command) error {
+	groups := &concurrency.Groups{}
+	groups.Watch(h.caches.PipelineRuns.(*indexer.Indexer), reconciletest.TektonClient(h, "v1"), func(types.NamespacedName) {},
+		func(string, func() int) func(time.Duration) { return func(time.Duration) {} })
+	h.reconciler().parts.Groups = groups
+	return nil
 }
 
 func (h *harness) doComplete(c transcript.Command) error {

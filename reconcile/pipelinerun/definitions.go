@@ -64,7 +64,8 @@ func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err
 }
 
 func shouldResolvePipeline(run *crds.PipelineRun) bool {
-	return run.HasStarted() || !run.IsCancelled() && (!run.IsPending() || crds.AwaitsRepository(run, run.Status.Annotations))
+	joinsGroup := planner.AwaitsAdmission(run) && run.Annotations[crds.AnnotationConcurrencyGroup] != ""
+	return run.HasStarted() || !run.IsCancelled() && (!run.IsPending() || joinsGroup || crds.AwaitsRepository(run, run.Status.Annotations))
 }
 
 func (l definitionLoader) loadLocalDefinitions(ctx context.Context, o *observation, p planner.Plan) error {

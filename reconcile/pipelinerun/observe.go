@@ -187,7 +187,7 @@ func (r *Reconciler) observeConcurrency(ctx context.Context, o *observation) (er
 	case r.parts.Groups == nil:
 	case !concurrency.Joined(run):
 		o.Arrival = r.parts.Groups.Arrival(run, run.Status.Annotations)
-	case run.Spec.Status == "" && run.DeletionTimestamp == nil:
+	case (run.Spec.Status == "" || planner.AwaitsAdmission(run)) && run.DeletionTimestamp == nil:
 		var wait *concurrency.Wait
 		wait, err = r.parts.Groups.Admit(ctx, run)
 		o.Wait = (*planner.Wait)(wait)

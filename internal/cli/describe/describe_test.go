@@ -141,6 +141,12 @@ var scenarios = map[string]func(c *cluster){
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
 	},
+	"kueue": func(c *cluster) {
+		p := c.pipelineRun("run", "null")
+		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
+		p.Labels = map[string]string{"kueue.x-k8s.io/queue-name": "pipelines-queue"}
+		p.Annotations = map[string]string{crds.AnnotationLocalSource: "source"}
+	},
 	"uploading": func(c *cluster) {
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}

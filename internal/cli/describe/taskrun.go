@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/externalqueue"
 	"millrace/reconcile/retrywait"
 )
 
@@ -293,8 +294,11 @@ func startDetail(t *Task, tr *crds.TaskRun) string {
 
 // queueDetail explains why a run has not started.
 func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) string {
+	queue, uploading := externalqueue.Controller(run), run.GetLabels()[crds.LabelUploading] != ""
 	switch {
-	case pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
+	case pending && queue != "" && !uploading && kindOf(run) == crds.KindPipelineRun:
+		return "waiting for " + queue + " to admit it"
+	case uploading && queue != "", pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
 		return "waiting for millrace run to upload its files; if that command has ended, delete this run and use millrace run again"
 	case pending:
 		return "pending: clear spec.status to start it"

@@ -9,6 +9,7 @@
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
 //  4. After an upload, success without a warning means that the user's changes were intact in every step that mounted them, except
 //     that a finally task may remove them.
+//  5. If Kueue queues the run, only Kueue clears its spec.status. The label crds.LabelUploading holds the run back during the set-up.
 package execute
 
 import (
@@ -60,7 +61,8 @@ type execution struct {
 	uploader upload.Uploader
 	view     *live.View // nil for plain lines
 
-	run runspec.Run // a copy of the plan's run, and after its creation the stored run
+	run           runspec.Run // a copy of the plan's run, and after its creation the stored run
+	queuedByKueue bool
 }
 
 func newExecution(client *cluster.Client, p *plan.Plan, options Options) *execution {

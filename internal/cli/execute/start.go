@@ -35,6 +35,12 @@ func (e *execution) create(ctx context.Context) error {
 	if len(e.plan.Uploads) > 0 {
 		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUpload: upload.NewID(), crds.LabelUploading: "true"}))
 	}
+	if e.queuedByKueue, err = e.isQueuedByKueue(ctx, run); err != nil {
+		return err
+	}
+	if e.queuedByKueue { // even without an upload, because Kueue may admit the run before its Secrets and PVCs exist
+		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUploading: "true"}))
+	}
 	if needsDefinition(e.plan, run) {
 		run.SetLabels(labels.Merge(run.GetLabels(), labels.Set{crds.LabelUploading: crds.UploadingAwaitsRepository}))
 	}
@@ -42,6 +48,9 @@ func (e *execution) create(ctx context.Context) error {
 		return fmt.Errorf("create %s: %w", runspec.Kind(run), err)
 	}
 	e.Printf("Created %s\n", runspec.Name(e.run))
+	if e.queuedByKueue {
+		e.Printf("-- The run starts only after Kueue has admitted it\n")
+	}
 	return nil
 }
 
@@ -133,12 +142,15 @@ func (e *execution) setUp(ctx context.Context) error {
 	return nil
 }
 
-// endPending starts the run, and adds those of the annotations that are not empty.
+// endPending lets the run start, and adds those of the annotations that are not empty.
 func (e *execution) endPending(ctx context.Context, annotations map[string]string) error {
 	escape := strings.NewReplacer("/", "~1").Replace
-	operations := []cluster.PatchOperation{
-		{"op": "test", "path": "/spec/status", "value": runspec.Kind(e.run) + "Pending"}, // keeps a cancellation that arrived during the upload
-		{"op": "remove", "path": "/spec/status"},
+	var operations []cluster.PatchOperation
+	if !e.queuedByKueue {
+		operations = []cluster.PatchOperation{
+			{"op": "test", "path": "/spec/status", "value": runspec.Kind(e.run) + "Pending"}, // keeps a cancellation that arrived during the upload
+			{"op": "remove", "path": "/spec/status"},
+		}
 	}
 	if e.run.GetLabels()[crds.LabelUploading] != "" {
 		operations = append(operations, cluster.PatchOperation{"op": "remove", "path": "/metadata/labels/" + escape(crds.LabelUploading)})

@@ -48,7 +48,8 @@ type fakeCluster struct {
 	sent         []string // the requests' bodies
 	run          string   // the run "r-1", as JSON
 	denied       bool
-	besideTekton bool // simulate Tekton's admission webhook instead of Millrace's
+	besideTekton bool                     // simulate Tekton's admission webhook instead of Millrace's
+	mutateRun    func(sent string) string // a mutating webhook; may be nil
 	helperStatus string
 	volumes      string
 	stderr       strings.Builder
@@ -101,6 +102,9 @@ func (f *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	case f.besideTekton && r.URL.Query().Has("dryRun"): // Tekton's webhook removes chains.tekton.dev/signed from a new run
 		body = `{"kind":"TaskRun"}`
 	case strings.Contains(sent, `"generateName":"r-"`):
+		if f.mutateRun != nil {
+			sent = f.mutateRun(sent)
+		}
 		body = strings.Replace(sent, `"metadata":{`, `"metadata":{"name":"r-2","uid":"new-uid",`, 1)
 	case strings.HasSuffix(request, "accessreviews"):
 		body = fmt.Sprintf(`{"kind":"SelfSubjectAccessReview","status":{"allowed":%t}}`, !f.denied)

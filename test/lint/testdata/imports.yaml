@@ -50,7 +50,8 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 # The reconcilers. walls_test.go has further rules for them.
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
-reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/pac, reconcile, reconcile/call, reconcile/variables, wire]
+reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, reconcile, reconcile/call, reconcile/variables,
+  wire]
 reconcile/controls: [crds]
 reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wire]
 reconcile/frozen: [crds]
@@ -79,11 +80,11 @@ reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/ref
 reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variables]
 reconcile/pipelinerun/internal/failure: [crds]
 reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
-reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/pure, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/check,
-  reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
-  reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/runstatus, reconcile/pipelinerun/internal/scope, reconcile/rerun,
-  reconcile/resolution, reconcile/variables]
+reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, reconcile/controls, reconcile/frozen,
+  reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
+  reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
+  reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/runstatus,
+  reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/pipelinerun/internal/expand, reconcile/rerun,
   reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/pure, reconcile/internal/describe, reconcile/pipelinerun/internal/dag,
@@ -184,13 +185,13 @@ internal/cli/command: [internal/cli/lint, internal/cli/live, internal/cli/termin
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/pure, internal/cli/logs, internal/cli/terminal, internal/retrymemory, reconcile/rerun,
-  reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/externalqueue, internal/base/pure, internal/cli/logs, internal/cli/terminal,
+  internal/retrymemory, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell, internal/cli/definitions,
-  internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/live, internal/cli/logs, internal/cli/plan,
-  internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads,
+internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
+  internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/live, internal/cli/logs,
+  internal/cli/plan, internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads,
   test/simulation/apiserver, test/util/filetest, test/util/require, test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
@@ -228,6 +229,7 @@ internal/controller/config/option: []
 internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, crds/validation, reconcile/call, reconcile/resolution]
 internal/network/egress: []
+internal/base/externalqueue: []
 internal/base/fastjson: []
 internal/controller/guard: [test/util/require]
 internal/base/hook: []
@@ -249,7 +251,8 @@ internal/network/registry: [internal/network/egress, internal/network/logins, in
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,
   test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
-internal/controller/runs: [crds, fifo, handler, indexer, internal/base/pure, reconcile/pipelinerun, test/util/require, wire, workqueue]
+internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, reconcile/pipelinerun,
+  test/util/require, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
 internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver,

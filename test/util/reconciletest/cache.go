@@ -1,6 +1,8 @@
 package reconciletest
 
 import (
+	"strings"
+
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -20,7 +22,7 @@ type cache struct {
 
 // NewCache returns a cache for the objects of one kind. Later writes to the API server reach the cache at once, unless a test pauses the caches.
 func (c *Cluster) NewCache(kind string, facets ...wire.Facet) *indexer.Indexer {
-	c.caches[kind] = cache{indexer.New(kind), wire.NewScanner(facets...)}
+	c.caches[kind] = cache{indexer.New(strings.ToLower(kind) + "s"), wire.NewScanner(facets...)}
 	return c.caches[kind].store
 }
 
@@ -46,7 +48,9 @@ func (c *Cluster) updateCache(kind string, event watch.EventType, raw []byte) {
 		c.runs[object.Key().Name] = true
 	}
 	delta := map[watch.EventType]fifo.DeltaType{watch.Added: fifo.Added, watch.Modified: fifo.Updated, watch.Deleted: fifo.Deleted}[event]
-	of.store.Apply(fifo.Entry{Key: object.Key(), Deltas: []fifo.Delta{{Type: delta, Object: object.Own(), UID: object.UID()}}})
+	of.store.Apply(fifo.Entry{
+		Key: object.Key(), ResourceVersion: object.ResourceVersion(), Deltas: []fifo.Delta{{Type: delta, Object: object.Own(), UID: object.UID()}},
+	})
 }
 
 func (c *Cluster) resumeCaches() {

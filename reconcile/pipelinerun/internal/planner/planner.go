@@ -115,8 +115,12 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
 		return p.storeRerunSnapshot()
+	case admittedDuringUpload(run):
+		return p.assuming(crds.PipelineRunSpecStatusPending).awaitUpload()
 	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():
 		return p.awaitUpload()
+	case AwaitsAdmission(run):
+		return p.awaitAdmission()
 	case run.IsPending() && !run.HasStarted():
 		return p.stayPending()
 	case run.Status.PipelineSpec == nil && o.Wait != nil:

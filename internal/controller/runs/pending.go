@@ -1,0 +1,24 @@
+package runs
+
+import (
+	"millrace/crds"
+	"millrace/indexer"
+	"millrace/internal/base/externalqueue"
+	"millrace/internal/base/pac"
+)
+
+// WaitChanged matches the updates that let a waiting PipelineRun advance without changing its spec: its upload
+// has completed, or Pipelines-as-Code has queued it.
+func WaitChanged(c indexer.Change) bool {
+	if c.Old == nil || c.New == nil {
+		return false
+	}
+	_, wasUploading := c.Old.Label(crds.LabelUploading)
+	_, isUploading := c.New.Label(crds.LabelUploading)
+	if state, _ := c.New.Label(pac.State); state != "queued" { // reading an annotation parses the object
+		return wasUploading != isUploading
+	}
+	_, wasQueued := c.Old.Annotation(externalqueue.AnnotationPAC)
+	_, isQueued := c.New.Annotation(externalqueue.AnnotationPAC)
+	return wasUploading != isUploading || wasQueued != isQueued
+}
