@@ -15,13 +15,14 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"millrace/test/util/remotes"
+	"millrace/test/util/testimage"
 )
 
 // loadBuildahImage builds a stand-in for the public Buildah image from this machine's buildah binary, and loads it into the cluster.
 // Its registries.conf redirects Docker Hub to the cluster's own registry, and allows plain HTTP for any registry at the node's IP address.
 func loadBuildahImage(t *testing.T) {
 	t.Helper()
-	loadImage(t, debianImage(t, []string{"/usr/bin/buildah"}, map[string]string{
+	testimage.Load(t, testimage.Debian(t, []string{"/usr/bin/buildah"}, map[string]string{
 		"etc/containers/policy.json": `{"default": [{"type": "insecureAcceptAnything"}]}`,
 		"etc/containers/registries.conf": `registry = [{prefix = "docker.io", location = "` + nodeIP + `:5000", insecure = true},
 {location = "` + nodeIP + `", insecure = true}]`,
@@ -31,7 +32,7 @@ func loadBuildahImage(t *testing.T) {
 // The test runs docs/guides/build-image.md, which builds one image from a git repository and one from local files. The registry requires a password.
 func TestBuildImageGuidePushesImagesAndReportsTheirDigests(t *testing.T) {
 	t.Parallel()
-	loadGitImage(t)
+	testimage.LoadGit(t)
 	loadBuildahImage(t)
 	host := remotes.New(t)
 	host.Commit(map[string]string{

@@ -7,20 +7,19 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
 	"millrace/test/util/remotes"
+	"millrace/test/util/testimage"
 )
 
 // One private registry is served at two addresses. The controller's Docker config names a credential helper for only the first. The runs have no pull secret.
@@ -32,7 +31,7 @@ func TestCloudRegistriesComponentLogsInForCommandsAndBundles(t *testing.T) {
 
 	// This image contains the credential helper and is also the step's image. Load it into the cluster's own registry, from which nodes pull all images.
 	image := helperImage(t)
-	loadImage(t, image, listed+"/app:1")
+	testimage.Load(t, image, listed+"/app:1")
 	upload := httptest.NewServer(registry)
 	defer upload.Close()
 	ref, err := name.ParseReference(upload.Listener.Addr().String() + "/app:1")
@@ -84,17 +83,4 @@ chmod -R a+rX "$0"; tar -C "$0" -c bin credential-helpers`, root)
 	image, err = mutate.AppendLayers(image, static.NewLayer(archive, types.DockerUncompressedLayer))
 	check(err)
 	return image
-}
-
-func loadImage(t *testing.T, image v1.Image, as string) {
-	t.Helper()
-	dir, err := layout.Write(t.TempDir(), mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: image}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	load := exec.CommandContext(t.Context(), "../../devcluster/load-image.sh", string(dir), as)
-	load.Env = append(os.Environ(), "NAME="+filepath.Base(filepath.Dir(os.Getenv("KUBECONFIG"))))
-	if out, err := load.CombinedOutput(); err != nil {
-		t.Fatalf("load %s: %v\n%s", as, err, out)
-	}
 }

@@ -33,6 +33,7 @@ import (
 
 	"millrace/test/util/remotes"
 	"millrace/test/util/testcluster"
+	"millrace/test/util/testimage"
 )
 
 // Two docs pages need a git server and a registry. The test starts those servers and runs the pages' commands. The servers use plain
@@ -211,9 +212,9 @@ func loadClientImages(t *testing.T) {
 	crane, err := build.Output()
 	noError(t, err)
 	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http", "/usr/bin/ssh"}
-	image, err := mutate.AppendLayers(debianImage(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}),
+	image, err := mutate.AppendLayers(testimage.Debian(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}),
 		static.NewLayer(crane, types.DockerUncompressedLayer))
 	noError(t, err)
-	loadImage(t, image, "docker.io/alpine/git:latest")
-	loadImage(t, image, "gcr.io/go-containerregistry/crane:debug")
+	testimage.Load(t, image, "docker.io/alpine/git:latest")
+	testimage.Load(t, image, "gcr.io/go-containerregistry/crane:debug")
 }

@@ -1,6 +1,5 @@
-//go:build e2e
-
-package e2e
+// Package testimage builds stand-ins for public images, and loads images into a devcluster.
+package testimage
 
 import (
 	"os"
@@ -11,24 +10,25 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// gitImageName is the git image that docs/guides/build-image.md uses.
+// gitImageName is the git image that the guides use.
 const gitImageName = "docker.io/alpine/git:v2.49.1"
 
-// loadGitImage loads a stand-in for gitImageName into the cluster. The stand-in contains this machine's git and can clone over HTTP.
-func loadGitImage(t *testing.T) {
+// LoadGit loads a stand-in for gitImageName into the cluster. The stand-in contains this machine's git and can clone over HTTP.
+func LoadGit(t *testing.T) {
 	t.Helper()
 	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http"}
-	loadImage(t, debianImage(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
+	Load(t, Debian(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
 }
 
-// debianImage builds a stand-in for a public image, because the test cluster cannot download images. The image contains busybox, the
+// Debian builds a stand-in for a public image, because the test cluster cannot download images. The image contains busybox, the
 // given files, and the given programs from this machine with their libraries. The same arguments give the same digest.
-func debianImage(t *testing.T, programs []string, files map[string]string) v1.Image {
+func Debian(t *testing.T, programs []string, files map[string]string) v1.Image {
 	t.Helper()
 	check := func(err error) {
 		t.Helper()
@@ -67,4 +67,17 @@ tar --create --sort=name --mtime=@0 *`
 	image, err = mutate.AppendLayers(image, static.NewLayer(archive, types.DockerUncompressedLayer))
 	check(err)
 	return image
+}
+
+func Load(t *testing.T, image v1.Image, as string) {
+	t.Helper()
+	dir, err := layout.Write(t.TempDir(), mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: image}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	load := exec.CommandContext(t.Context(), "../../devcluster/load-image.sh", string(dir), as)
+	load.Env = append(os.Environ(), "NAME="+filepath.Base(filepath.Dir(os.Getenv("KUBECONFIG"))))
+	if out, err := load.CombinedOutput(); err != nil {
+		t.Fatalf("load %s: %v\n%s", as, err, out)
+	}
 }
