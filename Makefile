@@ -263,7 +263,7 @@ cluster-up: ### cluster up: start the cluster on loopback (BINARIES=packaged: do
 cluster-down: ### cluster down: stop the cluster and delete its state
 	@$(MAKE) -C devcluster down
 
-e2e: ## run end-to-end tests; every variant but existing and publish starts its own cluster
+e2e: ## run end-to-end tests; most variants start their own cluster
 	$(VARIANT)
 
 e2e-existing: ### e2e existing: run test/e2e on the devcluster in KUBECONFIG, with Millrace installed (ONLY=pattern; AUDIT_LOG: its audit log)
@@ -302,6 +302,9 @@ e2e-beside: ### e2e beside: test the trial and controller-only overlays, with a 
 
 e2e-migration: ### e2e migration: walk through the migration at random, on the running devcluster NAME with the real Tekton (TEKTON=its release.yaml, FROM, ROUNDS)
 	@FROM=$(FROM) test/operate/operate.sh migration
+
+e2e-pull-requests: ### e2e pull-requests: open pull requests in Gitea, on the running devcluster NAME with Millrace and Pipelines-as-Code (ONLY=pattern)
+	@test/pullrequests/run.sh -run '$(value ONLY)'
 
 e2e-kill: ### e2e kill: kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times
 	@test/operate/operate.sh kill

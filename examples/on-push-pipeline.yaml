@@ -1,4 +1,4 @@
-# The Pipeline that on-push-triggers.yaml and on-push-pac.yaml start. Its step stands for your own build.
+# The Pipeline that on-push-triggers.yaml starts. Its step stands for your own build.
 # page: docs/guides/on-push.md
 apiVersion: tekton.dev/v1
 kind: Pipeline

@@ -16,13 +16,8 @@ import (
 func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))
-	shell.run(`git init --quiet --initial-branch=main; git remote add origin https://git.example.com/team/app.git
-git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empty --message=test`)
 	shell.follow("guides/on-push.md")
 	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
-	s.expectOutput(s.must("logs", "-l", "tekton.dev/pipelineTask=test", "-c", "step-test"),
-		"Testing "+strings.TrimSpace(shell.run("git rev-parse HEAD"))+" of https://git.example.com/team/app")
-
 	s.must("create", "quota", "no-pods", "--hard=pods=0")
 	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())
 	push := func(name, branch string) {
@@ -39,6 +34,15 @@ git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empt
 		s.completes("pipelinerun/"+name, "", "Succeeded")
 		s.expectOutput(s.must("logs", name+"-test-pod", "-c", "step-test"), "Testing "+name+" of https://git.example.com/app.git")
 	}
+}
+
+// The test runs the commands that need no Pipelines-as-Code. Package test/pullrequests plays the same example with it.
+func TestPullRequestGuideRunsLocally(t *testing.T) {
+	t.Parallel()
+	shell := newPageShell(t, program(t), "GIT_TOKEN=canary")
+	shell.run(`git init --quiet --initial-branch=main; git remote add origin https://git.example.com/team/app.git
+git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empty --message=test`)
+	shell.follow("guides/pull-requests.md")
 }
 
 // triggerTemplateRun returns the first resource of the TriggerTemplate in a file, as JSON.

@@ -142,6 +142,7 @@ test/simulation/schedule: []
 test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, test/util/transcript,
   transform, wire, workqueue]
 test/util/testcluster: [crds]
+test/util/testimage: []
 test/util/testserver: [test/simulation/apiserver]
 test/util/testterminal: []
 test/util/reconciletest: [crds, fifo, indexer, reconcile, test/util/transcript, wire]
@@ -289,7 +290,7 @@ hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/fixture, test/util/remotes,
-  test/util/require, test/util/testcluster, test/util/testterminal]
+  test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
@@ -299,6 +300,7 @@ test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark,
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/util/testcluster]
 test/publish: []
+test/pullrequests: [test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [crds/validation, webhook]

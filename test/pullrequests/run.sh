@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
+# The devcluster NAME must run Millrace and Pipelines-as-Code. The approval tests also need manual-approval-gate.
+# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets. It undoes none of this.
+# MILLRACE names a command that is already built.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. test/e2e/lib.sh
+eval "$(devcluster/env.sh)"
+for deployment in tekton-pipelines/millrace-controller pipelines-as-code/pipelines-as-code-{controller,watcher}; do
+  kubectl -n "${deployment%/*}" rollout status "deployment/${deployment#*/}" --timeout=2m >/dev/null ||
+    die "$deployment is not ready; set NAME to a running devcluster with Millrace and Pipelines-as-Code"
+done
+
+system() { kubectl -n tekton-pipelines "$@" >/dev/null; }
+ensure_configmap() { system get configmap "$1" 2>/dev/null || system create configmap "$@"; }
+ensure_configmap feature-flags
+system patch configmap feature-flags --patch '{"data": {"enable-api-fields": "alpha", "require-mask-secrets": "masked-*"}}'
+ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
+system auth can-i get configmap/tekton-pruner-default-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
+  system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
+system set env deployment/millrace-controller PRUNE_INTERVAL=5s
+system rollout status deployment/millrace-controller --timeout=5m
+
+dir=$(mktemp -d) port=3900
+test/pullrequests/gitea.sh "$dir" $port >"$dir/gitea.log" 2>&1 &
+gitea=$!
+trap '[ $? = 0 ] || tail "$dir/gitea.log"; kill $gitea && wait $gitea || true; rm -rf "$dir"' EXIT
+if [ -z "${MILLRACE:-}" ]; then
+  export MILLRACE=$dir/millrace
+  go build -o "$MILLRACE" .
+fi
+GITEA_URL=http://10.99.0.1:$port go test -count=1 -timeout 1h -parallel 4 -tags e2e -v ./test/pullrequests "$@"
