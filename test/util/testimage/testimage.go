@@ -69,6 +69,7 @@ tar --create --sort=name --mtime=@0 *`
 	return image
 }
 
+// Load gives an image a name in the devcluster of KUBECONFIG. The calling package must be a subdirectory of test.
 func Load(t *testing.T, image v1.Image, as string) {
 	t.Helper()
 	dir, err := layout.Write(t.TempDir(), mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: image}))
