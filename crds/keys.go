@@ -275,6 +275,8 @@ const (
 	// StatusCombinations, per task, is the number of matrix combinations. It is set if the matrix has a parallelism limit, or if the run
 	// stopped before it created all of the matrix's child runs. Package rerun also reads it.
 	StatusCombinations = "millrace.dev/combinations."
+	// StatusCustomTaskDeadline is the time at which a stopping run no longer waits for its cancelled custom tasks.
+	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
 	// StatusRejected, per task, says why the task's child runs cannot be created.
 	StatusRejected = "millrace.dev/rejected."
 	// StatusMistyped, per task, is the error message if one of the task's params refers to a result of the wrong type.

@@ -12,11 +12,7 @@ import (
 
 // A custom task's controller may ignore cancellation. A run that fails fast or is gracefully cancelled therefore waits only for a
 // grace period. It then treats the CustomRun as cancelled, but leaves the CustomRun's status to its controller.
-const (
-	customTaskGracePeriod = 20 * time.Second
-	// statusCustomTaskDeadline is the status annotation that holds the end of the grace period.
-	statusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
-)
+const customTaskGracePeriod = 20 * time.Second
 
 func cancelsCustomRun(a Action) bool {
 	cancel, ok := a.(CancelChild)
@@ -29,7 +25,7 @@ func isStoppingCustomRun(c *dag.Child) bool {
 
 // customTaskGraceLeft returns the rest of the grace period, and whether that period has started.
 func customTaskGraceLeft(run *crds.PipelineRun, now time.Time) (left time.Duration, started bool) {
-	stored := run.Status.Annotations[statusCustomTaskDeadline]
+	stored := run.Status.Annotations[crds.StatusCustomTaskDeadline]
 	if stored == "" {
 		return 0, false
 	}
@@ -43,7 +39,7 @@ func unstoredCustomTaskDeadline(d *dag.DAG, children []*dag.Child, now time.Time
 	if started || d.FailedFirst == "" && !d.Scope.Run.IsGracefullyCancelled() || !slices.ContainsFunc(children, isStoppingCustomRun) {
 		return nil
 	}
-	return map[string]string{statusCustomTaskDeadline: now.Add(customTaskGracePeriod).UTC().Format(time.RFC3339)}
+	return map[string]string{crds.StatusCustomTaskDeadline: now.Add(customTaskGracePeriod).UTC().Format(time.RFC3339)}
 }
 
 func hasOverdueCustomRuns(o *Observation, now time.Time) bool {
