@@ -53,8 +53,13 @@ spec:
       workspaces:
       - name: source
       taskSpec:
+        workspaces:
+        - name: source
+          readOnly: true # so that /retest finds the files as they were cloned
         steps:
         - name: test
           image: busybox
-          workingDir: $(workspaces.source.path)
-          script: sh test.sh
+          script: |
+            cp -a $(workspaces.source.path) /tmp/copy
+            cd /tmp/copy
+            sh test.sh

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -124,6 +125,10 @@ func (r rerunSourceLoader) continueFrom(ctx context.Context, o *observation, sou
 		return problem, err
 	case len(plan.Reused) == 0:
 		return "it has no succeeded task to reuse", nil
+	case onlyJudgesIgnoredFailures(source, plan):
+		return "its finally tasks would only see its ignored failures again", nil
+	case slices.ContainsFunc(snapshot.Claims, func(claim *metav1.PartialObjectMetadata) bool { return hasLaterOwner(claim, source, o.Run) }):
+		return "a rerun has used its PVC", nil
 	case r.registryLacksFiles(ctx, source, plan):
 		return "the registry no longer has its workspace files", nil
 	}
@@ -137,6 +142,23 @@ func (r rerunSourceLoader) continueFrom(ctx context.Context, o *observation, sou
 	maps.Copy(reuse.Annotations, annotations)
 	reuse.Reserve = &planner.ReserveSource{Source: source, Claims: snapshot.Claims}
 	return "", nil
+}
+
+// onlyJudgesIgnoredFailures reports whether plan reuses a failure and runs only finally tasks. If they check that failure, no retest could pass.
+func onlyJudgesIgnoredFailures(source *crds.PipelineRun, plan rerun.Plan) (reusesFailure bool) {
+	for _, step := range plan.Steps[:len(source.Status.PipelineSpec.Tasks)] {
+		if step.Action == rerun.Run || step.Action == rerun.Repeat {
+			return false
+		}
+		reusesFailure = reusesFailure || slices.ContainsFunc(plan.Reused[step.Task], func(c rerun.Child) bool { return c.Failed })
+	}
+	return reusesFailure
+}
+
+// hasLaterOwner reports whether a PipelineRun other than run became an owner of the PVC after source did.
+func hasLaterOwner(claim *metav1.PartialObjectMetadata, source, run *crds.PipelineRun) bool {
+	i := slices.IndexFunc(claim.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID })
+	return slices.ContainsFunc(claim.OwnerReferences[i+1:], func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun && o.UID != run.UID })
 }
 
 func (r rerunSourceLoader) registryLacksFiles(ctx context.Context, source *crds.PipelineRun, plan rerun.Plan) bool {
