@@ -86,6 +86,7 @@ func (a *app) addTaskRunWorkers() {
 		Groups:     &a.concurrencyGroups,
 
 		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
+		CountCaches:            a.Metrics.BuildCaches(),
 	})
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)

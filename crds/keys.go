@@ -150,6 +150,29 @@ const (
 	AnnotationMaskSecrets = "millrace.dev/mask-secrets" //nolint:gosec // a key, not a credential
 )
 
+// Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
+const (
+	// AnnotationCache lists the directories that a task keeps between runs, in the workspace repository.
+	//   - Value: `NAME=DIRECTORY` entries, separated by commas or line breaks. A line can start with the pipeline tasks that it
+	//     applies to, as in `test, build: npm=/root/.npm`.
+	//   - Default: no cache
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Build caches (docs/use/caches.md)
+	AnnotationCache = "millrace.dev/cache"
+	// AnnotationCacheBranch names the branch whose caches a run replaces. Runs of Pipelines-as-Code ignore it.
+	//   - Value: a name without variables, such as `main` or `pr-12`. With an empty value, the run saves nothing.
+	//   - Default: `main`, except that a run of Tekton Triggers saves nothing
+	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
+	//   - See: Build caches (docs/use/caches.md)
+	AnnotationCacheBranch = "millrace.dev/cache-branch"
+)
+
+// Package taskrun writes these reports on a task's caches, as JSON.
+const (
+	AnnotationCacheWarnings = "millrace.dev/cache-warnings" // on a pod: the caches that it does not use or save
+	StatusCaches            = "millrace.dev/cache-reports"  // on a completed TaskRun; "millrace describe" reads it
+)
+
 // These keys pass a workspace's files through a registry. Packages pipelinerun and taskrun and "millrace run" write and read them.
 const (
 	// AnnotationWorkspaceInputs holds a run's RegistryWorkspaces as JSON. When a PipelineRun starts, the controller also saves them under
@@ -316,5 +339,5 @@ const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 // nested runs, where it overrides the nested Pipeline's value.
 func AppliesToNestedRuns(key string) bool {
 	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff ||
-		key == AnnotationRetryMemory || key == AnnotationMaskSecrets
+		key == AnnotationCache || key == AnnotationRetryMemory || key == AnnotationMaskSecrets
 }

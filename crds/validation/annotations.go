@@ -90,7 +90,7 @@ func InFlight(object metav1.Object) bool {
 
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
-		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
+		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart, crds.AnnotationCache, crds.AnnotationCacheBranch,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets)
 }
 
@@ -195,6 +195,8 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a scheme or tag, in lower case and without spaces, or %q; the only variable is %s",
 				crds.NoWorkspaceRepository, crds.RepositoryNamespaceVariable)
 		}
+	case crds.AnnotationCache, crds.AnnotationCacheBranch:
+		r.warnAboutCache(kind, name, value, fldPath)
 	case crds.AnnotationWorkspaceExclude:
 		r.validateExcludedPaths(fldPath, value)
 	case crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets:

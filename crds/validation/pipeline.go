@@ -13,6 +13,7 @@ func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r := &validationReport{Options: o}
 	r.validateMetadata(&pipeline.ObjectMeta)
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
+	r.warnAboutCacheTasks(pipeline.Annotations, &pipeline.Spec)
 	r.validateMatrixLimits(pipeline.Annotations, &pipeline.Spec)
 	r.warnRetryMemoryWithoutRetries(pipeline.Annotations, &pipeline.Spec)
 	fldPath := field.NewPath("spec")

@@ -39,6 +39,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
 	if spec.PipelineSpec != nil {
+		r.warnAboutCacheTasks(run.Annotations, spec.PipelineSpec)
 		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
 		if len(run.OwnerReferences) == 0 { // a nested run inherits its parent's annotation
 			r.warnRetryMemoryWithoutRetries(run.Annotations, spec.PipelineSpec)

@@ -5,6 +5,8 @@
 //
 // The termination message holds the error. Otherwise it is JSON: after a pull, what could not be merged exactly, if
 // anything, and after a push, the new digests and the time that both commands took.
+//
+// The subcommands "restore" and "save" do the same for build caches. Their message lists one cachespec.Report for each cache.
 package main
 
 import (
@@ -19,11 +21,14 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
 )
 
@@ -33,6 +38,7 @@ type transfer struct {
 	dir, author    string
 	postFiles      []string
 	workspaces     []string // NAME=DIGEST,DIGEST
+	caches         []cachespec.Job
 	group          *layers.FSGroup
 	exclude        string
 	allowConflicts bool
@@ -48,6 +54,10 @@ type pulled struct {
 
 func main() {
 	log.SetFlags(0)
+	if slices.Contains(os.Args, "-caches") {
+		syscall.Umask(0)
+		debug.SetMemoryLimit(48 << 20)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	message, err := run(ctx, os.Args[1:])
 	stop()
@@ -72,6 +82,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		t.workspaces = append(t.workspaces, value)
 		return nil
 	})
+	flags.Func("caches", "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
 	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
 	flags.BoolVar(&t.ignoreOwners, "ignore_owners", false, "take ownership of the files, unless run as root")
@@ -96,8 +107,12 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		return t.pull(ctx)
 	case "push":
 		return t.push(ctx)
+	case "restore":
+		return t.forEachCache(ctx, t.restoreCache)
+	case "save":
+		return t.saveCaches(ctx)
 	default:
-		return "", errors.New("usage: transfer FLAGS pull|push")
+		return "", errors.New("usage: transfer FLAGS pull|push|restore|save")
 	}
 }
 

@@ -14,6 +14,11 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [tasks, taskruns, pipelines, pipelineruns, stepactions, customruns]
   verbs: [get, list, watch]
+# For millrace cache list.
+- apiGroups: [resolution.tekton.dev]
+  resources: [resolutionrequests]
+  resourceNames: [millrace-caches]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -27,6 +32,11 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [tasks, taskruns, pipelines, pipelineruns, stepactions, customruns]
   verbs: [create, update, patch, delete, deletecollection]
+# For millrace cache clear.
+- apiGroups: [resolution.tekton.dev]
+  resources: [resolutionrequests]
+  resourceNames: [millrace-caches]
+  verbs: [patch]
 ---
 # The Tekton Dashboard binds the next two roles by name.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -27,7 +27,7 @@ rules:
   resourceNames: [resolvers-feature-flags, resolver-cache-config, git-resolver-config, bundleresolver-config,
     http-resolver-config, hubresolver-config, cluster-resolver-config]
   verbs: [get]
-# To pin the remote definitions of a PipelineRun, and to call external resolvers.
+# To pin the remote definitions of a PipelineRun, to call external resolvers, and to record build caches.
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
   verbs: [get, create]

@@ -147,6 +147,9 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 		return false, err
 	case plan.UnblockPod:
 		return r.unblockPod(ctx, key, o, a)
+	case plan.RecordCaches:
+		r.recordCaches(ctx, o.Run, a.Saved)
+		return false, nil
 	case plan.MarkPodReady:
 		return false, r.markPodReady(ctx, key, a)
 	case plan.FallBack:
@@ -311,6 +314,9 @@ func (r *Reconciler) fallBackToInitContainer(ctx context.Context, key types.Name
 }
 
 func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.TaskRun) {
+	if reports := run.Status.Annotations[crds.StatusCaches]; reports != "" && r.deps.CountCaches != nil {
+		r.deps.CountCaches(reports)
+	}
 	if condition := run.Succeeded(); r.deps.Trace.Done != nil {
 		r.deps.Trace.Done(Done{
 			Key:      key,

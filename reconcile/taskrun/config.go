@@ -104,6 +104,8 @@ type Config struct {
 	MaskSecrets bool
 	// RequireMaskSecrets lists the namespaces in which no annotation turns masking off. A name can have the wildcard "*".
 	RequireMaskSecrets []string
+	// CacheRepository is the OCI repository for the caches of runs that name none.
+	CacheRepository string
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
 	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "auto".

@@ -101,6 +101,9 @@ func (r *Reconciler) observePodInputs(ctx context.Context, key types.NamespacedN
 	if err := r.detectTektonPVCs(ctx, o); err != nil {
 		return err
 	}
+	if err := r.observeCaches(ctx, o); err != nil {
+		return err
+	}
 	r.observePreviousNode(o)
 	var err error
 	if o.LimitRanges, err = r.deps.Caches.LimitRanges(key.Namespace); err != nil {

@@ -71,6 +71,9 @@ func observePredictedRun(ctx context.Context, r *Reconciler, run *crds.TaskRun, 
 	if err := (definitionLoader{&r.deps, func(*crds.TaskRun, string, string, string) {}}).observeTask(ctx, o); err != nil {
 		return err
 	}
+	if err := r.observeCaches(ctx, o); err != nil {
+		return err
+	}
 	r.observePreviousNode(o)
 	if o.LimitRanges, err = r.deps.Caches.LimitRanges(run.Namespace); err != nil {
 		return fmt.Errorf("read LimitRanges: %w", err)

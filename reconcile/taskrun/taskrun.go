@@ -101,6 +101,8 @@ type Parts struct {
 	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod
 	// without sidecars created as ready. Optional.
 	SidecarPolicyInstalled func() bool
+	// CountCaches receives crds.StatusCaches of each run that completes. Optional.
+	CountCaches func(reports string)
 }
 
 // Reconciler executes TaskRuns.

@@ -65,7 +65,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		for name, test := range map[string]func(registrySpace, string){
 			"Shapes": registrySpace.everyKindOfTaskSeesItsAncestors, "Conflict": registrySpace.conflictNamesThePathAndBothTasks,
 			"Rerun": registrySpace.rerunNeedsTheLayers, "Denied": registrySpace.failedPushFailsTheTask, "Local": registrySpace.localFilesTravelWithoutRoot,
-			"FSGroup": registrySpace.fsGroupActsAsOnAPVC,
+			"FSGroup": registrySpace.fsGroupActsAsOnAPVC, "Caches": registrySpace.cachesKeepTheLastGoodState,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -82,7 +82,9 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
 		// The previous line configured Millrace to require TLS, so run the docs page now. Otherwise Millrace would warn that pods may use plain HTTP.
 		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
-		newPageShell(t, cli, env...).follow("use/registry-workspaces.md")
+		shell := newPageShell(t, cli, env...)
+		shell.follow("use/registry-workspaces.md")
+		shell.follow("use/caches.md")
 	})
 	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {

@@ -75,8 +75,8 @@ func render(s *Summary, opts Options, height int) []string {
 	rows := tableRows(s)
 	r.layOut(rows)
 	heading, table := r.heading(), r.table(rows)
-	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.resultList(), r.failures(), r.pausedSteps(),
-		r.notes(dim, r.Hints), r.notes(yellow, r.Warnings))
+	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.notes(dim, r.cacheNotes), r.resultList(), r.failures(),
+		r.pausedSteps(), r.notes(dim, r.Hints), r.notes(yellow, r.Warnings))
 	if height == 0 || len(lines) <= height {
 		return lines
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/cachespec"
 	"millrace/internal/base/pure"
 )
 
@@ -35,6 +36,7 @@ type Summary struct {
 	Hints    []string `json:"hints,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 
+	cacheNotes []string
 	startDelay string // how the run spent the time before StartTime, such as "in the queue"; empty if the table shows it
 	uploading  bool   // this process is uploading the run's files; only Live sets it
 }
@@ -80,6 +82,8 @@ type Task struct {
 
 	Steps []*Step `json:"steps,omitempty"`
 	Tasks []*Task `json:"tasks,omitempty"`
+	// Caches reports on the build caches of a completed TaskRun.
+	Caches []cachespec.Report `json:"caches,omitempty"`
 
 	end          time.Time // when it completed or, until then, now; zero if unknown
 	needs        []*Task   // the tasks that it depends on
@@ -190,7 +194,9 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	for _, result := range s.results {
 		s.Results = append(s.Results, Result{result.Name, result.Value})
 	}
-	s.Warnings = filesWarnings(s.Task)
+	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
+	s.Warnings = append(s.Warnings, filesWarnings(s.Task)...)
+	s.Warnings = append(s.Warnings, unknownCacheTasks(snap)...)
 	if snap.podsErr != nil {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}

@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -60,6 +61,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	t := newRunTask(crds.KindTaskRun, tr.Succeeded())
 	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
+	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
 	t.filesWarning = tr.Status.Annotations[crds.StatusWorkspaceWarning]
 	t.begin(ready, tr)
 	for _, attempt := range attempts(tr) {

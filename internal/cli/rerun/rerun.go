@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/internal/cli/terminal"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
@@ -74,6 +75,9 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
 	if run.Annotations[crds.AnnotationReuseKey] != "" {
 		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
+	}
+	if pac.Created(source) { // the copy loses the keys that keep a pull request away from the default branch's caches
+		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationCacheBranch, "")
 	}
 	if onlyFailed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)

@@ -69,5 +69,5 @@ spec:
 	require.Equal(t, patched, []string{"pac-gitauth-abcdef", "token", "mounted"})
 	require.Equal(t, NewPreview(t.Context(), api, source, false).Warnings[0],
 		"Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
-	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationReuseKey: ""})
+	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationReuseKey: "", crds.AnnotationCacheBranch: ""})
 }

@@ -64,6 +64,7 @@ func wired(t *testing.T) *Registry {
 	r.CloudEvents()
 	r.Pruner()
 	r.Prestart()
+	r.BuildCaches()
 	runs := r.TaskRuns(cached)
 	runs.Done(taskrun.Done{Key: key, Status: "True", Duration: time.Second})
 	runs.FellBack(key, "no image volumes")

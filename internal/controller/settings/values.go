@@ -112,6 +112,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.ForbiddenEnv = v.ForbiddenEnv
 	c.PodTemplate = v.PodTemplate
 	c.ContainerResources = v.ContainerResources
+	c.CacheRepository = v.WorkspaceRepository
 	c.WorkspaceBinding = v.WorkspaceBinding
 	c.WorkspacePlainHTTP = v.WorkspacePlainHTTP.String()
 }

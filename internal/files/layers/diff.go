@@ -28,6 +28,10 @@ type stat struct {
 	Size, Modified, Changed int64
 }
 
+func statOf(s *unix.Stat_t) stat {
+	return stat{uint32(s.Mode), s.Uid, s.Gid, s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()} //nolint:unconvert // the type differs on macOS
+}
+
 func (s stat) isRegular() bool { return s.Mode&unix.S_IFMT == unix.S_IFREG }
 
 func (s stat) sameAccess(other stat) bool {
@@ -58,7 +62,7 @@ func takeSnapshot(dir string, exclude Exclusion) (snapshot, error) {
 		}
 		name, err := filepath.Rel(dir, file)
 		if isDir := s.Mode&unix.S_IFMT == unix.S_IFDIR; !exclude.matches(name, isDir) {
-			files[name] = stat{uint32(s.Mode), s.Uid, s.Gid, s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()} //nolint:unconvert // the type differs on macOS
+			files[name] = statOf(&s)
 		} else if isDir {
 			return fs.SkipDir
 		}

@@ -26,10 +26,11 @@ const maxRetryAfter = 5 * time.Minute
 
 // A Repository is a client for the OCI repository that stores the layers of workspaces.
 type Repository struct {
-	name   name.Repository
-	puller *remote.Puller
-	opts   []remote.Option
-	logf   func(format string, args ...any)
+	name     name.Repository
+	puller   *remote.Puller
+	opts     []remote.Option
+	logf     func(format string, args ...any)
+	attempts int
 }
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
@@ -37,7 +38,12 @@ func NewRepository(repository name.Repository, logf func(format string, args ...
 	// Turn off go-containerregistry's retries: they do not cover a broken download, and its client caches a failed login.
 	// Instead, Repository.retry starts over with a new client.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
-	return &Repository{name: repository, opts: opts, logf: logf}
+	return &Repository{name: repository, opts: opts, logf: logf, attempts: attempts}
+}
+
+// Impatient returns a separate client that retries a request only once, for files that a task can do without.
+func (r *Repository) Impatient() *Repository {
+	return &Repository{name: r.name, opts: r.opts, logf: r.logf, attempts: 2}
 }
 
 func (r *Repository) getManifest(ctx context.Context, digest string) (manifest *v1.Manifest, _ error) {
@@ -131,7 +137,7 @@ func (r *Repository) retryOperation(ctx context.Context, op operation, try func(
 			return err
 		}
 		r.puller = nil
-		if err = diagnose(err, op, r.name); attempt == attempts || errors.As(err, new(permanentError)) {
+		if err = diagnose(err, op, r.name); attempt == r.attempts || errors.As(err, new(permanentError)) {
 			return err
 		}
 		delay := backoff

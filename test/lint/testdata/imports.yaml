@@ -31,12 +31,14 @@ crds/expression: [test/util/cputime]
 crds/fields: []
 crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
-crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/retrymemory, test/util/cputime]
+crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/retrymemory,
+  test/util/cputime]
 entrypoint: [internal/files/edits, test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
 entrypoint/mask: [test/util/require]
-entrypoint/transfer: [internal/files/layers, internal/network/logins, internal/network/plainhttp]
+entrypoint/transfer: [crds, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins, internal/network/plainhttp,
+  test/util/filetest, test/util/require]
 internal/files/archive: [test/util/filetest]
 internal/files/edits: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
@@ -48,6 +50,7 @@ webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, 
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers. walls_test.go has further rules for them.
+internal/buildcache: [crds, internal/base/cachespec, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, reconcile, reconcile/call, reconcile/variables,
@@ -96,22 +99,25 @@ reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
-reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/network/egress, internal/network/registry, reconcile, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/shell,
-  reconcile/resolution, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/plan, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status,
-  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/fixture, test/util/golden,
-  test/util/reconciletest, test/util/transcript, test/util/verdicts]
+reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pac, internal/base/pure, internal/buildcache,
+  internal/network/egress, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
+  reconcile/internal/namespacedefaults, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/plan,
+  reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
+  reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
-reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen, reconcile/internal/beside,
-  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/internal/registryworkspaces/transfer,
-  reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod,
-  reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/files/edits, internal/retrymemory,
-  reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout,
-  reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime, test/util/fixture, test/util/require]
-reconcile/taskrun/internal/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/registryworkspaces/transfer,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, test/util/fixture]
+reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/buildcache, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
+  reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
+  reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure,
+  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
+  reconcile/taskrun/internal/workspace, reconcile/variables]
+reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/cachespec, internal/buildcache, internal/files/edits,
+  internal/retrymemory, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/taskrun/internal/failure,
+  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime,
+  test/util/fixture, test/util/require]
+reconcile/taskrun/internal/status: [crds, internal/base/cachespec, internal/base/pure, internal/buildcache, reconcile/controls, reconcile/internal/describe,
+  reconcile/internal/registryworkspaces/transfer, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec,
+  test/util/fixture]
 reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
   reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime,
   test/util/fixture]
@@ -151,16 +157,18 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/cancel, internal/cli/cmd/config,
-  internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man,
-  internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why,
-  internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/controller/config, internal/controller/inspect,
-  internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden,
-  test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
+internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/cache, internal/cli/cmd/cancel,
+  internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs,
+  internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/run, internal/cli/cmd/version,
+  internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/controller/config,
+  internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest,
+  test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/controller/config/option,
   reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
+internal/cli/cmd/cache: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal, reconcile/call,
+  reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
   internal/controller/manager, internal/controller/settings]
@@ -186,8 +194,9 @@ internal/cli/command: [internal/cli/lint, internal/cli/live, internal/cli/termin
 internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, crds/graph, crds/reference, internal/base/externalqueue, internal/base/pure, internal/cli/logs, internal/cli/terminal,
-  internal/retrymemory, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
+  internal/cli/logs, internal/cli/terminal, internal/retrymemory, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden,
+  test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
@@ -243,10 +252,12 @@ internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, hand
   internal/network/plainhttp, internal/network/registry, internal/remote/dryrun, internal/remote/resolver, reconcile, reconcile/call, reconcile/pipelinerun,
   reconcile/resolution, reconcile/taskrun, reflector, shard, test/util/require, transform, webhook, webhook/certificate, wire, workqueue]
 internal/controller/events: [reconcile/call, test/util/require]
-internal/controller/metrics: [crds, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/prune, internal/controller/runs,
-  internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart, reconcile/taskrun, reflector, shard,
-  test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire, workqueue]
+internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
+  internal/controller/runs, internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart,
+  reconcile/taskrun, reflector, shard, test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire,
+  workqueue]
 internal/base/pac: []
+internal/base/cachespec: []
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,

@@ -43,6 +43,13 @@ const (
 	PushContainer = transfer.PushContainer
 )
 
+// The containers that restore and save build caches, and their first argument.
+const (
+	RestoreContainer = "cache-restore"
+	SaveContainer    = "cache-save"
+	CachesFlag       = "-caches"
+)
+
 // Parts of the entrypoint's command line. Package status looks for them in a pod's spec.
 const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
@@ -169,3 +176,6 @@ func IsWaiting(pod *corev1.Pod) bool {
 
 // WasAdopted reports whether a TaskRun's pod was prestarted.
 func WasAdopted(pod *corev1.Pod) bool { return pod.Annotations[crds.AnnotationLateValues] != "" }
+
+// LabelPipelineTask names the pipeline task of a child run.
+const LabelPipelineTask = "tekton.dev/pipelineTask"

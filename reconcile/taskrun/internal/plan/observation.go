@@ -28,6 +28,7 @@ type Observation struct {
 
 	// These fields are filled in only while the attempt has no pod.
 	LimitRanges []corev1.LimitRange
+	Caches      []pod.Cache
 	Defaults    map[string]string // the annotations that the namespace gives to its TaskRuns
 	Credentials []pod.Credential
 	SecretErr   error     // set if the controller lacks RBAC permission to read the ServiceAccount's Secrets

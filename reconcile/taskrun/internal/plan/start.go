@@ -146,7 +146,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 func podInput(pl *planner, runStatus crds.TaskRunStatus) pod.Input {
 	return pod.Input{
 		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume, Memory: retrymemory.Of(runStatus),
-		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
+		Images: pl.Images, Credentials: pl.Credentials, Caches: pl.Caches, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
 	}
 }
 

@@ -36,6 +36,9 @@ func (pl planner) updateStatusFromPod() Plan {
 		if wait := retryPolicyOf(&pl.Observation).decisionWait(pl.clock.now); wait > 0 {
 			return Plan{Why: "a step was killed, and the retry depends on whether the pod reports an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
 		}
+		if wait := pl.cacheSaveWait(runStatus); wait > 0 {
+			return Plan{Why: "the pod saves its caches", Requeue: pl.capDelayIfPodUncached(wait)}
+		}
 		return pl.reportCompleted(runStatus)
 	case pod.DeletionTimestamp != nil:
 		// Write the step states. If the status shows no started step, the deleted pod is recreated.
@@ -113,13 +116,19 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 	}
 	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)
 	runStatus, condition = withKilledSteps(&pl.Observation, runStatus, condition)
+	runStatus, saved := status.WithCaches(pl.Run, runStatus, pl.Pod, pl.clock.now)
 	if p, ok := saveFilesFirst(pl, runStatus, condition); ok {
 		return p
 	}
+	var stop Action
 	if status.NeedsStop(pl.Pod) {
-		return pl.completeAttempt(runStatus, condition, StopPod{pl.Pod.Name, pl.Pod.UID})
+		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
 	}
-	return pl.completeAttempt(runStatus, condition, nil)
+	p := pl.completeAttempt(runStatus, condition, stop)
+	if len(saved) > 0 && condition.Status == corev1.ConditionTrue { // before the status write, which starts the next task
+		p.Actions = append([]Action{RecordCaches{saved}}, p.Actions...)
+	}
+	return p
 }
 
 // failUnstartablePod fails the attempt once the API server confirms that its pod cannot start.

@@ -1,6 +1,8 @@
 package pod
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/reconcile/internal/registryworkspaces/transfer"
@@ -23,7 +25,7 @@ func (b podBuilder) adaptToOpenShift(pod *corev1.PodSpec) {
 	for _, containers := range [][]corev1.Container{pod.InitContainers, pod.Containers} {
 		for i := range containers {
 			c := &containers[i]
-			if c.Name == layout.PullContainer {
+			if c.Name == layout.PullContainer || c.Name == layout.RestoreContainer {
 				trustClusterCAs(pod, c)
 			}
 			if c.Image == b.Config.EntrypointImage && c.SecurityContext != nil && !b.Config.SetSecurityContext {
@@ -52,6 +54,7 @@ func trustClusterCAs(pod *corev1.PodSpec, c *corev1.Container) {
 			LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, Items: []corev1.KeyToPath{{Key: key, Path: key}}, Optional: new(true),
 		}}
 	}
+	pod.Volumes = slices.DeleteFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == clusterCAVolume }) // another container may have added it
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: clusterCAVolume, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
 		Sources: []corev1.VolumeProjection{bundle("config-trusted-cabundle", "ca-bundle.crt"), bundle("config-service-cabundle", "service-ca.crt")},
 	}}})

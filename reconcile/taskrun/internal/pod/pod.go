@@ -60,6 +60,7 @@ type Input struct {
 	ImageVolume bool // mount the entrypoint's image instead of copying the entrypoint
 	Images      map[string]ImageLookup
 	Credentials []Credential
+	Caches      []Cache
 	LimitRanges []corev1.LimitRange
 	Memory      retrymemory.Steps // the memory that retries have raised
 	Config      Config
@@ -170,12 +171,13 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	if err != nil {
 		return nil, failure.PodCreation(b.Run, err)
 	}
+	restore, save := b.addCaches(pod, steps, inputs)
 	initializers := workingDirInitializers(steps, pod.Spec.Volumes)
 	if inputs.template.SecurityContext == nil && !b.Config.SetSecurityContext {
 		initializers = withImageUserFallbacks(initializers, pod.Spec.Volumes)
 	}
 	pull, push := b.transferContainers(inputs)
-	if len(pull) > 0 {
+	if pull, push = append(pull, restore...), append(push, save...); len(pull) > 0 {
 		pod.Spec.Volumes = append(pod.Spec.Volumes, emptyDir(transferVolume))
 	}
 	pod.Spec.InitContainers = slices.Concat(b.initContainer(inputs), pull, initializers, native)

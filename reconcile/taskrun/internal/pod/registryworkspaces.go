@@ -15,6 +15,16 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 	if len(inputs.workspaces.Registry.Workspaces) == 0 {
 		return nil, nil
 	}
+	base := b.transferBase(inputs)
+	first, last := transfer.Containers(transfer.Pod{
+		Run: b.Run, Registry: inputs.workspaces.Registry, Access: b.registryAccess(), Base: base, SecurityContext: inputs.template.SecurityContext,
+		StateVolume: transferVolume, WorkspaceVolume: inputs.workspaces.VolumeName, StepMounts: b.runVolumeMounts(),
+	})
+	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
+	return []corev1.Container{first}, []corev1.Container{last}
+}
+
+func (b podBuilder) transferBase(inputs resolvedPodInputs) corev1.Container {
 	base := corev1.Container{
 		Image: b.Config.EntrypointImage, ImagePullPolicy: b.Config.EntrypointPullPolicy, SecurityContext: transferSecurityContext(b.Config, inputs),
 	}
@@ -24,12 +34,7 @@ func (b podBuilder) transferContainers(inputs resolvedPodInputs) (pull, push []c
 			base.Env = append(base.Env, variable)
 		}
 	}
-	first, last := transfer.Containers(transfer.Pod{
-		Run: b.Run, Registry: inputs.workspaces.Registry, Access: b.registryAccess(), Base: base, SecurityContext: inputs.template.SecurityContext,
-		StateVolume: transferVolume, WorkspaceVolume: inputs.workspaces.VolumeName, StepMounts: b.runVolumeMounts(),
-	})
-	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
-	return []corev1.Container{first}, []corev1.Container{last}
+	return base
 }
 
 func (b podBuilder) registryAccess() transfer.Access {

@@ -156,6 +156,11 @@ func changesSharedVolume(pod *corev1.Pod, config Config) bool {
 		}
 		shared[v.Name] = v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil
 	}
+	for _, c := range pod.Spec.InitContainers {
+		if c.Name == layout.RestoreContainer && slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return shared[m.Name] }) {
+			return true
+		}
+	}
 	for _, c := range stepsOf(pod) {
 		for _, mount := range c.VolumeMounts {
 			if shared[mount.Name] && (mount.SubPath != "" || mount.SubPathExpr != "" || needsDirectoryBelow(c, mount.MountPath)) {

@@ -140,7 +140,8 @@ func NeedsReadyAnnotation(pod *corev1.Pod) bool {
 	}
 	for _, c := range pod.Spec.Containers {
 		status, _ := findContainerStatus(pod.Status.ContainerStatuses, c.Name)
-		if !layout.IsStep(c.Name) && c.Name != layout.ResultsSidecarName && c.Name != layout.PushContainer && !status.Ready && status.State.Terminated == nil {
+		isHelper := c.Name == layout.ResultsSidecarName || c.Name == layout.PushContainer || c.Name == layout.SaveContainer
+		if !layout.IsStep(c.Name) && !isHelper && !status.Ready && status.State.Terminated == nil {
 			return false
 		}
 	}

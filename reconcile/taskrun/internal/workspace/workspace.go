@@ -62,7 +62,7 @@ func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, binding
 			w.Declared[i].MountPath = p.Text(d.MountPath)
 			p.Others.Strings["workspaces."+d.Name+".path"] = w.Declared[i].Path()
 		}
-		setWorkspaceVariables(p.Others, w)
+		SetVariables(p.Others, w)
 	}
 	return w, w.validateBindings()
 }
@@ -246,7 +246,8 @@ func isIsolatedWorkspace(spec *crds.TaskSpec, workspace string) bool {
 		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return lists(s.Workspaces) })
 }
 
-func setWorkspaceVariables(v variables.Set, w Set) {
+// SetVariables adds the $(workspaces.*) variables to v.
+func SetVariables(v variables.Set, w Set) {
 	volumes := w.volumesByName()
 	for _, d := range w.Declared {
 		b, bound := w.findBinding(d.Name)

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/sys/unix"
+
+	"millrace/internal/base/cachespec"
+)
+
+// prepareCacheDir creates a cache's empty directory. It fails if restoring the cache there could change what the task does.
+func prepareCacheDir(job cachespec.Job) error {
+	dir := filepath.Join(job.Volume, job.Path)
+	if err := checkNoSymlink(job); err != nil {
+		return err
+	}
+	switch {
+	case job.InWorkspace && job.Path != "." && !hasFiles(job.Volume):
+		return errors.New("the workspace is empty, and a clone needs it so; give the cache only to later tasks")
+	case hasFiles(dir):
+		return errOccupied
+	default:
+		return os.MkdirAll(dir, 0o777) // any user's step can write to it, as to an emptyDir
+	}
+}
+
+func hasFiles(dir string) bool {
+	entries, _ := os.ReadDir(dir)
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != "lost+found" })
+}
+
+func checkNoSymlink(job cachespec.Job) error {
+	for name := job.Path; name != "."; name = filepath.Dir(name) {
+		if _, err := os.Readlink(filepath.Join(job.Volume, name)); err == nil {
+			return fmt.Errorf("%s is a symlink; name its target instead", name)
+		}
+	}
+	return nil
+}
+
+// checkSavable rejects a directory with the logins that steps get in their home directory. Pull requests restore what a branch saves.
+func checkSavable(job cachespec.Job) error {
+	dir := os.DirFS(filepath.Join(job.Volume, job.Path))
+	for _, login := range []string{".docker/config.json", ".git-credentials", ".ssh/id_*", ".netrc"} {
+		for _, pattern := range []string{login, "*/" + login} {
+			if found, _ := fs.Glob(dir, pattern); len(found) > 0 {
+				return fmt.Errorf("it holds the login %s; cache a directory below the home directory", found[0])
+			}
+		}
+	}
+	return checkNoSymlink(job)
+}
+
+// discard removes the contents of dir, and optionally dir itself.
+func discard(dir string, withDir bool) (err error) {
+	_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, _ error) error { // RemoveAll reports what remains
+		if name != dir && entry.IsDir() {
+			_ = unix.Chmod(name, 0o700) // Go's module cache has read-only directories
+		}
+		return nil
+	})
+	if withDir {
+		return os.RemoveAll(dir)
+	}
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, entry.Name())))
+	}
+	return err
+}
+
+// A sharing shows to other pods that this one uses a cache's directory on a shared volume. Saving while a parallel task
+// writes there could store half a file. The lock is one byte of the volume's root, because steps may replace the directory.
+type sharing struct {
+	volume *os.File
+	offset int64
+	err    error
+}
+
+func startSharing(job cachespec.Job) *sharing {
+	s := &sharing{offset: int64(crc32.ChecksumIEEE([]byte(job.Path)))}
+	if s.volume, s.err = os.Open(job.Volume); s.err == nil {
+		s.err = unix.FcntlFlock(s.volume.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_RDLCK, Start: s.offset, Len: 1})
+	}
+	return s
+}
+
+func (s *sharing) checkAlone() error {
+	if s.err != nil {
+		return s.err
+	}
+	lock := unix.Flock_t{Type: unix.F_WRLCK, Start: s.offset, Len: 1}
+	if err := unix.FcntlFlock(s.volume.Fd(), unix.F_OFD_GETLK, &lock); err != nil || lock.Type == unix.F_UNLCK {
+		return err
+	}
+	return errors.New("a parallel task uses the same directory; move the cache out of the workspace")
+}
+
+func (s *sharing) stop() { _ = s.volume.Close() }

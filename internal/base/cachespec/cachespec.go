@@ -1,0 +1,107 @@
+// Package cachespec holds the formats of build caches that several programs share: the user's annotation, the jobs that the
+// controller gives to the program entrypoint/transfer, and that program's reports. Package buildcache describes the feature.
+package cachespec
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The limits of one task.
+const (
+	MaxCaches = 6               // their reports must fit in a termination message
+	TimeLimit = 3 * time.Minute // for restoring all caches, and again for saving them
+)
+
+// A Cache is one NAME=DIRECTORY in the annotation millrace.dev/cache.
+type Cache struct {
+	Name, Dir string
+	Tasks     []string // the pipeline tasks that get it; nil means all
+}
+
+// AppliesTo reports whether a pipeline task gets the cache.
+func (c Cache) AppliesTo(task string) bool { return c.Tasks == nil || slices.Contains(c.Tasks, task) }
+
+var (
+	comment  = regexp.MustCompile(`(^|\s)#.*`)
+	name     = regexp.MustCompile(`^[a-z0-9]([a-z0-9._-]{0,38}[a-z0-9])?$`)
+	taskList = regexp.MustCompile(`^([^=]*):\s+(.*=.*)`)
+	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
+)
+
+// Parse reads lines of the form "[TASK, ...:] NAME=DIRECTORY, ...".
+func Parse(text string) (caches []Cache, _ error) {
+	if len(text) > 4096 {
+		return nil, errors.New("use at most 4096 bytes")
+	}
+	for line := range strings.Lines(comment.ReplaceAllString(text, "$1")) {
+		var tasks []string
+		if match := taskList.FindStringSubmatch(line); match != nil {
+			tasks, line = append(tasks, strings.Fields(strings.ReplaceAll(match[1], ",", " "))...), match[2]
+		}
+		for entry := range strings.SplitSeq(line, ",") {
+			if entry = strings.TrimSpace(entry); entry == "" {
+				continue
+			}
+			left, right, found := strings.Cut(entry, "=")
+			c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
+			if !found || !name.MatchString(c.Name) || strings.Contains(c.Dir, "=") {
+				return nil, fmt.Errorf("%q: use NAME=DIRECTORY with a short name in lower case, such as npm=/root/.npm, separated by commas or lines", entry)
+			}
+			if err := CheckDir(variable.ReplaceAllString(c.Dir, "/x")); err != nil {
+				return nil, fmt.Errorf("%q: %w", entry, err)
+			}
+			caches = append(caches, c)
+		}
+	}
+	return caches, nil
+}
+
+// CheckDir returns an error if a directory, without variables, cannot be a cache.
+func CheckDir(dir string) error {
+	switch dir = path.Clean(dir); {
+	case !path.IsAbs(dir) || strings.Contains(dir, "$"):
+		return errors.New("use an absolute path; the only variables are $(workspaces.NAME.path) and $(params.NAME), which the task must have")
+	case dir == "/", dir == "/workspace", Within(dir, "/proc"), Within(dir, "/dev"), Within(dir, "/sys"),
+		Within(dir, "/tekton") && !strings.HasPrefix(dir, "/tekton/home/"):
+		return errors.New("this directory is reserved; name the one that your tool writes to")
+	}
+	return nil
+}
+
+// Within reports whether a clean path is dir or below it.
+func Within(file, dir string) bool {
+	return strings.HasPrefix(file+"/", strings.TrimSuffix(dir, "/")+"/")
+}
+
+// A Job tells the transfer program to restore and save one cache.
+type Job struct {
+	Name        string `json:"name"`
+	Volume      string `json:"volume"`           // where the transfer's containers mount the volume
+	Path        string `json:"path"`             // the directory, relative to Volume
+	Digest      string `json:"digest,omitempty"` // the manifest to restore
+	Users       string `json:"users,omitempty"`  // the steps' runAsUser values
+	InWorkspace bool   `json:"inWorkspace,omitempty"`
+	ReadOnly    bool   `json:"readOnly,omitempty"`
+}
+
+// A Report says what happened to one cache of a task.
+type Report struct {
+	Name          string  `json:"name"`
+	Hit           bool    `json:"hit,omitempty"`
+	From          string  `json:"from,omitempty"`          // the scope that was restored
+	RestoredBytes int64   `json:"restoredBytes,omitempty"` // as sent over the network
+	SavedBytes    int64   `json:"savedBytes,omitempty"`
+	Seconds       float64 `json:"seconds,omitempty"`
+	Size          int64   `json:"size,omitempty"` // of the saved files
+	Digest        string  `json:"digest,omitempty"`
+	Warning       string  `json:"warning,omitempty"`
+}
+
+// Warn adds a warning, unless it is empty.
+func (r *Report) Warn(text string) { r.Warning = strings.Trim(r.Warning+"; "+text, "; ") }

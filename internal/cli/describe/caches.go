@@ -1,0 +1,37 @@
+package describe
+
+import (
+	"fmt"
+
+	"millrace/crds/validation"
+	"millrace/internal/cli/terminal"
+)
+
+// cacheNotes returns a line for each cache of each task, and the caches' warnings.
+func cacheNotes(root *Task) (notes, warnings []string) {
+	add := func(path string, t *Task) {
+		for _, c := range t.Caches {
+			title, outcome := fmt.Sprintf("Cache %s of %s: ", c.Name, path), "miss"
+			if c.Hit {
+				outcome = fmt.Sprintf("hit from %s, restored %s", c.From, terminal.ByteSize(c.RestoredBytes))
+			}
+			if c.Digest != "" {
+				outcome += ", saved " + terminal.ByteSize(c.SavedBytes)
+			}
+			if notes = append(notes, fmt.Sprintf("%s%s, %.1fs", title, outcome, c.Seconds)); c.Warning != "" {
+				warnings = append(warnings, title+c.Warning)
+			}
+		}
+	}
+	add(root.Name, root)
+	walk(root, "", add)
+	return notes, warnings
+}
+
+// unknownCacheTasks repeats a check that admission cannot make for a referenced Pipeline.
+func unknownCacheTasks(snap *snapshot) []string {
+	if run := snap.pipelineRun; run != nil && run.Status.PipelineSpec != nil && len(run.OwnerReferences) == 0 {
+		return validation.CacheTasks(run.Annotations, run.Status.PipelineSpec)
+	}
+	return nil
+}

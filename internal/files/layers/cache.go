@@ -1,0 +1,199 @@
+package layers
+
+import (
+	"archive/tar"
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"golang.org/x/sys/unix"
+
+	"millrace/internal/files/archive"
+)
+
+// A build cache uses the layers and manifests of a workspace, but its history is a line, so nothing is merged. It can have far
+// more files, so their list stays on disk. This file restores a cache, and cachesave.go saves it.
+
+const (
+	maxCacheLayers = 16
+	maxCacheBytes  = 10 << 30
+	// annotationPlatform, on a cache's layer, holds Cache.Platform.
+	annotationPlatform = "dev.millrace.platform"
+)
+
+// A Cache is a directory that is kept between runs.
+type Cache struct {
+	Dir      string
+	Index    string   // a file outside Dir, in which RestoreCache lists the files for SaveCache
+	Platform string   // the CPU architecture and the users; files from another platform are not restored
+	Group    *FSGroup // nil if the pod has none
+}
+
+// A CacheState describes a manifest of a cache. The zero value is an empty cache.
+type CacheState struct {
+	Digest string
+	Layers []v1.Descriptor
+	// Size counts the bytes of the files. After a restore, it includes those that a later layer has replaced.
+	Size int64
+	// Transferred counts the compressed bytes that were downloaded or uploaded.
+	Transferred int64
+}
+
+// An indexEntry describes a restored file. The entries are in the order of walkCache.
+type indexEntry struct {
+	Name string
+	Stat stat
+	Sum  uint64
+}
+
+// RestoreCache fills an empty directory. It extracts each layer during its download, before the digest is verified.
+// After an error, the caller must therefore discard the directory's contents.
+func (r *Repository) RestoreCache(ctx context.Context, digest string, c Cache) (none CacheState, _ error) {
+	manifest, err := r.getManifest(ctx, digest)
+	if isMissing(err) {
+		return none, errors.New("the registry no longer has it")
+	} else if err != nil {
+		return none, err
+	}
+	files, err := archive.NewExtractor(c.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: func(*tar.Header) error { return nil }})
+	if err != nil {
+		return none, err
+	}
+	defer files.Close()
+	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}}
+	state := CacheState{Digest: digest, Layers: manifest.Layers}
+	for _, layer := range manifest.Layers {
+		if other := layer.Annotations[annotationPlatform]; other != c.Platform {
+			return none, fmt.Errorf("it was saved on %q, and this is %q; use one name for each", other, c.Platform)
+		}
+		if err := cmp.Or(r.streamLayer(ctx, layer, e.add), e.Wait()); err != nil {
+			return none, err
+		}
+		state.Transferred += layer.Size
+	}
+	if err := e.Finish(); err != nil {
+		return none, err
+	}
+	state.Size = e.size
+	return state, e.writeIndex(c)
+}
+
+func (r *Repository) streamLayer(ctx context.Context, descriptor v1.Descriptor, visit func(*tar.Header, io.Reader) error) error {
+	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
+	if err != nil {
+		return err
+	}
+	blob, err := layer.Compressed() // verifies the digest when it reaches EOF
+	if err != nil {
+		return err
+	}
+	defer blob.Close()
+	stream, err := archive.NewReader(bufio.NewReaderSize(blob, archive.BufferSize), archive.Options{Parallel: true})
+	if err != nil {
+		return err
+	}
+	if err = stream.Each(visit); err == nil {
+		err = stream.Verify()
+	}
+	if stream.Close(); err == nil {
+		_, err = io.Copy(io.Discard, blob) // zstd takes some read errors for the end of the stream
+	}
+	return err
+}
+
+type cacheExtractor struct {
+	*archive.Extractor
+
+	group *FSGroup
+	sums  map[uint64]uint64 // the hash of each file's content, by the hash of its name
+	size  int64
+}
+
+// goCacheEntry matches a file of Go's build cache. Go finds it by content, and deletes it if it looks old.
+var goCacheEntry = regexp.MustCompile(`^[0-9a-f]{64}-[ad]$`)
+
+// restoredTime returns the modification time of a restored file. It is older than any source, because the saved time
+// could be newer than that of a changed source, and make would then skip that source.
+func restoredTime(name string) time.Time {
+	if goCacheEntry.MatchString(path.Base(name)) {
+		return time.Now()
+	}
+	return time.Date(1980, 1, 2, 0, 0, 0, 0, time.UTC) // ZIP archives cannot hold an earlier time
+}
+
+func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
+	if header.PAXRecords[changeRecord] == deleted {
+		if err := e.Remove(header.Name); !isMissingDir(err) {
+			return err
+		}
+		return nil
+	}
+	if e.size += header.Size; header.Size > maxCacheBytes || e.size > 3*maxCacheBytes {
+		return errors.New("the layers exceed the size limit")
+	}
+	header.ModTime = restoredTime(header.Name)
+	if e.group != nil { // as if a step had created the file
+		header.Gid = e.group.ID
+	}
+	if header.Typeflag != tar.TypeReg || header.Size > maxSmallFileBytes {
+		hash := xxhash.New()
+		err := e.Add(header, io.TeeReader(content, hash))
+		e.sums[xxhash.Sum64String(header.Name)] = hash.Sum64()
+		return err
+	}
+	data := make([]byte, header.Size)
+	if _, err := io.ReadFull(content, data); err != nil {
+		return err
+	}
+	e.sums[xxhash.Sum64String(header.Name)] = xxhash.Sum64(data)
+	file, err := e.Create(header.Name)
+	if err != nil {
+		return err
+	}
+	return e.CompleteLater(file, header, data)
+}
+
+func (e *cacheExtractor) writeIndex(c Cache) error {
+	file, err := os.Create(c.Index)
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(file)
+	encoder := gob.NewEncoder(out)
+	err = walkCache(c.Dir, func(name string, s stat) error {
+		return encoder.Encode(indexEntry{name, s, e.sums[xxhash.Sum64String(name)]})
+	})
+	<-time.After(tick) // see awaitNextTick
+	return errors.Join(err, out.Flush(), file.Close())
+}
+
+// walkCache visits the files, directories and symlinks below dir, each directory directly before its contents.
+func walkCache(dir string, visit func(name string, s stat) error) error {
+	return filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || file == dir {
+			return err
+		}
+		if entry.Type()&fs.ModeDevice != 0 { // overlay file systems mark a deleted file with one
+			return fmt.Errorf("%s is a device, which cannot be saved", entry.Name())
+		} else if entry.Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+			return nil
+		}
+		var s unix.Stat_t
+		if err := unix.Lstat(file, &s); err != nil {
+			return err
+		}
+		return visit(file[len(dir)+1:], statOf(&s))
+	})
+}

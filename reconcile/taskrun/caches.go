@@ -1,0 +1,146 @@
+package taskrun
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/internal/base/cachespec"
+	"millrace/internal/base/pac"
+	"millrace/internal/base/pure"
+	"millrace/internal/buildcache"
+	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/pod"
+)
+
+// CacheClient is an optional extension of Client for crds.AnnotationCache. If the Client lacks it, no task gets a cache.
+type CacheClient interface {
+	GetPipelineRunMetadata(ctx context.Context, key types.NamespacedName) (*metav1.PartialObjectMetadata, error)
+	// MergeRequestStatus applies a JSON merge patch to the status of a ResolutionRequest.
+	MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error
+}
+
+// GetPipelineRunMetadata implements CacheClient.
+func (c *APIClient) GetPipelineRunMetadata(ctx context.Context, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
+	request := c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns).Name(key.Name)
+	return call.Get[metav1.PartialObjectMetadata](ctx, request, crds.KindPipelineRun)
+}
+
+// MergeRequestStatus implements CacheClient.
+func (c *APIClient) MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error {
+	_, err := call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(key.Namespace, key.Name), "status"), patch)
+	return err
+}
+
+// observeCaches decides what the next pod restores. It reads from the API server, which has what the previous task saved.
+func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
+	annotations := pure.Merged(cmp.Or(o.Task, &crds.Task{}).Annotations, o.Run.Annotations)
+	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
+	if o.Caches = nil; err != nil {
+		o.Caches = []pod.Cache{{Use: buildcache.Use{Job: cachespec.Job{Name: crds.AnnotationCache}}, Problem: err}}
+	}
+	task, inPipeline := o.Run.Labels[layout.LabelPipelineTask]
+	if listed = slices.DeleteFunc(listed, func(c cachespec.Cache) bool { return inPipeline && !c.AppliesTo(task) }); len(listed) == 0 {
+		return nil
+	}
+	repository := annotations[crds.AnnotationWorkspaceRepository]
+	if !validation.IsRepository(repository) { // "none" keeps only the workspaces on PVCs
+		repository = o.config.CacheRepository
+	}
+	scope, problem := r.cacheScope(ctx, o.Run)
+	record, err := r.readCacheRecord(ctx, o.Run.Namespace)
+	if problem = cmp.Or(problem, err); problem != nil && call.InDoubt(problem) && !errors.Is(problem, errNoCacheClient) {
+		return fmt.Errorf("find the caches: %w", problem)
+	}
+	if repository == "" {
+		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationWorkspaceRepository)
+	}
+	for _, c := range listed {
+		use := buildcache.Choose(record, scope, crds.ExpandRepository(repository, o.Run.Namespace), c.Name, time.Now())
+		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Problem: problem})
+	}
+	return nil
+}
+
+var errNoCacheClient = errors.New("the controller's Client does not implement CacheClient")
+
+// cacheScope returns the scope of the run's top-level PipelineRun, or else its own.
+func (r *Reconciler) cacheScope(ctx context.Context, run metav1.Object) (buildcache.Scope, error) {
+	unknown := buildcache.Scope{Kind: buildcache.Unknown}
+	client, ok := r.deps.Client.(CacheClient)
+	if !ok {
+		return unknown, errNoCacheClient
+	}
+	const maxAncestors = 16
+	for range maxAncestors {
+		owner := metav1.GetControllerOf(run)
+		if owner == nil || owner.Kind != crds.KindPipelineRun {
+			return buildcache.ScopeOf(run), nil
+		}
+		parent, err := client.GetPipelineRunMetadata(ctx, types.NamespacedName{Namespace: run.GetNamespace(), Name: owner.Name})
+		if err != nil || parent.UID != owner.UID {
+			return unknown, err
+		}
+		if run = parent; parent.Labels[pac.Repository] != "" { // a nested run lacks this label, and a pull request's YAML can name any owner
+			return buildcache.ScopeOf(run), nil
+		}
+	}
+	return unknown, nil
+}
+
+// readCacheRecord returns an empty record if there is none, and with an error.
+func (r *Reconciler) readCacheRecord(ctx context.Context, namespace string) (*crds.ResolutionRequest, error) {
+	record, err := r.deps.Client.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: buildcache.RecordName})
+	if apierrors.IsNotFound(err) {
+		err = nil
+	}
+	return cmp.Or(record, &crds.ResolutionRequest{}), err
+}
+
+// recordCaches makes the saved states the ones that later tasks restore. A failure only causes an Event.
+func (r *Reconciler) recordCaches(ctx context.Context, run *crds.TaskRun, saved []buildcache.Entry) {
+	if err := r.writeCacheRecord(ctx, run, saved); err != nil {
+		r.runClient.Event(run, corev1.EventTypeWarning, "CacheNotRecorded", "later tasks restore the previous state of the caches: "+err.Error())
+	}
+}
+
+func (r *Reconciler) writeCacheRecord(ctx context.Context, run *crds.TaskRun, saved []buildcache.Entry) error {
+	client, ok := r.deps.Client.(CacheClient)
+	if !ok {
+		return errNoCacheClient
+	}
+	record, err := r.readCacheRecord(ctx, run.Namespace)
+	if err == nil && record.Name == "" {
+		record.TypeMeta = metav1.TypeMeta{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest}
+		record.Namespace, record.Name = run.Namespace, buildcache.RecordName
+		// No resolver has this name. The engine's label keeps Tekton from writing the status.
+		record.Labels = map[string]string{crds.LabelResolver: buildcache.RecordName, crds.LabelEngine: crds.EngineMillrace}
+		err = r.deps.Client.CreateRequest(ctx, record)
+	}
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	changes, err := buildcache.Changes(record, saved, time.Now())
+	if err != nil {
+		return err
+	}
+	done := crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}}
+	patch, err := json.Marshal(map[string]any{"status": map[string]any{"annotations": changes, "conditions": done}})
+	if err != nil {
+		return err
+	}
+	return client.MergeRequestStatus(ctx, types.NamespacedName{Namespace: run.Namespace, Name: record.Name}, patch)
+}

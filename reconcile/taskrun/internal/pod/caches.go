@@ -1,0 +1,164 @@
+package pod
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/internal/base/cachespec"
+	"millrace/internal/buildcache"
+	"millrace/reconcile/internal/registryworkspaces/transfer"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/reconcile/taskrun/internal/workspace"
+)
+
+// A Cache is a directory that the task keeps between runs.
+type Cache struct {
+	buildcache.Use
+
+	Dir     string // as written in the annotation
+	Problem error  // why the task cannot use the cache
+}
+
+// addCaches gives the steps the volumes of their caches, and returns the containers that restore and save them. A cache that
+// cannot be used is left out, with a warning in the pod's annotation crds.AnnotationCacheWarnings.
+func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs resolvedPodInputs) (restore, save []corev1.Container) {
+	delete(pod.Annotations, crds.AnnotationCacheWarnings)
+	if len(b.Caches) == 0 {
+		return nil, nil
+	}
+	p := cachePlacer{spec: &pod.Spec, steps: steps, workspaces: inputs.workspaces}
+	vars := taskspec.RunVariables(b.Run, b.Spec)
+	workspace.SetVariables(vars, inputs.workspaces)
+	maps.DeleteFunc(vars.Strings, func(_, value string) bool { return value == "" }) // an unbound workspace must not stand for "/"
+	var warnings []cachespec.Report
+	for _, c := range b.Caches {
+		dir := path.Clean(vars.Text(c.Dir))
+		err := cmp.Or(c.Problem, cachespec.CheckDir(dir))
+		if b.Run.Annotations[annotationExecutionMode] == "hermetic" {
+			err = errors.New("the steps are hermetic")
+		}
+		if err == nil {
+			err = p.place(c.Use, dir)
+		}
+		switch {
+		case err != nil:
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error()})
+		case c.ReadOnly:
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: the run's branch is unknown; set " + crds.AnnotationCacheBranch})
+		case p.uses[len(p.uses)-1].ReadOnly:
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: a Secret is mounted in " + dir})
+		}
+	}
+	if len(warnings) > 0 {
+		pod.Annotations[crds.AnnotationCacheWarnings] = string(encodeJSON(warnings))
+	}
+	if len(p.uses) == 0 {
+		return nil, nil
+	}
+	return b.cacheContainers(p, inputs)
+}
+
+func (b podBuilder) cacheContainers(p cachePlacer, inputs resolvedPodInputs) (restore, save []corev1.Container) {
+	first, access := b.transferBase(inputs), b.registryAccess()
+	first.WorkingDir, first.Command = "/", []string{"/transfer"}
+	first.Args = append([]string{layout.CachesFlag, escapeDollars(string(encodeJSON(p.uses)))}, access.Args(p.uses[0].Base.Repository)...)
+	first.VolumeMounts = slices.Concat([]corev1.VolumeMount{{Name: transferVolume, MountPath: transfer.Dir + "/state"}}, access.CredentialMounts, p.mounts)
+	last := *first.DeepCopy()
+	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "-author", b.Run.Name, "restore")
+	for _, step := range b.runVolumeMounts() {
+		last.Args, last.VolumeMounts = append(last.Args, "-wait_file", step.MountPath+"/out"), append(last.VolumeMounts, step)
+	}
+	last.Name, last.Args = layout.SaveContainer, append(last.Args, "save")
+	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
+	return []corev1.Container{first}, []corev1.Container{last}
+}
+
+// A cachePlacer finds or adds the volume of each cache.
+type cachePlacer struct {
+	spec       *corev1.PodSpec
+	steps      []corev1.Container
+	workspaces workspace.Set
+
+	// These have one element for each cache that was placed.
+	uses   []buildcache.Use
+	dirs   []string
+	mounts []corev1.VolumeMount // of the containers that restore and save
+}
+
+// place restores a cache into the volume that already holds dir, so that later tasks still see the files. If there is none, it adds one.
+func (p *cachePlacer) place(use buildcache.Use, dir string) error {
+	for i, other := range p.dirs {
+		if p.uses[i].Name == use.Name || cachespec.Within(dir, other) || cachespec.Within(other, dir) {
+			return fmt.Errorf("it overlaps %s=%s; remove one", p.uses[i].Name, other)
+		}
+	}
+	if len(p.uses) == cachespec.MaxCaches {
+		return fmt.Errorf("a task can have %d caches", cachespec.MaxCaches)
+	}
+	id := "cache-" + strconv.Itoa(len(p.uses))
+	mount, hasSecret := p.mountsAround(dir)
+	if mount.Name == "" {
+		mount = corev1.VolumeMount{Name: layout.VolumePrefix + id, MountPath: dir}
+		p.spec.Volumes = append(p.spec.Volumes, emptyDir(mount.Name))
+		for i := range p.steps {
+			p.steps[i].VolumeMounts = append(slices.Clip(p.steps[i].VolumeMounts), mount)
+		}
+	}
+	use.Path = cmp.Or(strings.TrimPrefix(strings.TrimPrefix(dir, mount.MountPath), "/"), ".")
+	switch volume := p.volume(mount.Name); {
+	case mount.ReadOnly, mount.SubPathExpr != "", isAlwaysReadOnly(mount.Name, p.spec.Volumes):
+		return fmt.Errorf("the volume at %s is read-only or has a subPathExpr", mount.MountPath)
+	case use.Path == "." && volume.EmptyDir == nil:
+		return fmt.Errorf("%s is a whole volume; name a directory in it, or make it an emptyDir", dir)
+	}
+	use.Volume, use.Users, use.ReadOnly = transfer.Dir+"/"+id, p.users(), use.ReadOnly || hasSecret
+	use.InWorkspace = slices.ContainsFunc(p.workspaces.Volumes(), func(v corev1.Volume) bool { return v.Name == mount.Name })
+	p.uses, p.dirs = append(p.uses, use), append(p.dirs, dir)
+	p.mounts = append(p.mounts, corev1.VolumeMount{Name: mount.Name, SubPath: mount.SubPath, MountPath: use.Volume})
+	return nil
+}
+
+// mountsAround returns the innermost mount of any step that holds dir, and whether a step mounts a Secret in dir.
+func (p *cachePlacer) mountsAround(dir string) (innermost corev1.VolumeMount, hasSecret bool) {
+	hasSecret = slices.Contains([]string{".docker", ".ssh"}, path.Base(dir)) // the entrypoint copies logins there
+	for _, step := range p.steps {
+		for _, m := range step.VolumeMounts {
+			if m.MountPath = validation.InContainer(m.MountPath); cachespec.Within(dir, m.MountPath) && len(m.MountPath) > len(innermost.MountPath) {
+				innermost = m
+			}
+			hasSecret = hasSecret || cachespec.Within(m.MountPath, dir) && holdsSecrets(p.volume(m.Name))
+		}
+	}
+	return innermost, hasSecret
+}
+
+func (p *cachePlacer) volume(name string) corev1.Volume {
+	if i := slices.IndexFunc(p.spec.Volumes, func(v corev1.Volume) bool { return v.Name == name }); i >= 0 {
+		return p.spec.Volumes[i]
+	}
+	return corev1.Volume{}
+}
+
+// users lists the steps' users other than root. They could not change the files of another user's cache.
+func (p *cachePlacer) users() string {
+	var users []string
+	for _, step := range p.steps {
+		user := cmp.Or(cmp.Or(step.SecurityContext, &corev1.SecurityContext{}).RunAsUser, cmp.Or(p.spec.SecurityContext, &corev1.PodSecurityContext{}).RunAsUser)
+		if user != nil && *user != 0 {
+			users = append(users, fmt.Sprint("user ", *user))
+		}
+	}
+	slices.Sort(users)
+	return strings.Join(slices.Compact(users), " ")
+}

@@ -1,0 +1,26 @@
+//go:build e2e
+
+package e2e
+
+import "strings"
+
+// A cache in a workspace reaches later tasks, and one outside is restored by them. A failed attempt
+// saves nothing, and a pull request that claims to be the default branch changes only its own caches.
+func (s registrySpace) cachesKeepTheLastGoodState(cli string) {
+	const caches = `millrace.dev/prestart: "true", millrace.dev/cache: "write: in=$(workspaces.w.path)/deps\nwrite, read: out=/out"`
+	const pac = "pipelinesascode.tekton.dev/"
+	for _, run := range []struct{ name, event, want string }{
+		{"first", "", "first first"}, {"pull", "1", "first pull first pull"}, {"second", "", "first second first second"},
+	} {
+		event := strings.ReplaceAll(`, @repository: app, @branch: main, @source-branch: main, @pull-request: "`+run.event+`"`, "@", pac)
+		yaml := s.pipelineRun(run.name, caches+event, fileTask("clone", "", "touch source")+
+			fileTask("write", "runAfter: [clone]", "echo "+run.name+" | tee -a deps/log /out/log")+
+			fileTask("read", "runAfter: [write], retries: 1",
+				"cat deps/log /out/log | xargs; [ $(context.task.retry-count) = 1 ] || { rm /out/log; touch /out/bad; false; }"), "")
+		s.create(yaml + `  taskRunSpecs: [{pipelineTaskName: write, metadata: {annotations: {` + pac + `pull-request: ""}}}]`)
+		s.untilPipelineRun(run.name, "Succeeded")
+		s.wantOut(run.name+"-read", run.want)
+	}
+	s.expectParts(s.cliOutput(cli, 0, "describe", "pull"),
+		"Cache in of write: hit from branch main of app", "Cache out of read: hit from pull request 1 (main) of app")
+}
