@@ -29,13 +29,13 @@ import (
 type testRegistry struct{ host, storage string }
 
 // startPlainRegistry starts a registry with plain HTTP and basic authentication.
-func startPlainRegistry(t *testing.T) testRegistry {
-	t.Helper()
+func startPlainRegistry(tb testing.TB) testRegistry {
+	tb.Helper()
 	password, err := bcrypt.GenerateFromPassword([]byte("canary"), bcrypt.MinCost)
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	return startRegistry(t, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", password)})
+	return startRegistry(tb, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", password)})
 }
 
 // startSecureRegistry starts an HTTPS registry with token authentication. Its certificate is signed by the CA in the file $REGISTRY_CA.
@@ -63,27 +63,27 @@ func startSecureRegistry(t *testing.T) testRegistry {
 		})
 }
 
-func startRegistry(t *testing.T, port int, httpConfig, authConfig string, files map[string][]byte) testRegistry {
-	t.Helper()
+func startRegistry(tb testing.TB, port int, httpConfig, authConfig string, files map[string][]byte) testRegistry {
+	tb.Helper()
 	pid, err := os.ReadFile(filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node"))
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	r := testRegistry{fmt.Sprintf("%s:%d", nodeIP, port), t.TempDir()}
+	r := testRegistry{fmt.Sprintf("%s:%d", nodeIP, port), tb.TempDir()}
 	files["config.yaml"] = fmt.Appendf(nil, `{version: 0.1, log: {level: error, accesslog: {disabled: true}}, storage: {filesystem: {rootdirectory: %q}},
   http: {addr: %q, %s}, auth: {%s}}`, r.storage, r.host, httpConfig, authConfig)
 	for name, content := range files {
 		if err := os.WriteFile(filepath.Join(r.storage, name), content, 0o600); err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 	}
-	registry := exec.CommandContext(t.Context(), "nsenter", "--net=/proc/"+strings.Fields(string(pid))[0]+"/ns/net",
+	registry := exec.CommandContext(tb.Context(), "nsenter", "--net=/proc/"+strings.Fields(string(pid))[0]+"/ns/net",
 		os.Getenv("DOCKER_REGISTRY"), "serve", "config.yaml")
 	registry.Dir = r.storage
 	if err := registry.Start(); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	t.Cleanup(func() { _ = registry.Wait() })
+	tb.Cleanup(func() { _ = registry.Wait() })
 	return r
 }
 

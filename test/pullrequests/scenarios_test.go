@@ -363,3 +363,18 @@ func TestApproval(t *testing.T) {
 		})
 	}
 }
+
+func TestPushDoesNotRestoreThePullRequestsCache(t *testing.T) {
+	p := scenario(t)
+	annotations := fmt.Sprintf(`millrace.dev/cache: c=/cache, millrace.dev/cache-branch: main, millrace.dev/workspace-repository: "%s/files"`,
+		serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))))
+	p.script("a", "touch /cache/pull")
+	p.expectCheck(p.open(strings.Replace(pipelineRun(annotations, task("a", "")), "[pull_request]", "[pull_request, push]", 1)), "pending success")
+	p.script("a", "test -e /cache/pull")
+	p.expectCheck(p.pushAgain(), "pending success")
+	p.script("a", "test ! -e /cache/pull; touch /cache/main")
+	p.owner.call("POST", p.api+"/pulls/1/merge", object{"do": "merge"}, nil)
+	merged := p.expectRuns("Succeeded", "Succeeded", "Succeeded")[2].Annotations[pac+"sha"]
+	p.commits = append(p.commits, merged)
+	p.expectCheck(merged, "pending success")
+}
