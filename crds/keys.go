@@ -152,13 +152,19 @@ const (
 
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
-	// AnnotationCache lists the directories that a task keeps between runs, in the workspace repository.
+	// AnnotationCache lists the directories that a task keeps between runs, in an OCI registry.
 	//   - Value: `NAME=DIRECTORY` entries, separated by commas or line breaks. A line can start with the pipeline tasks that it
 	//     applies to, as in `test, build: npm=/root/.npm`.
 	//   - Default: no cache
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCache = "millrace.dev/cache"
+	// AnnotationCacheRepository names the OCI repository for caches, without moving any workspace to a registry.
+	//   - Value: a repository without a tag, such as `registry.example.com/ci/$(context.namespace)`
+	//   - Default: the run's `workspace-repository`, or else `default-workspace-repository` in the ConfigMap `config-defaults`
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Build caches (docs/use/caches.md)
+	AnnotationCacheRepository = "millrace.dev/cache-repository"
 	// AnnotationCacheBranch names the branch whose caches a run replaces. Runs of Pipelines-as-Code ignore it.
 	//   - Value: a name without variables, such as `main` or `pr-12`. With an empty value, the run saves nothing.
 	//   - Default: `main`, except that a run of Tekton Triggers saves nothing
@@ -339,5 +345,5 @@ const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 // nested runs, where it overrides the nested Pipeline's value.
 func AppliesToNestedRuns(key string) bool {
 	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff ||
-		key == AnnotationCache || key == AnnotationRetryMemory || key == AnnotationMaskSecrets
+		key == AnnotationCache || key == AnnotationCacheRepository || key == AnnotationRetryMemory || key == AnnotationMaskSecrets
 }

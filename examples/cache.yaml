@@ -3,7 +3,7 @@ kind: PipelineRun
 metadata:
   generateName: cached-
   annotations:
-    millrace.dev/workspace-repository: registry.example.com/ci/workspaces
+    millrace.dev/cache-repository: registry.example.com/ci/caches
     millrace.dev/cache: |
       build: downloads=/root/downloads
 spec:

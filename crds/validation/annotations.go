@@ -90,7 +90,8 @@ func InFlight(object metav1.Object) bool {
 
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
-		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart, crds.AnnotationCache, crds.AnnotationCacheBranch,
+		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
+		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets)
 }
 
@@ -185,17 +186,13 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 			r.addInvalidf(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
 		}
 	case crds.AnnotationReuseKey:
-		if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
-			r.warnf(fldPath, "has no effect on a task: move it to the PipelineRun")
-		} else if value == "true" || value == "false" {
-			r.warnf(fldPath, "is a key, not a switch: use the commit, such as $(params.revision), or remove the annotation")
-		}
+		r.warnAboutReuseKey(kind, value, fldPath)
 	case crds.AnnotationWorkspaceRepository:
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {
 			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a scheme or tag, in lower case and without spaces, or %q; the only variable is %s",
 				crds.NoWorkspaceRepository, crds.RepositoryNamespaceVariable)
 		}
-	case crds.AnnotationCache, crds.AnnotationCacheBranch:
+	case crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository:
 		r.warnAboutCache(kind, name, value, fldPath)
 	case crds.AnnotationWorkspaceExclude:
 		r.validateExcludedPaths(fldPath, value)
@@ -209,6 +206,14 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		} else if known := []string{"true", "false"}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}
+	}
+}
+
+func (r *validationReport) warnAboutReuseKey(kind, value string, fldPath *field.Path) {
+	if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+		r.warnf(fldPath, "has no effect on a task: move it to the PipelineRun")
+	} else if value == "true" || value == "false" {
+		r.warnf(fldPath, "is a key, not a switch: use the commit, such as $(params.revision), or remove the annotation")
 	}
 }
 

@@ -16,7 +16,9 @@ func (r *validationReport) warnAboutCache(kind, name, value string, fldPath *fie
 	switch _, err := cachespec.Parse(value); {
 	case name == crds.AnnotationCache && err != nil:
 		r.warnf(fldPath, "%v", err)
-	case name == crds.AnnotationCache:
+	case name == crds.AnnotationCacheRepository && !IsRepository(value):
+		r.warnf(fldPath, "is ignored: use REGISTRY/PATH without a scheme or tag")
+	case name != crds.AnnotationCacheBranch:
 	case kind == crds.KindTask:
 		r.warnf(fldPath, "has no effect on a task: move it to the run")
 	case strings.Contains(value, "$(params"):

@@ -8,13 +8,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
 	"millrace/internal/base/cachespec"
 )
 
-// prepareCacheDir creates a cache's empty directory. It fails if restoring the cache there could change what the task does.
+// prepareCacheDir creates a cache's empty directory, except in a workspace, where steps may test whether it exists.
+// It fails if restoring the cache there could change what the task does.
 func prepareCacheDir(job cachespec.Job) error {
 	dir := filepath.Join(job.Volume, job.Path)
 	if err := checkNoSymlink(job); err != nil {
@@ -22,9 +25,13 @@ func prepareCacheDir(job cachespec.Job) error {
 	}
 	switch {
 	case job.InWorkspace && job.Path != "." && !hasFiles(job.Volume):
-		return errors.New("the workspace is empty, and a clone needs it so; give the cache only to later tasks")
+		return errors.New("the workspace is empty, and a clone needs it so; use the cache in later tasks, or outside the workspace")
 	case hasFiles(dir):
 		return errOccupied
+	case job.InWorkspace && unix.Access(filepath.Dir(dir), unix.F_OK) != nil:
+		return fmt.Errorf("the workspace has no directory %s yet; name a directory whose parent exists before the task starts", filepath.Dir(job.Path))
+	case job.InWorkspace:
+		return nil
 	default:
 		return os.MkdirAll(dir, 0o777) // any user's step can write to it, as to an emptyDir
 	}
@@ -46,6 +53,9 @@ func checkNoSymlink(job cachespec.Job) error {
 
 // checkSavable rejects a directory with the logins that steps get in their home directory. Pull requests restore what a branch saves.
 func checkSavable(job cachespec.Job) error {
+	if !hasFiles(filepath.Join(job.Volume, job.Path)) {
+		return errors.New("the directory is empty; check that the steps write there")
+	}
 	dir := os.DirFS(filepath.Join(job.Volume, job.Path))
 	for _, login := range []string{".docker/config.json", ".git-credentials", ".ssh/id_*", ".netrc"} {
 		for _, pattern := range []string{login, "*/" + login} {
@@ -55,6 +65,13 @@ func checkSavable(job cachespec.Job) error {
 		}
 	}
 	return checkNoSymlink(job)
+}
+
+// giveToUser makes the steps' only user the owner of dir, as if a step had created it. git requires that.
+func giveToUser(dir string, job cachespec.Job) {
+	if user, err := strconv.Atoi(strings.TrimPrefix(job.Users, "user ")); err == nil {
+		_ = os.Lchown(dir, user, -1) // only root may, and the directory is writable either way
+	}
 }
 
 // discard removes the contents of dir, and optionally dir itself.

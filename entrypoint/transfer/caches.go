@@ -23,9 +23,9 @@ import (
 
 // restored is what the subcommand "restore" leaves for "save" about one cache.
 type restored struct {
-	State  layers.CacheState
-	Report cachespec.Report
-	Usable bool // the directory holds only what was restored
+	State  layers.CacheState `json:"state"`
+	Report cachespec.Report  `json:"report"`
+	Usable bool              `json:"usable"` // the directory holds only what was restored
 }
 
 var errOccupied = errors.New("the directory already has files")
@@ -55,14 +55,14 @@ func (t transfer) forEachCache(ctx context.Context, do func(context.Context, cac
 	return string(message), cmp.Or(err, encodeErr)
 }
 
-func noteOutcome(report *cachespec.Report, start time.Time, problem string, err error) {
+func (t transfer) noteOutcome(report *cachespec.Report, start time.Time, problem string, err error) {
 	report.Seconds = (time.Duration(report.Seconds*float64(time.Second)) + time.Since(start)).Round(100 * time.Millisecond).Seconds()
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("it took more than %s", cachespec.TimeLimit)
 	}
 	if err != nil {
 		log.Printf("warning: cache %q: %s: %v", report.Name, problem, err)
-		report.Warn(fmt.Sprintf("%s: %.200s", problem, err))
+		report.Warn(fmt.Sprintf("%s: %.*s", problem, 600/(1+len(t.caches)), err)) // the termination message is limited
 	}
 }
 
@@ -82,8 +82,11 @@ func (t transfer) restoreCache(ctx context.Context, job cachespec.Job) (cachespe
 			}
 		}
 	}
+	if result.Usable {
+		giveToUser(final, job)
+	}
 	result.Report.Hit, result.Report.RestoredBytes = result.State.Digest != "", result.State.Transferred
-	noteOutcome(&result.Report, start, "not restored", err)
+	t.noteOutcome(&result.Report, start, "not restored", err)
 	if raw, err := json.Marshal(result); err == nil {
 		_ = os.WriteFile(c.Index+".json", raw, 0o600) // without it, the save reports an error
 	}
@@ -126,7 +129,7 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 		if err = cmp.Or(err, sharers[job.Name].checkAlone()); err == nil {
 			report.Digest, report.Size, report.SavedBytes = saved.Digest, saved.Size, saved.Transferred
 		}
-		noteOutcome(&report, start, "not saved", err)
+		t.noteOutcome(&report, start, "not saved", err)
 		return report, nil
 	})
 }

@@ -183,11 +183,12 @@ func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 		return func(p *cachePod) { filetest.Shell(t, p.job.Volume, script) }
 	}
 	for want, prepare := range map[string]func(*cachePod){
-		"the directory already has files": shell("mkdir -p sub/cache; touch sub/cache/committed"),
-		"sub is a symlink":                shell("ln -s . sub"),
-		"the workspace is empty":          func(p *cachePod) { p.job.InWorkspace = true },
-		"it was saved on":                 func(p *cachePod) { p.job.Users = "user 7" },
-		"the registry no longer has it":   func(p *cachePod) { p.job.Digest = "sha256:" + strings.Repeat("0", 64) },
+		"the directory already has files":    shell("mkdir -p sub/cache; touch sub/cache/committed"),
+		"sub is a symlink":                   shell("ln -s . sub"),
+		"the workspace is empty":             func(p *cachePod) { p.job.InWorkspace = true },
+		"the workspace has no directory sub": func(p *cachePod) { p.job.InWorkspace = true; shell("touch other")(p) },
+		"it was saved on":                    func(p *cachePod) { p.job.Users = "user 7" },
+		"the registry no longer has it":      func(p *cachePod) { p.job.Digest = "sha256:" + strings.Repeat("0", 64) },
 	} {
 		p := newCachePod(t, repository, digest)
 		prepare(p)
@@ -198,9 +199,10 @@ func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 		}
 	}
 	for want, change := range map[string]func(*cachePod){
-		"":                   func(p *cachePod) { check(os.Rename(p.dir+"/out", p.dir+"/out.err")) },
-		"it holds the login": shell("touch sub/cache/.git-credentials"),
-		"a parallel task":    func(p *cachePod) { t.Cleanup(startSharing(p.job).stop) },
+		"":                       func(p *cachePod) { check(os.Rename(p.dir+"/out", p.dir+"/out.err")) },
+		"the directory is empty": shell("rm -r sub"),
+		"it holds the login":     shell("touch sub/cache/.git-credentials"),
+		"a parallel task":        func(p *cachePod) { t.Cleanup(startSharing(p.job).stop) },
 	} {
 		p := newCachePod(t, repository, digest)
 		p.do(t, "restore")
@@ -210,4 +212,12 @@ func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 			t.Errorf("%s: got %+v", want, report)
 		}
 	}
+}
+
+func TestMissCreatesNothingInAWorkspace(t *testing.T) {
+	p := newCachePod(t, openRegistry(t), "")
+	p.job.InWorkspace = true
+	check(os.Mkdir(p.job.Volume+"/sub", 0o755))
+	require.Equal(t, p.do(t, "restore").Warning, "")
+	require.Equal(t, hasFiles(p.job.Volume+"/sub"), false)
 }

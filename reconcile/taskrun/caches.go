@@ -56,9 +56,15 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 	if listed = slices.DeleteFunc(listed, func(c cachespec.Cache) bool { return inPipeline && !c.AppliesTo(task) }); len(listed) == 0 {
 		return nil
 	}
-	repository := annotations[crds.AnnotationWorkspaceRepository]
-	if !validation.IsRepository(repository) { // "none" keeps only the workspaces on PVCs
-		repository = o.config.CacheRepository
+	repository := o.config.CacheRepository
+	for _, key := range []string{crds.AnnotationWorkspaceRepository, crds.AnnotationCacheRepository} {
+		if validation.IsRepository(annotations[key]) { // "none" keeps only the workspaces on PVCs
+			repository = annotations[key]
+		}
+	}
+	params := map[string]string{}
+	for _, param := range o.Run.Spec.Params {
+		params[param.Name] = param.Value.StringVal
 	}
 	scope, problem := r.cacheScope(ctx, o.Run)
 	record, err := r.readCacheRecord(ctx, o.Run.Namespace)
@@ -66,10 +72,10 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 		return fmt.Errorf("find the caches: %w", problem)
 	}
 	if repository == "" {
-		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationWorkspaceRepository)
+		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
 	}
 	for _, c := range listed {
-		use := buildcache.Choose(record, scope, crds.ExpandRepository(repository, o.Run.Namespace), c.Name, time.Now())
+		use := buildcache.Choose(record, scope, crds.ExpandRepository(repository, o.Run.Namespace), c.NameFor(params), time.Now())
 		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Problem: problem})
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 const goBuild = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
-metadata: {name: go, annotations: {millrace.dev/workspace-repository: none, millrace.dev/cache: "$CACHE"}}
+metadata: {name: go, annotations: {millrace.dev/cache-repository: "$REGISTRY/caches", millrace.dev/cache: "$CACHE"}}
 spec:
   workspaces: [{name: source, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]
   taskRunTemplate:
@@ -56,7 +56,7 @@ spec:
 func BenchmarkGoBuild(b *testing.B) {
 	ours, tekton, repo, registry := os.Getenv("KUBECONFIG"), os.Getenv("TEKTON"), b.TempDir(), startPlainRegistry(b)
 	shell := func(kubeconfig, stdin, script string) string {
-		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `k() { kubectl -n bench-builds "$@"; }; `+script) //nolint:noctx // cleanups use it too
+		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `k() { kubectl -n bench-builds "$@"; }; `+script)
 		cmd.Env, cmd.Stdin, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), strings.NewReader(stdin), os.Stderr
 		out, err := cmd.Output()
 		if err != nil {
@@ -68,20 +68,19 @@ func BenchmarkGoBuild(b *testing.B) {
 		shell(cluster, "", "k create namespace bench-builds; k wait --for=create serviceaccount/default")
 		b.Cleanup(func() { shell(cluster, "", "k delete namespace bench-builds") })
 	}
-	const setRepository = `kubectl -n tekton-pipelines patch configmap config-defaults -p '{"data": {"default-workspace-repository": %s}}'`
 	shell(ours, "", "git -C ../.. archive HEAD | tar -x -C "+repo+"; k create secret docker-registry login --docker-username=ci --docker-password=canary "+
-		"--docker-server="+registry.host+`; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'; `+
-		fmt.Sprintf(setRepository, strconv.Quote(registry.host+"/caches")))
-	b.Cleanup(func() { shell(ours, "", fmt.Sprintf(setRepository, "null")) })
-	run := strings.NewReplacer("$REPO", repo, "$GOROOT", shell("", "", "go env GOROOT"), "$PROXY", shell("", "", "go env GOMODCACHE")+"/cache/download").
-		Replace(goBuild)
+		"--docker-server="+registry.host+`; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'`)
+	run := strings.NewReplacer("$REGISTRY", registry.host, "$REPO", repo, "$GOROOT", shell("", "", "go env GOROOT"),
+		"$PROXY", shell("", "", "go env GOMODCACHE")+"/cache/download").Replace(goBuild)
 	rounds, _ := strconv.Atoi(os.Getenv("ROUNDS"))
 	samples := map[string][]float64{}
 	for round := range cmp.Or(rounds, 5) {
 		// Empty the registry, which would otherwise have some of the first run's layers already.
 		shell("", "", "rm -rf "+registry.storage+"/docker")
 		cache := fmt.Sprintf("test, build: go-build-%d=/root/.cache/go-build, go-mod-%[1]d=/go/pkg/mod", round)
-		for _, side := range []struct{ name, cluster, cache string }{{"tekton", tekton, ""}, {"uncached", ours, ""}, {"first", ours, cache}, {"cached", ours, cache}} {
+		for _, side := range []struct{ name, cluster, cache string }{
+			{"tekton", tekton, ""}, {"uncached", ours, ""}, {"first", ours, cache}, {"cached", ours, cache},
+		} {
 			if side.cluster == "" {
 				continue
 			}
@@ -90,7 +89,8 @@ func BenchmarkGoBuild(b *testing.B) {
 				"k create -f -; k wait pipelinerun/go --for=jsonpath={.status.completionTime} --timeout=30m")
 			seconds := time.Since(start).Seconds()
 			reports := shell(side.cluster, "", `k wait pipelinerun/go --for=condition=Succeeded --timeout=0 >/dev/null
-k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports}'; k delete pipelinerun go --cascade=foreground >/dev/null; sync; sleep 5`)
+k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports}'
+k delete pipelinerun go --cascade=foreground >/dev/null; sync; sleep 5`)
 			fmt.Printf("%s %.1f s %s\n", side.name, seconds, reports)
 			samples[side.name] = append(samples[side.name], seconds)
 		}

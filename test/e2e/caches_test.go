@@ -14,7 +14,7 @@ func (s registrySpace) cachesKeepTheLastGoodState(cli string) {
 	} {
 		event := strings.ReplaceAll(`, @repository: app, @branch: main, @source-branch: main, @pull-request: "`+run.event+`"`, "@", pac)
 		yaml := s.pipelineRun(run.name, caches+event, fileTask("clone", "", "touch source")+
-			fileTask("write", "runAfter: [clone]", "echo "+run.name+" | tee -a deps/log /out/log")+
+			fileTask("write", "runAfter: [clone]", "mkdir -p deps; echo "+run.name+" | tee -a deps/log /out/log")+
 			fileTask("read", "runAfter: [write], retries: 1",
 				"cat deps/log /out/log | xargs; [ $(context.task.retry-count) = 1 ] || { rm /out/log; touch /out/bad; false; }"), "")
 		s.create(yaml + `  taskRunSpecs: [{pipelineTaskName: write, metadata: {annotations: {` + pac + `pull-request: ""}}}]`)

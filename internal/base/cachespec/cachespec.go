@@ -3,6 +3,8 @@
 package cachespec
 
 import (
+	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path"
@@ -31,8 +33,28 @@ var (
 	comment  = regexp.MustCompile(`(^|\s)#.*`)
 	name     = regexp.MustCompile(`^[a-z0-9]([a-z0-9._-]{0,38}[a-z0-9])?$`)
 	taskList = regexp.MustCompile(`^([^=]*):\s+(.*=.*)`)
+	param    = regexp.MustCompile(`\$\(params\.([\w.-]+)\)`)
+	nonWord  = regexp.MustCompile(`[^a-z0-9]+`)
 	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
 )
+
+// NameFor returns the cache's name for a task that is passed these params. Each value of a param in the name or the directory
+// has its own cache, so that the combinations of a matrix do not get each other's files.
+func (c Cache) NameFor(params map[string]string) string {
+	parts := []string{c.Name}
+	for _, reference := range param.FindAllString(c.Dir, -1) {
+		if !strings.Contains(c.Name, reference) {
+			parts = append(parts, reference)
+		}
+	}
+	text := param.ReplaceAllStringFunc(strings.Join(parts, "-"), func(reference string) string {
+		return cmp.Or(params[param.FindStringSubmatch(reference)[1]], "default")
+	})
+	if name.MatchString(text) {
+		return text
+	}
+	return strings.TrimLeft(fmt.Sprintf("%.30s-%.4x", nonWord.ReplaceAllString(text, "-"), sha256.Sum256([]byte(text))), "-")
+}
 
 // Parse reads lines of the form "[TASK, ...:] NAME=DIRECTORY, ...".
 func Parse(text string) (caches []Cache, _ error) {
@@ -50,7 +72,7 @@ func Parse(text string) (caches []Cache, _ error) {
 			}
 			left, right, found := strings.Cut(entry, "=")
 			c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
-			if !found || !name.MatchString(c.Name) || strings.Contains(c.Dir, "=") {
+			if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
 				return nil, fmt.Errorf("%q: use NAME=DIRECTORY with a short name in lower case, such as npm=/root/.npm, separated by commas or lines", entry)
 			}
 			if err := CheckDir(variable.ReplaceAllString(c.Dir, "/x")); err != nil {
@@ -66,7 +88,7 @@ func Parse(text string) (caches []Cache, _ error) {
 func CheckDir(dir string) error {
 	switch dir = path.Clean(dir); {
 	case !path.IsAbs(dir) || strings.Contains(dir, "$"):
-		return errors.New("use an absolute path; the only variables are $(workspaces.NAME.path) and $(params.NAME), which the task must have")
+		return errors.New("use an absolute path, and only a $(workspaces.NAME.path) or $(params.NAME) that the Task declares and has a value for")
 	case dir == "/", dir == "/workspace", Within(dir, "/proc"), Within(dir, "/dev"), Within(dir, "/sys"),
 		Within(dir, "/tekton") && !strings.HasPrefix(dir, "/tekton/home/"):
 		return errors.New("this directory is reserved; name the one that your tool writes to")

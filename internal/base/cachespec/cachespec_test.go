@@ -35,3 +35,17 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestEachParamValueHasItsOwnCache(t *testing.T) {
+	for text, want := range map[string]string{
+		"m=/c/$(params.arch)": "m-arm", "m-$(params.arch)=/$(params.arch)": "m-arm", "m-$(params.other)=/c": "m-default", "$(params.image)=/c": "node-20-194b23bd",
+	} {
+		caches, err := Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := caches[0].NameFor(map[string]string{"arch": "arm", "image": "node:20"}); got != want {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}

@@ -60,7 +60,8 @@ func reportDroppedAnnotations(pipeline *Object, run *crds.PipelineRun) {
 	for _, name := range slices.Sorted(maps.Keys(pipeline.Typed.GetAnnotations())) {
 		if _, overridden := run.Annotations[name]; !overridden && strings.HasPrefix(name, crds.KeyPrefix) {
 			pipeline.report(ruleAnnotation, Warning, annotationPath(name).String(), fmt.Sprintf(
-				"has no effect under Pipelines-as-Code, which copies only a Pipeline's spec: move it to the PipelineRun %q", cmp.Or(run.Name, run.GenerateName)))
+				"has no effect under Pipelines-as-Code, which copies only a Pipeline's spec: move it to the PipelineRun %q",
+				cmp.Or(run.Name, run.GenerateName)))
 		}
 	}
 }

@@ -43,12 +43,12 @@ type Cache struct {
 
 // A CacheState describes a manifest of a cache. The zero value is an empty cache.
 type CacheState struct {
-	Digest string
-	Layers []v1.Descriptor
+	Digest string          `json:"digest"`
+	Layers []v1.Descriptor `json:"layers"`
 	// Size counts the bytes of the files. After a restore, it includes those that a later layer has replaced.
-	Size int64
+	Size int64 `json:"size"`
 	// Transferred counts the compressed bytes that were downloaded or uploaded.
-	Transferred int64
+	Transferred int64 `json:"transferred"`
 }
 
 // An indexEntry describes a restored file. The entries are in the order of walkCache.
@@ -79,7 +79,7 @@ func (r *Repository) RestoreCache(ctx context.Context, digest string, c Cache) (
 			return none, fmt.Errorf("it was saved on %q, and this is %q; use one name for each", other, c.Platform)
 		}
 		if err := cmp.Or(r.streamLayer(ctx, layer, e.add), e.Wait()); err != nil {
-			return none, err
+			return none, fmt.Errorf("cannot download and extract a layer: %w", err)
 		}
 		state.Transferred += layer.Size
 	}

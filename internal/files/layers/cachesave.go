@@ -147,7 +147,8 @@ func (p *cachePacker) addFile(header *tar.Header, is stat) error {
 	defer file.Close()
 	p.written += header.Size
 	var after unix.Stat_t
-	if err = errors.Join(p.stream.WriteHeader(header), p.stream.Copy(file, header.Size), unix.Fstat(int(file.Fd()), &after)); err == nil && statOf(&after) != is {
+	err = errors.Join(p.stream.WriteHeader(header), p.stream.Copy(file, header.Size), unix.Fstat(int(file.Fd()), &after))
+	if err == nil && statOf(&after) != is {
 		return fmt.Errorf("%s changed after the last step; stop the process that writes to it", header.Name)
 	}
 	return err

@@ -43,7 +43,7 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 			t.Error("the pod inherited kubectl's last-applied-configuration")
 		}
 		before := run.DeepCopy() // DeepCopy is promoted from ObjectMeta, so it copies only the metadata
-		if taken := inheritedMetadata(run, task, pod.Config{}); taken != nil {
+		if taken := inheritedMetadata(&Observation{Run: run, Task: task}, pod.Config{}); taken != nil {
 			for k := range taken.Labels {
 				if _, own := before.Labels[k]; own && k != crds.LabelTask {
 					t.Errorf("the Task's label %q takes the place of the run's", k)

@@ -154,7 +154,8 @@ func (p *cachePlacer) volume(name string) corev1.Volume {
 func (p *cachePlacer) users() string {
 	var users []string
 	for _, step := range p.steps {
-		user := cmp.Or(cmp.Or(step.SecurityContext, &corev1.SecurityContext{}).RunAsUser, cmp.Or(p.spec.SecurityContext, &corev1.PodSecurityContext{}).RunAsUser)
+		user := cmp.Or(cmp.Or(step.SecurityContext, &corev1.SecurityContext{}).RunAsUser,
+			cmp.Or(p.spec.SecurityContext, &corev1.PodSecurityContext{}).RunAsUser)
 		if user != nil && *user != 0 {
 			users = append(users, fmt.Sprint("user ", *user))
 		}

@@ -33,7 +33,10 @@ func WithCaches(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, n
 	task, seconds := cmp.Or(run.Labels[layout.LabelPipelineTask], run.Labels[crds.LabelTask]), stepSeconds(status.Steps)
 	for i, use := range uses {
 		r := &reports[i]
-		if r.Digest != "" {
+		if r.Digest != "" && slices.ContainsFunc(status.Steps, func(s crds.StepState) bool { return stepFailed(s.Terminated) }) { // also with onError
+			r.Digest = ""
+			r.Warn("not saved: a step failed")
+		} else if r.Digest != "" {
 			saved = append(saved, use.Saved(*r, task, seconds, now))
 		}
 		if !r.Hit {
