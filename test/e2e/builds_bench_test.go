@@ -48,7 +48,7 @@ spec:
       workspaces: [{name: source}]
       taskSpec:
         stepTemplate: *step
-        steps: [{image: busybox, script: "/goroot/bin/go build -o app ./examples/pods; ./app -h 2>&1 | grep $(context.pipelineRun.uid)"}]
+        steps: [{image: busybox, script: "/goroot/bin/go build -o app ./examples/pods; grep -qF $(context.pipelineRun.uid) app"}]
 `
 
 // BenchmarkGoBuild times goBuild from its creation to its success. Each round runs it on Tekton, if TEKTON is the kubeconfig of
