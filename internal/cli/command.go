@@ -12,7 +12,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/cli/cmd/attach"
-	"millrace/internal/cli/cmd/cache"
+	"millrace/internal/cli/cmd/caches"
 	"millrace/internal/cli/cmd/cancel"
 	"millrace/internal/cli/cmd/config"
 	"millrace/internal/cli/cmd/describe"
@@ -45,7 +45,7 @@ func (a App) rootCommand(streams command.Streams) *cobra.Command {
 	root.SetErr(streams.Err)
 	root.AddCommand(
 		attach.New(streams),
-		cache.New(streams),
+		caches.New(streams),
 		cancel.New(streams),
 		config.New(streams),
 		describe.New(streams),

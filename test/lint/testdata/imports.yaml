@@ -105,7 +105,7 @@ reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/ba
   reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
   reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
-reconcile/taskrun/internal/layout: [crds, internal/base/pure, reconcile/internal/registryworkspaces/transfer]
+reconcile/taskrun/internal/layout: [crds, internal/base/pure, internal/buildcache, reconcile/internal/registryworkspaces/transfer]
 reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/buildcache, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
   reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
   reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure,
@@ -157,7 +157,7 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/cache, internal/cli/cmd/cancel,
+internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches, internal/cli/cmd/cancel,
   internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs,
   internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/run, internal/cli/cmd/version,
   internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/controller/config,
@@ -167,7 +167,7 @@ internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cl
 internal/cli/cluster: [crds, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/controller/config/option,
   reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
-internal/cli/cmd/cache: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal, reconcile/call,
+internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal, reconcile/call,
   reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,

@@ -1,5 +1,5 @@
-// Package cache implements the command millrace cache.
-package cache
+// Package caches implements the command millrace cache.
+package caches
 
 import (
 	"context"
