@@ -351,8 +351,8 @@ bench-e2e: ### bench e2e: compare the latency of a one-step TaskRun with a bare 
 bench-pipeline: ### bench pipeline: compare the overhead and cost of pipelines with bare pods, Tekton and a release (ONLY=build, ROUNDS=5, WRITE=1)
 	@test/latency/pipeline.sh
 
-bench-builds: ### bench builds: time a real Go build with and without a cache, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ROUNDS=5)
-	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkGoBuild$$' -benchtime 1x
+bench-builds: ### bench builds: time Go, npm and make builds with and without caches, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ONLY=go, ROUNDS=5)
+	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkBuilds$$/($(ONLY))' -benchtime 1x
 
 bench-scale: ### bench scale: measure throughput and memory on a temporary cluster with kwok nodes (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)
 	@test/scale/scale.sh

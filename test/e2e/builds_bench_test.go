@@ -5,98 +5,145 @@ package e2e
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"text/template"
 	"time"
 )
 
-// goBuild copies this repository, edits one file, tests two packages and builds an example. The toolchain and the module
-// mirror come from the host. Its last step checks that the program has the edit.
-const goBuild = `
-apiVersion: tekton.dev/v1
-kind: PipelineRun
-metadata: {name: go, annotations: {millrace.dev/cache-repository: "$REGISTRY/caches", millrace.dev/cache: "$CACHE"}}
-spec:
-  workspaces: [{name: source, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]
-  taskRunTemplate:
-    podTemplate:
-      volumes: [{name: repo, hostPath: {path: $REPO}}, {name: goroot, hostPath: {path: $GOROOT}}, {name: proxy, hostPath: {path: $PROXY}}]
-      env: [{name: GOPROXY, value: "file:///proxy"}, {name: GOSUMDB, value: "off"}, {name: GOTOOLCHAIN, value: local},
-        {name: CGO_ENABLED, value: "0"}, {name: HOME, value: /root}, {name: GOPATH, value: /go}]
-  pipelineSpec:
-    workspaces: [{name: source}]
-    tasks:
-    - name: clone
-      workspaces: [{name: source}]
-      taskSpec:
-        stepTemplate: &step
-          workingDir: $(workspaces.source.path)
-          volumeMounts: [{name: repo, mountPath: /repo}, {name: goroot, mountPath: /goroot}, {name: proxy, mountPath: /proxy}]
-        steps:
-        - image: busybox
-          script: cp -r /repo/. .; echo 'func init() { println("$(context.pipelineRun.uid)") }' >>examples/pods/main.go
-    - name: test
-      runAfter: [clone]
-      workspaces: [{name: source}]
-      taskSpec: {stepTemplate: *step, steps: [{image: busybox, script: /goroot/bin/go test ./predicate ./transform}]}
-    - name: build
-      runAfter: [test]
-      workspaces: [{name: source}]
-      taskSpec:
-        stepTemplate: *step
-        steps: [{image: busybox, script: "/goroot/bin/go build -o app ./examples/pods; grep -qF $(context.pipelineRun.uid) app"}]
-`
+// A realBuild is the data of testdata/builds/run.yaml.tmpl. Its last task checks that the output has the edit.
+type realBuild struct {
+	Name, Edit, KeyFile string
+	Tasks               []buildTask
+	Dirs                map[string]string // the directories to cache, by name
+	Mounts              map[string]string // directories of the host, by their name in the steps' root directory
 
-// BenchmarkGoBuild times goBuild from its creation to its success. Each round runs it on Tekton, if TEKTON is the kubeconfig of
-// another devcluster, and then on Millrace: without a cache, with an empty cache, and with that cache.
-func BenchmarkGoBuild(b *testing.B) {
-	ours, tekton, repo, registry := os.Getenv("KUBECONFIG"), os.Getenv("TEKTON"), b.TempDir(), startPlainRegistry(b)
-	shell := func(kubeconfig, stdin, script string) string {
-		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `k() { kubectl -n bench-builds "$@"; }; `+script)
-		cmd.Env, cmd.Stdin, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), strings.NewReader(stdin), os.Stderr
-		out, err := cmd.Output()
-		if err != nil {
-			b.Fatalf("%s: %v\n%s", script, err, out)
-		}
-		return strings.TrimSpace(string(out))
+	Repository, Mirror string
+	Cache              bool   // use Millrace's caches and prestart
+	AddOn              string // the program of tekton-caches, if the run uses it
+}
+
+type buildTask struct{ Name, Script string }
+
+func realBuilds(b *testing.B) []realBuild {
+	b.Helper()
+	host := map[string]string{"usr": "/usr", "lib": "/lib", "lib64": "/lib64"}
+	return []realBuild{{
+		Name: "go", KeyFile: "go.sum", Edit: `echo "func init() { println(\"$EDIT\") }" >>examples/pods/main.go`,
+		Dirs:   map[string]string{"go-build": "/root/.cache/go-build", "go-mod": "/go/pkg/mod"},
+		Mounts: map[string]string{"goroot": benchShell(b, "", "go env GOROOT"), "proxy": benchShell(b, "", "go env GOMODCACHE") + "/cache/download"},
+		Tasks: []buildTask{
+			{"test", "/goroot/bin/go test ./predicate ./transform"}, {"build", "/goroot/bin/go build -o app ./examples/pods; grep -qF $EDIT app"},
+		},
+	}, {
+		Name: "npm", KeyFile: "package.json", Edit: `sed -i s/MIRROR/$MIRROR/g package-lock.json; echo "console.log('$EDIT')" >>main.ts`,
+		Dirs: map[string]string{"npm": "/root/.npm", "tsc": "/root/tsc"}, Mounts: host,
+		Tasks: []buildTask{{"build", `npm ci --registry=http://$MIRROR --no-audit --no-update-notifier; PATH=node_modules/.bin:$PATH
+tsc --strict --target es2022 --moduleResolution node --noEmit --incremental --tsBuildInfoFile /root/tsc/state main.ts
+esbuild --bundle --outfile=app main.ts; grep -qF $EDIT app`}},
+	}, {
+		Name: "make", KeyFile: "Makefile", Edit: `echo "char *edit = \"$EDIT\";" >>main.c`,
+		Dirs: map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
+		Tasks: []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; grep -qF $EDIT app`}},
+	}}
+}
+
+func benchShell(b *testing.B, stdin, script string) string {
+	b.Helper()
+	cmd := exec.Command("bash", "-eo", "pipefail", "-c", `k() { kubectl -n bench-builds "$@"; }; `+script)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		b.Fatalf("%s: %v\n%s", script, err, out)
 	}
-	for _, cluster := range slices.Compact([]string{ours, cmp.Or(tekton, ours)}) {
-		shell(cluster, "", "k create namespace bench-builds; k wait --for=create serviceaccount/default")
-		b.Cleanup(func() { shell(cluster, "", "k delete namespace bench-builds") })
+	return strings.TrimSpace(string(out))
+}
+
+// A buildCluster is a devcluster with a registry and a package mirror.
+type buildCluster struct {
+	testRegistry
+
+	kubeconfig, mirror string
+}
+
+func newBuildCluster(b *testing.B, kubeconfig, dir string) buildCluster {
+	b.Helper()
+	b.Setenv("KUBECONFIG", kubeconfig)
+	c := buildCluster{startPlainRegistry(b), kubeconfig, serveOnNode(b, http.FileServer(http.Dir(dir+"/mirror")))}
+	benchShell(b, "", "k create namespace bench-builds")
+	b.Cleanup(func() { benchShell(b, "", "k delete namespace bench-builds") })
+	benchShell(b, "", "k create secret docker-registry login --docker-username=ci --docker-password=canary --docker-server="+c.host+`
+k wait --for=create serviceaccount/default; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'`)
+	return c
+}
+
+// run returns the seconds from the build's creation to its success.
+func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
+	b.Helper()
+	b.Setenv("KUBECONFIG", c.kubeconfig)
+	build.Repository, build.Mirror = c.host+"/caches", c.mirror
+	var yaml strings.Builder
+	if err := template.Must(template.ParseFiles("testdata/builds/run.yaml.tmpl")).Execute(&yaml, build); err != nil {
+		b.Fatal(err)
 	}
-	shell(ours, "", "git -C ../.. archive HEAD | tar -x -C "+repo+"; k create secret docker-registry login --docker-username=ci --docker-password=canary "+
-		"--docker-server="+registry.host+`; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'`)
-	run := strings.NewReplacer("$REGISTRY", registry.host, "$REPO", repo, "$GOROOT", shell("", "", "go env GOROOT"),
-		"$PROXY", shell("", "", "go env GOMODCACHE")+"/cache/download").Replace(goBuild)
-	rounds, _ := strconv.Atoi(os.Getenv("ROUNDS"))
-	samples := map[string][]float64{}
-	for round := range cmp.Or(rounds, 5) {
-		// Empty the registry, which would otherwise have some of the first run's layers already.
-		shell("", "", "rm -rf "+registry.storage+"/docker")
-		cache := fmt.Sprintf("test, build: go-build-%d=/root/.cache/go-build, go-mod-%[1]d=/go/pkg/mod", round)
-		for _, side := range []struct{ name, cluster, cache string }{
-			{"tekton", tekton, ""}, {"uncached", ours, ""}, {"first", ours, cache}, {"cached", ours, cache},
-		} {
-			if side.cluster == "" {
-				continue
-			}
-			start := time.Now()
-			shell(side.cluster, strings.Replace(run, "$CACHE", side.cache, 1),
-				"k create -f -; k wait pipelinerun/go --for=jsonpath={.status.completionTime} --timeout=30m")
-			seconds := time.Since(start).Seconds()
-			reports := shell(side.cluster, "", `k wait pipelinerun/go --for=condition=Succeeded --timeout=0 >/dev/null
+	start := time.Now()
+	benchShell(b, yaml.String(), "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
+	seconds := time.Since(start).Seconds()
+	fmt.Printf("%s %s %.1f s %s\n", build.Name, side, seconds, benchShell(b, "", `
+k wait pipelinerun/build --for=condition=Succeeded --timeout=0 >/dev/null || { k get taskruns; k logs -l tekton.dev/taskRun --all-containers; false; }
 k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports}'
-k delete pipelinerun go --cascade=foreground >/dev/null; sync; sleep 5`)
-			fmt.Printf("%s %.1f s %s\n", side.name, seconds, reports)
-			samples[side.name] = append(samples[side.name], seconds)
+k delete pipelinerun build --cascade=foreground >/dev/null; sync`))
+	return seconds
+}
+
+// BenchmarkBuilds runs real builds in turn on Tekton and on Millrace. bench/README.md lists the variables that it reads.
+func BenchmarkBuilds(b *testing.B) {
+	for _, build := range realBuilds(b) {
+		b.Run(build.Name, build.compare)
+	}
+}
+
+func (build realBuild) compare(b *testing.B) {
+	b.Helper()
+	dir := b.TempDir()
+	benchShell(b, "", "testdata/builds/sources.sh "+build.Name+" "+dir)
+	build.Mounts["repo"] = dir + "/repo"
+	cached, addOn := build, build
+	cached.Cache, addOn.AddOn = true, os.Getenv("TEKTON_CACHES")
+	ours, tekton := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir), buildCluster{}
+	if kubeconfig := os.Getenv("TEKTON"); kubeconfig != "" {
+		tekton = newBuildCluster(b, kubeconfig, dir)
+	}
+	samples := map[string][]float64{}
+	measure := func(side string, c buildCluster, build realBuild) {
+		if c.kubeconfig != "" {
+			samples[side] = append(samples[side], c.run(b, side, build))
+		}
+	}
+	rounds, _ := strconv.Atoi(os.Getenv("ROUNDS"))
+	firstRounds, _ := strconv.Atoi(os.Getenv("FIRST_ROUNDS"))
+	for round := range cmp.Or(rounds, 5) {
+		if firstRounds == 0 || round < firstRounds {
+			measure("uncached", ours, build)
+			benchShell(b, "", "k delete resolutionrequests --all; rm -rf "+ours.storage+"/docker")
+			measure("first", ours, cached)
+		}
+		measure("tekton", tekton, build)
+		measure("cached", ours, cached)
+		if addOn.AddOn != "" && round == 0 {
+			measure("add-on-first", tekton, addOn)
+		}
+		if addOn.AddOn != "" {
+			measure("add-on", tekton, addOn)
 		}
 	}
 	for side, seconds := range samples {
 		slices.Sort(seconds)
-		b.ReportMetric(seconds[len(seconds)/2], side+"-s")
+		b.ReportMetric((seconds[len(seconds)/2]+seconds[(len(seconds)-1)/2])/2, side+"-s")
 	}
 }

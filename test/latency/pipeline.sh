@@ -4,7 +4,7 @@
 #   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
 #   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the workload scale removes that cluster
-#   ONLY=PATTERN        only the workloads that match: noop, chain, pull, steps, build, scale
+#   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale
 #   RELEASED=0          leave out the earlier release
 #   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)

@@ -68,6 +68,7 @@ func targets(results benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("`noop`, s above a bare pod", of("noop", current)-of("noop", bare), 0.3),
 		benchmark.AtMost("`chain`, relative to Tekton", toTekton("chain", total), 0.3),
 		benchmark.AtMost("`chain` with prestart, relative to Tekton", of("chain", prestart)/of("chain", tekton), 0.2),
+		benchmark.AtMost("`typical` with prestart, relative to Tekton", of("typical", prestart)/of("typical", tekton), 0.25),
 		benchmark.AtMost("`steps`, relative to the release", of("steps", current)/of("steps", released), 1),
 		benchmark.AtMost("`build`, etcd bytes relative to Tekton", toTekton("build", etcdTotal), 0.33),
 		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),

@@ -2,10 +2,13 @@ package main
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"slices"
 	"strconv"
 	"time"
+
+	"sigs.k8s.io/yaml"
 
 	"millrace/test/util/benchmark"
 )
@@ -29,6 +32,7 @@ func workloads() []workload {
 		{name: "noop", without: []string{released, prestart}, measure: noop, rows: []row{{total, "s", "%.2f"}}},
 		{name: "chain", without: []string{released}, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
 		{name: "pull", without: []string{bare, released}, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "typical", without: []string{bare, released}, measure: typical, rows: []row{{total, "s", "%.1f"}}},
 		{name: "steps", without: []string{bare, prestart}, measure: manySteps, rows: []row{{total, "s", "%.2f"}}},
 		{name: "build", without: []string{bare, released, prestart}, measure: build, rows: append([]row{{total, "s", "%.1f"}}, costRows()...)},
 		{name: "scale", without: []string{bare, released, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
@@ -67,6 +71,23 @@ func noop(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	start := time.Now()
 	_, err := s.run(ctx, kind, name, spec)
 	return benchmark.Sample{total: time.Since(start).Seconds()}, err
+}
+
+//go:embed typical.yaml
+var typicalRun []byte
+
+// typical measures the overhead of typical.yaml.
+func typical(ctx context.Context, s side, name string) (benchmark.Sample, error) {
+	const criticalPath = 8 * time.Second
+	var run struct {
+		Spec object `json:"spec"`
+	}
+	if err := yaml.Unmarshal(typicalRun, &run); err != nil {
+		return nil, err
+	}
+	start := time.Now()
+	_, err := s.run(ctx, "PipelineRun", name, run.Spec)
+	return benchmark.Sample{total: (time.Since(start) - criticalPath).Seconds()}, err
 }
 
 // manySteps measures the seconds from the creation of a TaskRun with 20 steps until its first step runs.
