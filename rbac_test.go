@@ -38,6 +38,8 @@ func unused() map[string]string {
 		"get configmaps hubresolver-config":      "likewise",
 		"get configmaps cluster-resolver-config": "likewise",
 
+		"get persistentvolumes": "the model has no PersistentVolumes: TestPrestartedStepsSeeTheSameFiles needs the permission",
+
 		"create stepactions.tekton.dev": "a dry run of a remote StepAction: test/e2e has one",
 
 		"get statefulsets.apps":    "the model has no affinity assistants: make e2e-nodes does",
@@ -186,7 +188,7 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	excused := unused()
 	excused["get serviceaccounts"] = "needed only if the ServiceAccount of a new namespace is not cached yet"
 	for _, right := range []string{
-		"get nodes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io",
+		"get nodes", "get persistentvolumes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io",
 		"get deployments.apps tekton-pipelines-controller", "get deployments.apps tekton-pipelines-webhook",
 	} {
 		delete(excused, right) // the namespaced overlay does not grant this permission, so it needs no allowlist entry

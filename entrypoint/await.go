@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,11 +23,21 @@ type lateValues struct {
 func runAwait(args []string) int {
 	signals := notifySignals()
 	if len(args) < 2 {
-		logf("usage: entrypoint await FILE STEP [flags] -entrypoint COMMAND -- [arguments]")
+		logf("usage: entrypoint await FILE STEP [-chdir DIR] [flags] -entrypoint COMMAND -- [arguments]")
 		return exitUsage
 	}
 	file, step, predicted := args[0], args[1], args[2:]
+	var dir string
+	if len(predicted) > 1 && predicted[0] == "-chdir" {
+		dir, predicted = predicted[1], predicted[2:]
+	}
 	final, err := awaitLateValues(file, step, predicted, signals)
+	if err == nil && dir != "" {
+		if err := cmp.Or(makeSharedDir(dir), os.Chdir(dir)); err != nil {
+			logf("cannot enter the working directory: %v", err)
+			return exitSignalled // like a container that the runtime cannot start, so no step runs
+		}
+	}
 	if err == nil {
 		return runStep(final, signals)
 	}
@@ -36,10 +47,14 @@ func runAwait(args []string) int {
 	return s.recordExit(exitForWaitError(err))
 }
 
+func awaitContent(file string, signals <-chan os.Signal) error {
+	published := stepRunner{waitFiles: []string{file}, waitForContent: true}
+	return waitForFiles(published.waitFiles, published.waitFilesReady, signals)
+}
+
 // awaitLateValues waits for the late values, sets the step's environment and returns its arguments.
 func awaitLateValues(file, step string, predicted []string, signals <-chan os.Signal) ([]string, error) {
-	published := stepRunner{waitFiles: []string{file}, waitForContent: true}
-	if err := waitForFiles(published.waitFiles, published.waitFilesReady, signals); err != nil {
+	if err := awaitContent(file, signals); err != nil {
 		return nil, err
 	}
 	raw, err := os.ReadFile(file) // the kubelet replaces the file atomically

@@ -58,6 +58,7 @@
 //  19. `entrypoint await FILE N` runs step N of a prestarted pod. Until FILE has content, it only
 //     handles signals. FILE holds a JSON array whose element N may have "env" and "args". Both are
 //     final and never expanded; a number in "args" selects one of the container's own arguments.
+//     With -chdir after N, the step then creates and enters that directory, before any step's command runs.
 //  20. With -pause_dir, a failure that -on_error does not ignore pauses the step. It then succeeds if
 //     the file resume appears there, and keeps its failure if resume.err does.
 //  21. With -lock, the entrypoint holds an flock on the step's started file until it exits. The container

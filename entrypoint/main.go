@@ -22,8 +22,7 @@ func main() {
 		case "init":
 			os.Exit(runInstall(args[1:]))
 		case "mkdir":
-			createWorkingDirs(args[1:])
-			return
+			os.Exit(runMkdir(args[1:]))
 		case "sidecar":
 			os.Exit(runSupervisor(args[1:]))
 		case "results":

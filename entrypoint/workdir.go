@@ -2,6 +2,8 @@ package main
 
 import (
 	"os"
+	"strconv"
+	"strings"
 	"syscall"
 )
 
@@ -10,6 +12,35 @@ import (
 func makeSharedDir(dir string) error {
 	defer syscall.Umask(syscall.Umask(0))
 	return os.MkdirAll(dir, 0o777)
+}
+
+// runMkdir runs the init container that creates working directories. Only a prestarted pod passes a flag.
+func runMkdir(args []string) int {
+	switch {
+	case len(args) > 1 && args[0] == "-await":
+		if err := awaitContent(args[1], notifySignals()); err != nil {
+			logf("%v", err)
+			return exitForWaitError(err).exitCode
+		}
+		args = args[2:]
+	case len(args) > 0 && args[0] == "-require_root":
+		if !overridesPermissions() {
+			logf("the task gets an ordinary pod, because this image does not run as root; to prestart it, set runAsUser or runAsNonRoot")
+			return exitFailed
+		}
+		args = args[1:]
+	}
+	createWorkingDirs(args)
+	return 0
+}
+
+// overridesPermissions reports whether this process has CAP_DAC_OVERRIDE.
+func overridesPermissions() bool {
+	status, _ := os.ReadFile("/proc/self/status")
+	_, rest, _ := strings.Cut(string(status), "CapEff:\t")
+	hex, _, _ := strings.Cut(rest, "\n")
+	capabilities, _ := strconv.ParseUint(hex, 16, 64) // 0 after any error
+	return capabilities&(1<<1) != 0
 }
 
 // createWorkingDirs creates the working directories that the current user is allowed to create.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"millrace/internal/base/cachespec"
 )
 
 // TestMain lets a benchmark run the program as a process of its own.
@@ -23,6 +26,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("AS_TRANSFER") == "" {
 		os.Exit(m.Run())
 	}
+	configureProcess()
 	message := must(run(context.Background(), os.Args[1:]))
 	// This child process prints its own peak memory. The parent cannot use the child's rusage, which includes the parent's memory from before the exec.
 	_, peak, _ := strings.Cut(string(must(os.ReadFile("/proc/self/status"))), "VmHWM:")
@@ -99,5 +103,34 @@ func BenchmarkMemory(b *testing.B) {
 		_, _, pull := newPod(b.TempDir(), repository, digestIn(message)).exec(b, "pull")
 		b.ReportMetric(push, "MiB/push")
 		b.ReportMetric(pull, "MiB/pull")
+	}
+}
+
+// BenchmarkCacheMemory saves and restores two caches at once, with 250,000 files and 13 GB in all. Most of the bytes are zeros.
+func BenchmarkCacheMemory(b *testing.B) {
+	repository := serveRegistry(b, func(*http.Request) bool { return true })
+	newCachePod := func(saved []cachespec.Report) pod {
+		dir := b.TempDir()
+		check(os.WriteFile(dir+"/out", nil, 0o600))
+		jobs := []cachespec.Job{{Name: "a", Volume: dir, Path: "0/a", Digest: saved[0].Digest}, {Name: "b", Volume: dir, Path: "0/b", Digest: saved[1].Digest}}
+		return newPod(dir, repository, "", "-caches", string(must(json.Marshal(jobs))))
+	}
+	for b.Loop() {
+		reports := make([]cachespec.Report, 2)
+		first := newCachePod(reports)
+		first.exec(b, "restore")
+		for i := range 200 {
+			dir := fmt.Sprintf("%s/%c/%d", first.files, 'a'+i%2, i)
+			writeFiles(dir, 1250, 1000)
+			check(os.Truncate(dir+"/0/0", 64e6))
+		}
+		message, _, save := first.exec(b, "save")
+		check(json.Unmarshal([]byte(message), &reports))
+		restored, _, restore := newCachePod(reports).exec(b, "restore")
+		if strings.Count(restored, `"hit":true`) != 2 {
+			b.Fatalf("saved %s, and restored %s", message, restored)
+		}
+		b.ReportMetric(save, "MiB/save")
+		b.ReportMetric(restore, "MiB/restore")
 	}
 }

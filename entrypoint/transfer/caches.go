@@ -28,6 +28,19 @@ type restored struct {
 	Usable bool              `json:"usable"` // the directory holds only what was restored
 }
 
+func (r restored) write(c layers.Cache) {
+	if raw, err := json.Marshal(r); err == nil {
+		_ = os.WriteFile(c.Index+".json", raw, 0o600) // without it, the save reports an error
+	}
+}
+
+func readRestored(c layers.Cache, job cachespec.Job) (restored, error) {
+	r := restored{Report: cachespec.Report{Name: job.Name}}
+	raw, err := os.ReadFile(c.Index + ".json")
+	err = cmp.Or(err, json.Unmarshal(raw, &r))
+	return r, err
+}
+
 var errOccupied = errors.New("the directory already has files")
 
 func (t transfer) cache(job cachespec.Job) layers.Cache {
@@ -87,9 +100,7 @@ func (t transfer) restoreCache(ctx context.Context, job cachespec.Job) (cachespe
 	}
 	result.Report.Hit, result.Report.RestoredBytes = result.State.Digest != "", result.State.Transferred
 	t.noteOutcome(&result.Report, start, "not restored", err)
-	if raw, err := json.Marshal(result); err == nil {
-		_ = os.WriteFile(c.Index+".json", raw, 0o600) // without it, the save reports an error
-	}
+	result.write(c)
 	return result.Report, nil
 }
 
@@ -116,9 +127,9 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 	awaitSteps(ctx, t.postFiles)
 	failed := slices.ContainsFunc(t.postFiles, func(file string) bool { return unix.Access(file, unix.F_OK) != nil })
 	return t.forEachCache(ctx, func(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
-		start, c, before := time.Now(), t.cache(job), restored{Report: cachespec.Report{Name: job.Name}}
-		raw, err := os.ReadFile(c.Index + ".json")
-		if err = cmp.Or(err, json.Unmarshal(raw, &before)); err == nil && (failed || job.ReadOnly || !before.Usable) {
+		start, c := time.Now(), t.cache(job)
+		before, err := readRestored(c, job)
+		if err == nil && (failed || job.ReadOnly || !before.Usable) {
 			return before.Report, nil
 		}
 		var saved layers.CacheState

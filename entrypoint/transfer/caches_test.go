@@ -40,13 +40,21 @@ func newCachePod(t *testing.T, repository, digest string) *cachePod {
 
 func (p *cachePod) files() string { return filepath.Join(p.job.Volume, p.job.Path) }
 
-func (p *cachePod) do(t *testing.T, command string) cachespec.Report {
+func (p *cachePod) do(t *testing.T, args ...string) cachespec.Report {
 	t.Helper()
 	jobs := must(json.Marshal([]cachespec.Job{p.job}))
 	var reports []cachespec.Report
-	message := must(run(t.Context(), []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out", command}))
+	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out"}
+	message := must(run(t.Context(), slices.Concat(flags, args)))
 	check(json.Unmarshal([]byte(message), &reports))
 	return reports[0]
+}
+
+// prestart returns the arguments of a pod that restores the predicted state before it learns its own.
+func (p *cachePod) prestart(predicted string) []string {
+	check(os.WriteFile(p.dir+"/late", fmt.Appendf(nil, `[{}, {"caches": [{"digest": %q}]}]`, p.job.Digest), 0o600))
+	p.job.Digest = predicted
+	return []string{"-await", p.dir + "/late", "-early", "restore"}
 }
 
 func (p *cachePod) build(t *testing.T, script string) cachespec.Report {
@@ -106,14 +114,14 @@ func editRandomly(random *rand.Rand, dir, content string) {
 }
 
 // Overlapping tasks of two branches and a pull request edit one cache, while pods are killed and the registry fails.
-// SEED selects another sequence.
+// Half of the pods are prestarted with an older state. SEED selects another sequence.
 func TestTaskGetsAWholeGoodStateOfItsOwnOrTheDefaultBranch(t *testing.T) {
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
 	random, fault, now := rand.New(rand.NewPCG(seed, 1)), new(atomic.Int32), time.Unix(1e9, 0)
 	repository, record := faultyRegistry(t, fault), &crds.ResolutionRequest{}
 	record.Status.Annotations = map[string]string{}
 	scopes := []buildcache.Scope{{Kind: buildcache.Branch, Name: "main"}, {Kind: buildcache.Branch, Name: "next"}, {Kind: buildcache.PullRequest, Name: "pull"}}
-	good, hits := map[string][]string{}, 0
+	good, previous, hits := map[string][]string{}, map[string]string{}, 0
 	var running []func()
 	for i := range 120 {
 		scope := scopes[random.IntN(len(scopes))]
@@ -124,7 +132,12 @@ func TestTaskGetsAWholeGoodStateOfItsOwnOrTheDefaultBranch(t *testing.T) {
 		if want == nil {
 			want = good["main"]
 		}
-		if report := p.do(t, "restore"); report.Hit {
+		restore := []string{"restore"}
+		if random.IntN(2) == 0 {
+			restore = p.prestart(previous[scope.Name])
+		}
+		previous[scope.Name] = use.Digest
+		if report := p.do(t, restore...); report.Hit {
 			hits++
 		} else if kind := fault.Load(); kind >= 1 && kind <= 3 && report.Warning != "" {
 			want = nil
@@ -220,4 +233,23 @@ func TestMissCreatesNothingInAWorkspace(t *testing.T) {
 	check(os.Mkdir(p.job.Volume+"/sub", 0o755))
 	require.Equal(t, p.do(t, "restore").Warning, "")
 	require.Equal(t, hasFiles(p.job.Volume+"/sub"), false)
+}
+
+func TestPrestartedPodDownloadsOnlyTheNewLayer(t *testing.T) {
+	var downloads atomic.Int32
+	repository := serveRegistry(t, func(r *http.Request) bool {
+		if r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/blobs/") {
+			downloads.Add(1)
+		}
+		return true
+	})
+	first := newCachePod(t, repository, "").build(t, "mkdir dir; seq 9999 >dir/old").Digest
+	p := newCachePod(t, repository, newCachePod(t, repository, first).build(t, "printf 1 >dir/new").Digest)
+	downloads.Store(0)
+	p.do(t, p.prestart(first)...)
+	require.Equal(t, downloads.Load(), 2)
+	require.Equal(t, require.ReadFile(t, p.files()+"/dir/new"), "1")
+	require.Equal(t, must(os.Stat(p.files()+"/dir")).ModTime().Year(), 1980)
+	filetest.Shell(t, p.files(), "touch dir/*")
+	require.Equal(t, p.do(t, "save").Digest, "")
 }

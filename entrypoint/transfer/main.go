@@ -43,6 +43,8 @@ type transfer struct {
 	exclude        string
 	allowConflicts bool
 	ignoreOwners   bool
+	lateValues     string
+	early          bool
 	repository     *layers.Repository
 }
 
@@ -54,10 +56,7 @@ type pulled struct {
 
 func main() {
 	log.SetFlags(0)
-	if slices.Contains(os.Args, "-caches") {
-		syscall.Umask(0)
-		debug.SetMemoryLimit(48 << 20)
-	}
+	configureProcess()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	message, err := run(ctx, os.Args[1:])
 	stop()
@@ -66,6 +65,13 @@ func main() {
 	}
 	if err := errors.Join(err, os.WriteFile("/dev/termination-log", []byte(message), 0o644)); err != nil {
 		log.Fatal(err)
+	}
+}
+
+func configureProcess() {
+	if slices.Contains(os.Args, "-caches") {
+		syscall.Umask(0)
+		debug.SetMemoryLimit(48 << 20)
 	}
 }
 
@@ -83,6 +89,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		return nil
 	})
 	flags.Func("caches", "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
+	flags.StringVar(&t.lateValues, "await", "", "the `file` in which a prestarted pod gets its digests")
+	flags.BoolVar(&t.early, "early", false, "restore the caches before that file has content")
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
 	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
 	flags.BoolVar(&t.ignoreOwners, "ignore_owners", false, "take ownership of the files, unless run as root")
@@ -108,7 +116,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	case "push":
 		return t.push(ctx)
 	case "restore":
-		return t.forEachCache(ctx, t.restoreCache)
+		return t.restoreCaches(ctx)
 	case "save":
 		return t.saveCaches(ctx)
 	default:
@@ -143,6 +151,9 @@ type pullReport struct {
 }
 
 func (t transfer) pull(ctx context.Context) (string, error) {
+	if err := t.awaitDigests(ctx); err != nil {
+		return "", err
+	}
 	var result pulled
 	var report pullReport
 	start := time.Now()

@@ -103,6 +103,10 @@ rules:
 - apiGroups: [scheduling.k8s.io]
   resources: [priorityclasses]
   verbs: [list]
+# To prestart a pod with an fsGroup if its volume ignores that setting.
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [get]
 # To authenticate and authorize requests to /debug. See debug.yaml.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]

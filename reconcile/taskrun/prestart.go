@@ -44,6 +44,9 @@ func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1
 	}
 	for _, action := range p.Actions {
 		if create, ok := action.(plan.CreatePod); ok {
+			if applies, err := r.mayApplyFSGroup(ctx, create.Pod, o.config.OpenShift); applies {
+				return nil, err
+			}
 			return create.Pod, nil
 		}
 	}

@@ -168,3 +168,62 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	s.openGate("r", 0)
 	s.untilPipelineRun("r", "Succeeded")
 }
+
+// The first task builds its files only once the other tasks' pods exist. Those must neither disturb it nor miss a change.
+func TestPrestartedStepsSeeTheSameFiles(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	const run = `---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: NAME, annotations: {millrace.dev/prestart: "PRESTART"}}
+spec:
+  taskRunTemplate: {podTemplate: {securityContext: {fsGroup: 7}}}
+  workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}]
+  pipelineSpec:
+    workspaces: &w [{name: w}]
+    tasks:
+    - name: a
+      workspaces: *w
+      taskSpec:
+        steps:
+        - name: s
+          image: busybox
+          script: until [ -s /workspace/exit ]; do sleep 0.1; done; cd /workspace/w; ls -A; chmod 755 .; mkdir src; ln -s src link; touch file
+    - name: root
+      runAfter: [a]
+      workspaces: *w
+      taskSpec:
+        steps:
+        - {name: s, image: busybox, workingDir: w/link, script: "pwd -P; stat -c '%a %u' . ../new/dir"}
+        - {name: t, image: busybox, workingDir: w/new/dir, script: "true"}
+    - name: user
+      runAfter: [a]
+      workspaces: *w
+      taskSpec: {steps: [{name: s, image: busybox, securityContext: {runAsUser: 5}, workingDir: w/denied, script: "pwd -P; stat -c '%a %u' ."}]}
+    - name: file
+      runAfter: [a]
+      workspaces: *w
+      taskSpec: {steps: [{name: s, image: busybox, script: touch /workspace/w/ran}, {name: t, image: busybox, workingDir: w/file, script: "true"}]}
+    finally: [{name: last, workspaces: *w, taskSpec: {steps: [{name: s, image: busybox, script: "ls /workspace/w | xargs"}]}}]
+`
+	s.create(strings.NewReplacer("NAME", "early", "PRESTART", "true").Replace(run) + strings.NewReplacer("NAME", "plain", "PRESTART", "false").Replace(run))
+	pods := map[string]string{"root": s.untilWaitingPod("early-root"), "file": s.untilWaitingPod("early-file")}
+	s.must("wait", "pod/early-user-pod", "--for=create", "--timeout=5m")
+	pods["user"] = s.field("pod/early-user-pod", "{.metadata.uid}")
+	for _, name := range []string{"early", "plain"} {
+		s.openGate(name, 0)
+		s.untilPipelineRun(name, "Failed")
+		for task, want := range map[string]string{
+			"a": "", "root": "/workspace/w/src\n755 0\n777 0", "user": "/workspace/w/denied\n755 0", "last": "denied file link new src",
+		} {
+			if got := s.must("logs", name+"-"+task+"-pod", "-c", "step-s"); got != want {
+				t.Errorf("%s-%s logged %q, want %q", name, task, got, want)
+			}
+		}
+		s.wantField("taskrun/"+name+"-file", ".status.steps[1].terminated.exitCode", "128")
+	}
+	for task, uid := range pods {
+		s.wantField("pod/early-"+task+"-pod", ".metadata.uid", uid)
+	}
+}

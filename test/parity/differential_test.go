@@ -53,7 +53,7 @@ func TestDifferential(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			options := options
-			options.Claims = *repository != "" && (!*prestart || seed%4 == 0) // a task with a registry workspace is never prestarted
+			options.Claims = *repository != ""
 			input := differential.Generate(seed, options)
 			if *onlyPromises && input.HidesWorkspace {
 				t.Skip("the release's success was wrong")

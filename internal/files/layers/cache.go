@@ -14,6 +14,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -60,21 +61,38 @@ type indexEntry struct {
 
 // RestoreCache fills an empty directory. It extracts each layer during its download, before the digest is verified.
 // After an error, the caller must therefore discard the directory's contents.
-func (r *Repository) RestoreCache(ctx context.Context, digest string, c Cache) (none CacheState, _ error) {
+func (r *Repository) RestoreCache(ctx context.Context, digest string, c Cache) (CacheState, error) {
+	return r.UpdateCache(ctx, CacheState{}, digest, c)
+}
+
+// UpdateCache is like RestoreCache, for a directory that is unchanged since base was restored. It fails unless digest only adds layers to base.
+func (r *Repository) UpdateCache(ctx context.Context, base CacheState, digest string, c Cache) (none CacheState, _ error) {
+	if digest == base.Digest {
+		return base, nil
+	}
 	manifest, err := r.getManifest(ctx, digest)
 	if isMissing(err) {
 		return none, errors.New("the registry no longer has it")
 	} else if err != nil {
 		return none, err
 	}
+	have := min(len(base.Layers), len(manifest.Layers))
+	if !slices.EqualFunc(base.Layers, manifest.Layers[:have], func(a, b v1.Descriptor) bool { return a.Digest == b.Digest }) {
+		return none, errors.New("the cache was replaced")
+	}
 	files, err := archive.NewExtractor(c.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: func(*tar.Header) error { return nil }})
 	if err != nil {
 		return none, err
 	}
 	defer files.Close()
-	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}}
-	state := CacheState{Digest: digest, Layers: manifest.Layers}
-	for _, layer := range manifest.Layers {
+	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: base.Size}
+	if have > 0 {
+		if err := e.readIndex(c); err != nil {
+			return none, err
+		}
+	}
+	state := CacheState{Digest: digest, Layers: manifest.Layers, Transferred: base.Transferred}
+	for _, layer := range manifest.Layers[have:] {
 		if other := layer.Annotations[annotationPlatform]; other != c.Platform {
 			return none, fmt.Errorf("it was saved on %q, and this is %q; use one name for each", other, c.Platform)
 		}
@@ -163,6 +181,26 @@ func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
 		return err
 	}
 	return e.CompleteLater(file, header, data)
+}
+
+// readIndex continues an earlier restore. It adds the directories again, so that Finish resets their times.
+func (e *cacheExtractor) readIndex(c Cache) error {
+	file, err := os.Open(c.Index)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	for decoder := gob.NewDecoder(file); err == nil; {
+		var entry indexEntry
+		if err = decoder.Decode(&entry); errors.Is(err, io.EOF) {
+			return nil
+		}
+		if s := entry.Stat; err == nil && s.Mode&unix.S_IFMT == unix.S_IFDIR {
+			err = e.add(&tar.Header{Typeflag: tar.TypeDir, Name: entry.Name, Mode: int64(s.Mode &^ unix.S_IFMT), Uid: int(s.UID), Gid: int(s.GID)}, nil)
+		}
+		e.sums[xxhash.Sum64String(entry.Name)] = entry.Sum
+	}
+	return err
 }
 
 func (e *cacheExtractor) writeIndex(c Cache) error {

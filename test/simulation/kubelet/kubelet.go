@@ -107,6 +107,7 @@ type podState struct {
 	draws    int
 
 	registryFault string // the injected workspace transfer fault, such as PullFails, or empty
+	lateValues    string // the content of the downward API file
 
 	node        string
 	partitioned bool // the pod's containers run, but its kubelet and the API server cannot reach each other
@@ -282,6 +283,9 @@ func (k *Kubelet) startMain(m *podState, i int) {
 }
 
 func (k *Kubelet) runInit(m *podState, c *container) {
+	if c == m.heldInit() {
+		return
+	}
 	if c.spec.Name == pullContainer {
 		k.runPull(m, c)
 		return

@@ -55,6 +55,9 @@ const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
 	SuperviseCommand = "sidecar"
 	MaxSizeFlag      = "-max_size"
+
+	AwaitFlag       = "-await"        // makes an init container of a waiting pod wait for adoption
+	RequireRootFlag = "-require_root" // makes it fail unless its user can create any directory
 )
 
 // ArtifactsFile is the relative path of the file in which a step or task reports its artifacts. The

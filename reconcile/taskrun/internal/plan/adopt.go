@@ -51,7 +51,7 @@ func podActions(pl *planner, in pod.Input, built pod.Output) []Action {
 	create := append(ensureClaims(pl.Run, built.Claims), CreatePod{Pod: built.Pod})
 	switch {
 	case pl.Predicted:
-		if waiting := pod.Waiting(built.Pod, in.Config); waiting != nil && len(built.Claims) == 0 && pl.Run.Spec.Debug == nil {
+		if waiting := pod.Waiting(built.Pod); waiting != nil && len(built.Claims) == 0 && pl.Run.Spec.Debug == nil {
 			return []Action{CreatePod{Pod: waiting}}
 		}
 		return nil

@@ -29,7 +29,8 @@ var errPodDiffers = errors.New("the waiting pod differs from the pod that the ru
 // nothing else differs, and no webhook has changed those values.
 func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 	wanted := waitingForm(ordinary)
-	var late []lateValues
+	copyCacheStates(wanted, waiting)
+	var late []any
 	for _, step := range stepsOf(wanted) {
 		i := slices.IndexFunc(waiting.Spec.Containers, func(c corev1.Container) bool { return c.Name == step.Name })
 		if i < 0 || !slices.Equal(waiting.Spec.Containers[i].Command, step.Command) {
@@ -45,6 +46,9 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 			return Adoption{}, fmt.Errorf("%s: %w", step.Name, err)
 		}
 		late = append(late, values)
+	}
+	if transfers := lateTransfersOf(ordinary); len(transfers.Workspaces)+len(transfers.Caches) > 0 {
+		late = append(late, transfers)
 	}
 	if hashPod(wanted) != waiting.Annotations[crds.AnnotationPodHash] {
 		return Adoption{}, errPodDiffers

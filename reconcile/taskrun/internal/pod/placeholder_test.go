@@ -31,7 +31,7 @@ func TestPlaceholderMayReachOnlyArgsAndEnv(t *testing.T) {
 		`env: [{name: A, value: RESULT}], volumeDevices: [{name: v, devicePath: /$(A)}]`:           false,
 		`env: [{name: RESULT, value: a}]`:                                                          false,
 	} {
-		waiting := Waiting(podWithResult(t, fields, variables.Pending), Config{})
+		waiting := Waiting(podWithResult(t, fields, variables.Pending))
 		if got := waiting != nil; got != want {
 			t.Errorf("%s: prestarted is %t, want %t", fields, got, want)
 		} else if got {
@@ -48,7 +48,7 @@ func TestPodIsNotAdoptedIfAWebhookUsedAPlaceholder(t *testing.T) {
 		"only the kubelet can set it": func(pod *corev1.PodSpec) { pod.Containers[0].VolumeMounts[0].SubPathExpr = "$(A)" },
 		"has copied a placeholder":    func(pod *corev1.PodSpec) { pod.InitContainers[0].Env = pod.Containers[0].Env },
 	} {
-		waiting := Waiting(podWithResult(t, fields, variables.Pending), Config{})
+		waiting := Waiting(podWithResult(t, fields, variables.Pending))
 		webhook(&waiting.Spec)
 		if _, err := Adopt(waiting, podWithResult(t, fields, "live")); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got the error %v, want %q", err, want)
@@ -61,7 +61,7 @@ func TestPodThatWouldCreateAHostPathIsNotPrestarted(t *testing.T) {
 		pod := podWithResult(t, "name: a", "")
 		source := corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/a", Type: &kind}}
 		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: "host", VolumeSource: source})
-		if got := Waiting(pod, Config{}) != nil; got != want {
+		if got := Waiting(pod) != nil; got != want {
 			t.Errorf("type %q: prestarted is %t, want %t", kind, got, want)
 		}
 	}

@@ -2,7 +2,6 @@ package pod
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -14,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -22,7 +20,12 @@ const (
 	lateValuesVolume = layout.VolumePrefix + "late-values"
 	lateValuesDir    = "/tekton/late"
 	lateValuesFile   = "values"
+	lateValuesPath   = lateValuesDir + "/" + lateValuesFile
 )
+
+func lateValuesMount() corev1.VolumeMount {
+	return corev1.VolumeMount{Name: lateValuesVolume, MountPath: lateValuesDir, ReadOnly: true}
+}
 
 // lateLabels returns the labels in which a pod may differ from its prediction. Adoption sets them.
 func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelWaiting} }
@@ -35,11 +38,11 @@ func lateAnnotations() []string {
 }
 
 // Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
-// returns nil if creating the pod early could change what the task or its predecessors do.
-func Waiting(predicted *corev1.Pod, config Config) *corev1.Pod {
+// returns nil if creating the pod early could change what the task or its predecessors do. The caller
+// must also check [ClaimsWithFSGroup].
+func Waiting(predicted *corev1.Pod) *corev1.Pod {
 	pod := waitingForm(predicted)
-	if runsSidecars(predicted) || pullsWorkspaces(predicted) || hasEarlyPlaceholder(pod) || readsLateMetadata(predicted) ||
-		changesSharedVolume(predicted, config) {
+	if runsSidecars(predicted) || hasEarlyPlaceholder(pod) || readsLateMetadata(predicted) || changesSharedVolume(pod) {
 		return nil
 	}
 	pod.Annotations[crds.AnnotationPodHash] = hashPod(pod)
@@ -57,10 +60,21 @@ func waitingForm(ordinary *corev1.Pod) *corev1.Pod {
 	pod.Spec.ActiveDeadlineSeconds = new(layout.ActiveDeadline(0)) // the maximum, because a deadline can only be lowered
 	pod.Spec.Volumes = append(pod.Spec.Volumes, annotationVolume(lateValuesVolume, lateValuesFile, crds.AnnotationLateValues))
 	for i, c := range stepsOf(pod) {
-		c.Command = append(c.Command, "await", lateValuesDir+"/"+lateValuesFile, strconv.Itoa(i))
-		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: lateValuesVolume, MountPath: lateValuesDir, ReadOnly: true})
+		c.Command = append(c.Command, "await", lateValuesPath, strconv.Itoa(i))
+		c.VolumeMounts = append(c.VolumeMounts, lateValuesMount())
 	}
+	deferVolumeChanges(pod)
 	return pod
+}
+
+// findContainer returns the container or init container with that name, or nil.
+func findContainer(pod *corev1.Pod, name string) *corev1.Container {
+	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		if i := slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == name }); i >= 0 {
+			return &containers[i]
+		}
+	}
+	return nil
 }
 
 func stepsOf(pod *corev1.Pod) []*corev1.Container {
@@ -94,12 +108,6 @@ func runsSidecars(pod *corev1.Pod) bool {
 		return strings.HasPrefix(c.Name, layout.SidecarPrefix) &&
 			(c.Name != layout.ResultsSidecarName || !slices.Equal(c.Command, []string{entrypointPathInImage}))
 	})
-}
-
-// pullsWorkspaces reports whether the pod pulls workspace files from a registry. Such a pod cannot be prestarted,
-// because the preceding tasks have not pushed the files yet.
-func pullsWorkspaces(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == layout.PullContainer })
 }
 
 // readsLateMetadata reports whether a step reads a label or annotation that adoption changes. An
@@ -143,50 +151,4 @@ func downwardAPIFiles(volume corev1.Volume) []corev1.DownwardAPIVolumeFile {
 		}
 	}
 	return files
-}
-
-// changesSharedVolume reports whether starting the pod would create a PVC or a host path, or change a volume that
-// an earlier task may still use. The node creates subPaths, working directories and mount points,
-// and applies fsGroup. An earlier task could also replace such a directory under the waiting step.
-func changesSharedVolume(pod *corev1.Pod, config Config) bool {
-	shared := map[string]bool{}
-	for _, v := range pod.Spec.Volumes {
-		if v.Ephemeral != nil || createsHostPath(v.HostPath) || v.PersistentVolumeClaim != nil && alwaysAppliesFSGroup(pod.Spec.SecurityContext, config) {
-			return true
-		}
-		shared[v.Name] = v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil
-	}
-	for _, c := range pod.Spec.InitContainers {
-		if c.Name == layout.RestoreContainer && slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return shared[m.Name] }) {
-			return true
-		}
-	}
-	for _, c := range stepsOf(pod) {
-		for _, mount := range c.VolumeMounts {
-			if shared[mount.Name] && (mount.SubPath != "" || mount.SubPathExpr != "" || needsDirectoryBelow(c, mount.MountPath)) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// createsHostPath reports whether the node creates the path if it is missing. Without a type, the container runtime creates a directory.
-func createsHostPath(v *corev1.HostPathVolumeSource) bool {
-	creating := []corev1.HostPathType{corev1.HostPathUnset, corev1.HostPathDirectoryOrCreate, corev1.HostPathFileOrCreate}
-	return v != nil && (v.Type == nil || slices.Contains(creating, *v.Type))
-}
-
-func alwaysAppliesFSGroup(c *corev1.PodSecurityContext, config Config) bool {
-	c = cmp.Or(c, &corev1.PodSecurityContext{})
-	hasGroup := c.FSGroup != nil || config.OpenShift // on OpenShift, an SCC assigns an fsGroup
-	return hasGroup && (c.FSGroupChangePolicy == nil || *c.FSGroupChangePolicy != corev1.FSGroupChangeOnRootMismatch)
-}
-
-// needsDirectoryBelow reports whether the container's working directory or a mount is below dir.
-func needsDirectoryBelow(c *corev1.Container, dir string) bool {
-	below := func(path string) bool {
-		return isSubdirectory(validation.InContainer(path), validation.InContainer(dir))
-	}
-	return below(c.WorkingDir) || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return below(m.MountPath) })
 }

@@ -36,11 +36,20 @@ func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string 
 		return "its creation time is in the future"
 	case mayAwaitMissingVolume(pod, now):
 		return "it may be waiting for a Secret or ConfigMap that did not exist"
+	case awaitsRootCheck(pod):
+		return "its steps may be unable to create their working directories"
 	case imageVolumeWasStripped(pod):
 		return "it lacks the entrypoint's image volume"
 	default:
 		return ""
 	}
+}
+
+func awaitsRootCheck(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
+		s, _ := findContainerStatus(pod.Status.InitContainerStatuses, c.Name)
+		return slices.Contains(c.Command, layout.RequireRootFlag) && s.State.Terminated == nil
+	})
 }
 
 // slowMountAfter is how long a waiting pod may take to mount its volumes and start its sandbox.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,7 +27,7 @@ func CacheSaveWait(pod *corev1.Pod, now time.Time) time.Duration {
 
 // WithCaches adds the reports on a complete pod's caches to the status. It also returns the states that the pod has saved.
 func WithCaches(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, now time.Time) (_ crds.TaskRunStatus, saved []buildcache.Entry) {
-	uses := cacheUses(pod)
+	uses := layout.CacheUses(pod)
 	reports := cacheReports(pod, uses)
 	task, seconds := cmp.Or(run.Labels[layout.LabelPipelineTask], run.Labels[crds.LabelTask]), stepSeconds(status.Steps)
 	for i, use := range uses {
@@ -60,16 +59,6 @@ func WithCaches(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, n
 		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusCaches: string(raw)})
 	}
 	return status, saved
-}
-
-func cacheUses(pod *corev1.Pod) (uses []buildcache.Use) {
-	for _, c := range pod.Spec.Containers {
-		if c.Name == layout.SaveContainer && len(c.Args) > 1 && c.Args[0] == layout.CachesFlag &&
-			json.Unmarshal([]byte(strings.ReplaceAll(c.Args[1], "$$", "$")), &uses) == nil {
-			return uses
-		}
-	}
-	return nil
 }
 
 // cacheReports returns one report for each use: that of the save, or else that of the restore.
