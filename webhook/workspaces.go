@@ -32,7 +32,7 @@ func defaultWorkspaceRepository(repository string, object any) {
 	}
 }
 
-// repositoryWarnings returns admission warnings about the OCI repository that would store a new run's workspace files.
+// repositoryWarnings returns admission warnings about the OCI repository that would store a new run's workspace files or caches.
 // It skips a child run, because the same warnings were returned when its parent PipelineRun was created.
 func repositoryWarnings(object any, o validation.Options) []string {
 	meta, ok := object.(metav1.Object)
@@ -43,10 +43,13 @@ func repositoryWarnings(object any, o validation.Options) []string {
 		return nil
 	}
 	repository := cmp.Or(meta.GetAnnotations()[crds.AnnotationWorkspaceRepository], meta.GetAnnotations()[crds.AnnotationDefaultRepository])
-	if warning := o.RepositoryWarning(crds.ExpandRepository(repository, meta.GetNamespace())); warning != "" {
-		return []string{warning}
+	var warnings []string
+	for _, repository := range []string{repository, meta.GetAnnotations()[crds.AnnotationCacheRepository]} {
+		if warning := o.RepositoryWarning(crds.ExpandRepository(repository, meta.GetNamespace())); repository != "" && warning != "" {
+			warnings = append(warnings, warning)
+		}
 	}
-	return nil
+	return slices.Compact(warnings)
 }
 
 // withDefaultRepository adds the changes of defaultWorkspaceRepository to result, as a patch. It is used if Tekton is installed too,

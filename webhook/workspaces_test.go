@@ -44,6 +44,8 @@ func TestOnlyATopLevelRunIsWarnedAboutItsRepository(t *testing.T) {
 	run.Namespace = "team"
 	defaultWorkspaceRepository("r.example/$(context.namespace)", run)
 	require.Equal(t, repositoryWarnings(run, o), []string{"r.example/team"})
+	run.Annotations = map[string]string{crds.AnnotationCacheRepository: "c.example/caches"}
+	require.Equal(t, repositoryWarnings(run, o), []string{"c.example/caches"})
 	run.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}
 	if got := repositoryWarnings(run, o); got != nil {
 		t.Errorf("a child got the warnings %q", got)

@@ -54,7 +54,7 @@ func checkNoSymlink(job cachespec.Job) error {
 // checkSavable rejects a directory with the logins that steps get in their home directory. Pull requests restore what a branch saves.
 func checkSavable(job cachespec.Job) error {
 	if !hasFiles(filepath.Join(job.Volume, job.Path)) {
-		return errors.New("the directory is empty; check that the steps write there")
+		return errors.New("the directory is empty; check that the steps write there, or use millrace cache clear")
 	}
 	dir := os.DirFS(filepath.Join(job.Volume, job.Path))
 	for _, login := range []string{".docker/config.json", ".git-credentials", ".ssh/id_*", ".netrc"} {

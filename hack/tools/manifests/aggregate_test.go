@@ -30,6 +30,9 @@ func checkAggregatedRoles(t *testing.T, in overlays) {
 				continue
 			}
 			for _, rule := range role.Rules {
+				if cmp.Equal(rule, onCacheRecord("get")) || to != "view" && cmp.Equal(rule, onCacheRecord("patch")) {
+					continue
+				}
 				if !slices.Equal(rule.APIGroups, []string{"tekton.dev"}) || len(rule.ResourceNames)+len(rule.NonResourceURLs) > 0 {
 					t.Errorf("%s gives %s more than our resources: %v", role.Name, to, rule)
 				}
@@ -46,5 +49,12 @@ func checkAggregatedRoles(t *testing.T, in overlays) {
 				t.Errorf("verbs of role %s on %s (-want +got):\n%s", to, resource, diff)
 			}
 		}
+	}
+}
+
+// onCacheRecord returns a rule that "millrace cache" needs. It excludes the status, which holds the digests.
+func onCacheRecord(verb string) rbacv1.PolicyRule {
+	return rbacv1.PolicyRule{
+		Verbs: []string{verb}, APIGroups: []string{"resolution.tekton.dev"}, Resources: []string{"resolutionrequests"}, ResourceNames: []string{"millrace-caches"},
 	}
 }

@@ -38,7 +38,8 @@ func FuzzParse(f *testing.F) {
 
 func TestEachParamValueHasItsOwnCache(t *testing.T) {
 	for text, want := range map[string]string{
-		"m=/c/$(params.arch)": "m-arm", "m-$(params.arch)=/$(params.arch)": "m-arm", "m-$(params.other)=/c": "m-default", "$(params.image)=/c": "node-20-194b23bd",
+		"m=/c/$(params.arch)": "m-arm", "m-$(params.arch)=/$(params.arch)": "m-arm", "m-$(params.other)=/c": "m-default",
+		"$(params.image)=/c": "node-20-194b23bd",
 	} {
 		caches, err := Parse(text)
 		if err != nil {

@@ -392,9 +392,11 @@ func Mutations() []Mutation {
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("sidecars"),
-			Old: `condition, StopPod{pl.Pod.Name, pl.Pod.UID})`,
-			New: `condition, map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
-	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")])`,
+			Old: "StopPod{pl.Pod.Name, pl.Pod.UID}\n\t}\n\tp := pl.completeAttempt(",
+			New: `map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
+	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")]
+	}
+	p := pl.completeAttempt(`,
 		},
 		{
 			Name: "invalid-ends-early", Description: "an invalid task completes its PipelineRun while other tasks run", CaughtBy: "I5",
