@@ -95,7 +95,7 @@ func describeAction(action plan.Action) string {
 		return "create ResolutionRequest"
 	case plan.DeletePod:
 		return "delete pod"
-	case plan.AdoptPod:
+	case plan.AdoptPod, plan.RefreshPod:
 		return "adopt pod"
 	case plan.DiscardPod:
 		return "delete waiting pod"
@@ -126,6 +126,8 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 			return replan, err
 		}
 		return adoptPod(ctx, r, key, o, a)
+	case plan.RefreshPod:
+		return false, refreshPod(ctx, r, key, a)
 	case plan.DiscardPod:
 		return discardPod(ctx, r, key, o, a)
 	case plan.CreateClaim:

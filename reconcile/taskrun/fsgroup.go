@@ -39,7 +39,7 @@ func (r *Reconciler) mayApplyFSGroup(ctx context.Context, waiting *corev1.Pod, o
 		case err != nil && !call.IsAnswer(err):
 			return true, fmt.Errorf("get the volume of PersistentVolumeClaim %s: %w", claim, err)
 		case err != nil, volume.Spec.HostPath == nil && volume.Spec.NFS == nil:
-			return true, nil
+			return true, nil //nolint:nilerr // a volume that cannot be read may be of any type
 		}
 	}
 	return false, nil

@@ -143,6 +143,22 @@ func adoptPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *o
 	return true, r.rereadPod(ctx, key, o)
 }
 
+// refreshPod ignores a rejection, because the kubelet catches up eventually.
+func refreshPod(ctx context.Context, r *Reconciler, key types.NamespacedName, a plan.RefreshPod) error {
+	client, ok := r.deps.Client.(Adopter)
+	if !ok {
+		return nil
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}}}`, a.UID, crds.AnnotationAdoptedAt)
+	refreshed, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
+	if err == nil {
+		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, refreshed.ResourceVersion)
+	} else if call.IsAnswer(err) || call.WebhookAway(err) {
+		return nil
+	}
+	return err
+}
+
 func discardPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *observation, a plan.DiscardPod) (replan bool, err error) {
 	client, ok := r.deps.Client.(Adopter)
 	if !ok {

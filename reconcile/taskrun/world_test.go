@@ -231,6 +231,8 @@ func describePodWrite(r *reconciletest.Request) string {
 		return "adopt it"
 	case r.Verb == "patch" && has("activeDeadlineSeconds"):
 		return "stop it"
+	case r.Verb == "patch" && has(crds.AnnotationAdoptedAt):
+		return "refresh it"
 	case r.Verb == "patch":
 		return "mark it ready"
 	case r.Verb == "delete" && has("gracePeriodSeconds"):

@@ -30,7 +30,8 @@ func CacheUses(pod *corev1.Pod) (uses []buildcache.Use) {
 		return c.Name == RestoreContainer && slices.Contains(c.Command, AwaitFlag)
 	})
 	var late []LateTransfers
-	if waited && json.Unmarshal([]byte(pod.Annotations[crds.AnnotationLateValues]), &late) == nil && len(late) > 0 && len(late[len(late)-1].Caches) == len(uses) {
+	if waited && json.Unmarshal([]byte(pod.Annotations[crds.AnnotationLateValues]), &late) == nil &&
+		len(late) > 0 && len(late[len(late)-1].Caches) == len(uses) {
 		for i, base := range late[len(late)-1].Caches {
 			uses[i].Digest, uses[i].Base = base.Digest, base
 		}

@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/pod"
 	"millrace/reconcile/taskrun/internal/status"
@@ -94,11 +96,35 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	if status.NeedsReadyAnnotation(waiting) {
 		changes.Annotations[layout.AnnotationReady] = new(layout.ReadyValue)
 	}
+	changes.Annotations[crds.AnnotationAdoptedAt] = new(pl.clock.now.UTC().Format(time.RFC3339))
 	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
 	return AdoptPod{
 		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
 		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl.clock), Adoption: changes,
 	}, nil
+}
+
+// RefreshPod updates an adopted pod once more. The kubelet can miss the adoption if it is refreshing the pod's volumes at
+// that moment. The steps would then wait for its periodic sync, up to 90 seconds, and the pod's status does not show that.
+type RefreshPod struct {
+	Name string
+	UID  types.UID
+}
+
+func (a RefreshPod) String() string { return fmt.Sprintf("refresh pod %s, uid %s", a.Name, a.UID) }
+
+const refreshAfter = 5 * time.Second
+
+func (pl planner) withRefresh(p Plan) Plan {
+	adopted, err := time.Parse(time.RFC3339, pl.Pod.Annotations[crds.AnnotationAdoptedAt])
+	switch wait := adopted.Add(refreshAfter).Sub(pl.clock.now); {
+	case err != nil, NeedsRead(p):
+	case wait > 0 && wait <= refreshAfter: // a longer wait comes from another replica's clock
+		p.Requeue = pure.Soonest(p.Requeue, wait)
+	default:
+		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID})
+	}
+	return p
 }
 
 // serverTime estimates the API server's clock. The run's creation time is a lower bound, in case the

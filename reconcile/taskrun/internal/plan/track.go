@@ -70,7 +70,7 @@ func (pl planner) updateStatusFromPod() Plan {
 	if status.NeedsReadyAnnotation(pod) && !NeedsRead(p) {
 		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
 	}
-	return p
+	return pl.withRefresh(p)
 }
 
 // replaceImageVolumePod deletes a pod whose image volume failed, and switches new pods to an init
