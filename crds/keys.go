@@ -332,7 +332,7 @@ const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
-	// AnnotationAdoptedAt is the time of adoption. The controller soon removes it, because any update makes the kubelet publish the late values again.
+	// AnnotationAdoptedAt is the time of adoption. The controller changes and then removes it, so that the kubelet publishes the late values again.
 	AnnotationAdoptedAt = "millrace.dev/adopted-at"
 	// AnnotationNoSidecars is "true" on a pod that is created with AnnotationReady because it has no sidecar. If a webhook injects one, the
 	// admission policy PolicySidecars rejects the pod. The controller then retries with "false" and without AnnotationReady.

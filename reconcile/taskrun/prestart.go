@@ -149,7 +149,11 @@ func refreshPod(ctx context.Context, r *Reconciler, key types.NamespacedName, a 
 	if !ok {
 		return nil
 	}
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}}}`, a.UID, crds.AnnotationAdoptedAt)
+	annotations := map[string]*string{crds.AnnotationAdoptedAt: a.AdoptedAt}
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": a.UID, "annotations": annotations}})
+	if err != nil {
+		return fmt.Errorf("encode patch: %w", err)
+	}
 	refreshed, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
 	if err == nil {
 		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, refreshed.ResourceVersion)

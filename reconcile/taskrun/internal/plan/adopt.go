@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -96,7 +97,7 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	if status.NeedsReadyAnnotation(waiting) {
 		changes.Annotations[layout.AnnotationReady] = new(layout.ReadyValue)
 	}
-	changes.Annotations[crds.AnnotationAdoptedAt] = new(pl.clock.now.UTC().Format(time.RFC3339))
+	changes.Annotations[crds.AnnotationAdoptedAt] = new(pl.clock.now.UTC().Format(time.RFC3339Nano))
 	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
 	return AdoptPod{
 		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
@@ -104,25 +105,31 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	}, nil
 }
 
-// RefreshPod updates an adopted pod once more. The kubelet can miss the adoption if it is refreshing the pod's volumes at
+// RefreshPod updates an adopted pod again. The kubelet can miss the adoption if it is refreshing the pod's volumes at
 // that moment. The steps would then wait for its periodic sync, up to 90 seconds, and the pod's status does not show that.
 type RefreshPod struct {
-	Name string
-	UID  types.UID
+	Name      string
+	UID       types.UID
+	AdoptedAt *string // the new value of the annotation; nil removes it
 }
 
 func (a RefreshPod) String() string { return fmt.Sprintf("refresh pod %s, uid %s", a.Name, a.UID) }
 
-const refreshAfter = 5 * time.Second
-
+// withRefresh refreshes the pod twice, because a busy kubelet can handle the adoption and the first refresh as one update.
 func (pl planner) withRefresh(p Plan) Plan {
-	adopted, err := time.Parse(time.RFC3339, pl.Pod.Annotations[crds.AnnotationAdoptedAt])
-	switch wait := adopted.Add(refreshAfter).Sub(pl.clock.now); {
+	const mark = " refreshed"
+	text, refreshed := strings.CutSuffix(pl.Pod.Annotations[crds.AnnotationAdoptedAt], mark)
+	delay, next := 400*time.Millisecond, new(text+mark)
+	if refreshed {
+		delay, next = 10*time.Second, nil
+	}
+	adopted, err := time.Parse(time.RFC3339, text)
+	switch wait := adopted.Add(delay).Sub(pl.clock.now); {
 	case err != nil, NeedsRead(p):
-	case wait > 0 && wait <= refreshAfter: // a longer wait comes from another replica's clock
+	case wait > 0 && wait <= delay: // a longer wait comes from another replica's clock
 		p.Requeue = pure.Soonest(p.Requeue, wait)
 	default:
-		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID})
+		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID, next})
 	}
 	return p
 }
