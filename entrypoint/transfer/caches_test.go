@@ -240,13 +240,16 @@ func TestPrestartedPodDownloadsOnlyTheNewLayer(t *testing.T) {
 	repository := serveRegistry(t, func(r *http.Request) bool {
 		if r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/blobs/") {
 			downloads.Add(1)
+			<-time.After(100 * time.Millisecond)
 		}
 		return true
 	})
 	first := newCachePod(t, repository, "").build(t, "mkdir dir; seq 9999 >dir/old").Digest
 	p := newCachePod(t, repository, newCachePod(t, repository, first).build(t, "printf 1 >dir/new").Digest)
 	downloads.Store(0)
-	p.do(t, p.prestart(first)...)
+	if report := p.do(t, p.prestart(first)...); report.Seconds < 0.2 {
+		t.Errorf("got %+v, but both downloads came after the adoption", report)
+	}
 	require.Equal(t, downloads.Load(), 2)
 	require.Equal(t, require.ReadFile(t, p.files()+"/dir/new"), "1")
 	require.Equal(t, must(os.Stat(p.files()+"/dir")).ModTime().Year(), 1980)

@@ -64,7 +64,10 @@ func (t transfer) updateCache(ctx context.Context, job cachespec.Job) (cachespec
 	result, err := readRestored(c, job)
 	if err == nil && result.Report.Hit && job.Digest != "" {
 		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, job.Digest, c); err == nil {
-			result.Report.RestoredBytes, result.Report.Seconds = result.State.Transferred, 0 // the early part did not delay the task
+			result.Report.RestoredBytes = result.State.Transferred
+			if published, err := os.Stat(t.lateValues); err == nil { // only the time after adoption has delayed the task
+				result.Report.Seconds = min(result.Report.Seconds, max(0, start.Sub(published.ModTime()).Seconds()))
+			}
 			t.noteOutcome(&result.Report, start, "", nil)
 			result.write(c)
 			return result.Report, nil
