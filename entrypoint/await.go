@@ -31,7 +31,11 @@ func runAwait(args []string) int {
 	if len(predicted) > 1 && predicted[0] == "-chdir" {
 		dir, predicted = predicted[1], predicted[2:]
 	}
+	s, _ := parseStepFlags(predicted) // only the paths are needed, and they are parsed first
 	final, err := awaitLateValues(file, step, predicted, signals)
+	if err == nil { // the kubelet starts containers in order, which decides whose credential files a shared HOME gets
+		err = s.awaitPreviousStart(signals)
+	}
 	if err == nil && dir != "" {
 		if err := cmp.Or(makeSharedDir(dir), os.Chdir(dir)); err != nil {
 			logf("cannot enter the working directory: %v", err)
@@ -42,8 +46,7 @@ func runAwait(args []string) int {
 		return runStep(final, signals)
 	}
 	logf("not starting the step: %v", err)
-	s, _ := parseStepFlags(predicted) // only the paths are needed, and they are parsed first
-	_ = s.markContainerStarted()      // the error is ignored, because the step fails anyway
+	_ = s.markContainerStarted() // the error is ignored, because the step fails anyway
 	return s.recordExit(exitForWaitError(err))
 }
 

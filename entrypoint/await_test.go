@@ -112,3 +112,17 @@ func FuzzParseLateValues(f *testing.F) {
 		}
 	})
 }
+
+func TestPrestartedStepsSetUpInOrder(t *testing.T) {
+	p := newPod(t)
+	steps := p.isolated(nil, "true", "pwd -P")
+	dir := p.path("workspace", "late")
+	steps[1].Args = slices.Insert(steps[1].Args, 1, "-chdir", dir)
+	first, second := steps[0].prestarted(), steps[1].prestarted()
+	p.release("[{}, {}]")
+	second.start().waitUntilBlocked()
+	equal(t, "started file before the first step's", p.read("run", "1", "started"), "<none>")
+	equal(t, "first exit status", first.start().exit(), 0)
+	equal(t, "second exit status", second.exit(), 0)
+	equal(t, "working directory", second.stdout.String(), dir+"\n")
+}

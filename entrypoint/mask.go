@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 )
@@ -33,11 +32,8 @@ func (s stepRunner) startLogFilter(signals <-chan os.Signal) (*logFilter, error)
 		return nil, nil //nolint:nilnil // stopLogFilter accepts nil
 	}
 	// Each filter takes the earlier steps' secrets from the one before it.
-	if i := slices.Index(s.startedFiles(), s.runDirPath(startedFile)); i > 0 {
-		previous := stepRunner{waitFiles: s.startedFiles()[i-1 : i]}
-		if err := waitForFiles(previous.waitFiles, previous.waitFilesReady, signals); err != nil {
-			return nil, err
-		}
+	if err := s.awaitPreviousStart(signals); err != nil {
+		return nil, err
 	}
 	var stdout, stderr, results, progress [2]int // the read and the write end of each pipe
 	for _, pipe := range []*[2]int{&stdout, &stderr, &results, &progress} {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -24,6 +25,15 @@ func (s stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
 	}
 	allStarted := stepRunner{waitFiles: s.startedFiles()}
 	return waitForFiles(allStarted.waitFiles, allStarted.waitFilesReady, signals)
+}
+
+// awaitPreviousStart blocks until the previous step's container has started, if there is one.
+func (s stepRunner) awaitPreviousStart(signals <-chan os.Signal) error {
+	var previous stepRunner
+	if i := slices.Index(s.startedFiles(), s.runDirPath(startedFile)); i > 0 {
+		previous.waitFiles = s.startedFiles()[i-1 : i]
+	}
+	return waitForFiles(previous.waitFiles, previous.waitFilesReady, signals)
 }
 
 // waitForFiles blocks until ready returns true or an error. It calls ready whenever the files may have
