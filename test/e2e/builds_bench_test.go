@@ -49,7 +49,7 @@ esbuild --bundle --outfile=app main.ts; grep -qF $EDIT app`}},
 	}, {
 		Name: "make", KeyFile: "Makefile", Edit: `echo "char *edit = \"$EDIT\";" >>main.c`,
 		Dirs: map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
-		Tasks: []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; grep -qF $EDIT app`}},
+		Tasks: []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
 	}}
 }
 
@@ -95,7 +95,7 @@ func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
 	benchShell(b, yaml.String(), "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
 	seconds := time.Since(start).Seconds()
 	fmt.Printf("%s %s %.1f s %s\n", build.Name, side, seconds, benchShell(b, "", `
-k wait pipelinerun/build --for=condition=Succeeded --timeout=0 >/dev/null || { k get taskruns; k logs -l tekton.dev/taskRun --all-containers; false; }
+k wait pipelinerun/build --for=condition=Succeeded --timeout=0 >/dev/null || { k get taskruns; k logs -l tekton.dev/taskRun --all-containers; false; } >&2
 k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports}'
 k delete pipelinerun build --cascade=foreground >/dev/null; sync`))
 	return seconds

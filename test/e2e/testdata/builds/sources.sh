@@ -27,7 +27,7 @@ case $1 in
   make)
     echo 'int main(void) { return 0; }' >main.c
     printf '%s\n' 'CFLAGS = -O2' 'app: $(patsubst %.c,%.o,$(wildcard *.c)); $(CC) -o $@ $^' >Makefile
-    for file in {1..60}; do
+    for file in {1..30}; do
       echo '#include <stdio.h>' >"part$file.c"
       for n in {1..40}; do
         echo "int f${file}_$n(int *v, int n) { int s = 0; while (n--) for (int i = 0; i < n; i++) s += v[i] % $n ? puts(\"$n\") : v[n]; return s; }"
