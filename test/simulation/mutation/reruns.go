@@ -12,7 +12,7 @@ func rerunMutations() []Mutation {
 		},
 		{
 			Name: "continued-twice", Description: "two retests continue the same run", CaughtBy: "I19",
-			Dir: "reconcile/pipelinerun", Plans: workloadOnly("reuse key"),
+			Dir: "reconcile/pipelinerun", Plans: []simulation.Plan{{Seed: 1, Workload: "reuse key", Registry: true}}, // a PVC has a second guard
 			Old: `ok && types.UID(uid) != run.UID {`, New: `ok && types.UID(uid) != run.UID && !mutated("continued-twice") {`,
 		},
 		{
