@@ -1,3 +1,5 @@
+# A task keeps a directory between runs.
+# page: docs/use/caches.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:
