@@ -55,6 +55,7 @@ func checkAggregatedRoles(t *testing.T, in overlays) {
 // onCacheRecord returns a rule that "millrace cache" needs. It excludes the status, which holds the digests.
 func onCacheRecord(verb string) rbacv1.PolicyRule {
 	return rbacv1.PolicyRule{
-		Verbs: []string{verb}, APIGroups: []string{"resolution.tekton.dev"}, Resources: []string{"resolutionrequests"}, ResourceNames: []string{"millrace-caches"},
+		Verbs: []string{verb}, APIGroups: []string{"resolution.tekton.dev"}, Resources: []string{"resolutionrequests"},
+		ResourceNames: []string{"millrace-caches"},
 	}
 }
