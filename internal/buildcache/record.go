@@ -70,7 +70,7 @@ func Entries(record *crds.ResolutionRequest, now time.Time) (entries []Entry) {
 	return entries
 }
 
-// A Use is one cache of one pod. The pod's arguments hold it, because nobody can change them.
+// A Use is one cache of one pod. The pod's arguments hold it, because they are immutable. Adoption can replace only Base and Digest.
 type Use struct {
 	cachespec.Job
 
