@@ -64,14 +64,14 @@ func (k filesCheck) forbidSuccess(run *Run, why string) {
 
 // checkFiles checks each workspace that the pod pulls from an OCI registry. The workspace must have the files of all earlier tasks that used it.
 func (k filesCheck) checkFiles(pod *Pod) {
-	received := kubelet.Authors(pod.last.Spec, pod.last.Annotations[crds.AnnotationLateValues])
+	received := kubelet.LateAuthors(pod.last.Spec, pod.last.Annotations[crds.AnnotationLateValues])
 	if len(received) == 0 {
 		return
 	}
 	var problems []string
 	for run := pod.run; run.parent != nil; run = run.parent {
 		for _, other := range k.lastAttempts(run.parent.childrenOf(tasksBefore(run.parent.spec(), run.task)...)) {
-			for workspace := range kubelet.Authors(other.last.Spec, "") {
+			for workspace := range kubelet.Authors(other.last.Spec) {
 				if authors, binds := received[workspace]; binds && !slices.Contains(authors, other.key.Name) {
 					problems = append(problems, fmt.Sprintf("pod %s runs without the files of %s in workspace %s", pod, other.key.Name, workspace))
 				}

@@ -28,13 +28,16 @@ const TransferError, Conflict = "the registry refuses the transfer", "parallel t
 const slowFrom, slowTo, gracePeriod = 6 * time.Second, 45 * time.Second, 30 * time.Second
 
 func registryFault(kind string) faultType {
-	pushes := func(pod *corev1.Pod) bool { return len(Authors(pod.Spec, "")) > 0 }
+	pushes := func(pod *corev1.Pod) bool { return len(Authors(pod.Spec)) > 0 }
 	return faultType{kind, 0.03, time.Millisecond, pushes, func(_ *Kubelet, m *podState) { m.registryFault = kind }}
 }
 
 // Authors returns, for each workspace that the pod pulls from a registry, the names of the pods that wrote the workspace's files. It reads the names from the
 // workspace's digest. A simulated digest is not a hash, but a list of pod names joined by "+".
-func Authors(pod corev1.PodSpec, lateValues string) map[string][]string {
+func Authors(pod corev1.PodSpec) map[string][]string { return LateAuthors(pod, "") }
+
+// LateAuthors is like Authors, for a pod that may have been adopted with these late values.
+func LateAuthors(pod corev1.PodSpec, lateValues string) map[string][]string {
 	authors := map[string][]string{}
 	for _, c := range pod.Containers {
 		c = withLateDigests(c, lateValues)
@@ -141,7 +144,7 @@ func (k *Kubelet) endPush(m *podState, push *container, failure string) {
 		return
 	}
 	outputs := map[string]string{}
-	for name, authors := range Authors(m.spec, m.lateValues) {
+	for name, authors := range LateAuthors(m.spec, m.lateValues) {
 		outputs[name] = strings.Join(slices.Compact(slices.Sorted(slices.Values(append(authors, m.key.Name)))), "+")
 	}
 	message, err := json.Marshal(map[string]any{"outputs": outputs, "seconds": 0.5})
