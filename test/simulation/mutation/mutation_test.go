@@ -83,6 +83,9 @@ func selectedMutations() []Mutation {
 func TestEachMutationIsCaught(t *testing.T) {
 	start := time.Now()
 	mutations := selectedMutations()
+	if names := strings.Fields(os.Getenv(selectionEnv)); len(mutations) < len(names) {
+		t.Fatalf("%s has an unknown name among %q; separate the names with spaces", selectionEnv, names)
+	}
 	binary := buildMutatedBinary(t)
 	built := time.Since(start)
 	queue := make(chan func(), len(mutations)+1)
