@@ -43,7 +43,7 @@ func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
 	if err != nil || parsed.Scheme() != "http" || !policy.IsAuto() || policy.Lists(parsed.RegistryStr()) {
 		return ""
 	}
-	return fmt.Sprintf("workspace files and the login go to %s over plain HTTP if TLS fails; in the ConfigMap config-defaults, "+
+	return fmt.Sprintf("files and the login go to %s over plain HTTP if TLS fails; in the ConfigMap config-defaults, "+
 		"set %s to none to require TLS, or to this host to accept that", parsed.RegistryStr(), plainhttp.Setting)
 }
 

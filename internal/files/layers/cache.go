@@ -142,9 +142,9 @@ type cacheExtractor struct {
 // goCacheEntry matches a file of Go's build cache. Go finds it by content, and deletes it if it looks old.
 var goCacheEntry = regexp.MustCompile(`^[0-9a-f]{64}-[ad]$`)
 
-// restoredTime returns the modification time of a restored file. It is older than any source, because the saved time
+// RestoredTime returns the modification time of a restored file. It is older than any source, because the saved time
 // could be newer than that of a changed source, and make would then skip that source.
-func restoredTime(name string) time.Time {
+func RestoredTime(name string) time.Time {
 	if goCacheEntry.MatchString(path.Base(name)) {
 		return time.Now()
 	}
@@ -161,7 +161,7 @@ func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
 	if e.size += header.Size; header.Size > maxCacheBytes || e.size > 3*maxCacheBytes {
 		return errors.New("the layers exceed the size limit")
 	}
-	header.ModTime = restoredTime(header.Name)
+	header.ModTime = RestoredTime(header.Name)
 	if e.group != nil { // as if a step had created the file
 		header.Gid = e.group.ID
 	}

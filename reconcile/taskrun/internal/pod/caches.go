@@ -26,8 +26,9 @@ import (
 type Cache struct {
 	buildcache.Use
 
-	Dir     string // as written in the annotation
-	Problem error  // why the task cannot use the cache
+	Dir       string // as written in the annotation
+	EveryTask bool   // the annotation gives it to all tasks of a pipeline
+	Problem   error  // why the task cannot use the cache
 }
 
 // addCaches gives the steps the volumes of their caches, and returns the containers that restore and save them. A cache that
@@ -47,6 +48,10 @@ func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs 
 		err := cmp.Or(c.Problem, cachespec.CheckDir(dir))
 		if b.Run.Annotations[annotationExecutionMode] == "hermetic" {
 			err = errors.New("the steps are hermetic")
+		}
+		if err == nil && c.EveryTask && p.inRegistryWorkspace(dir) {
+			// A task that ignores the directory would pass on its old files, which conflict with a parallel task's new ones.
+			err = errors.New(`it is in a registry workspace; start its line with the task that writes it, as in "install: "`)
 		}
 		if err == nil {
 			err = p.place(c.Use, dir)
@@ -127,6 +132,11 @@ func (p *cachePlacer) place(use buildcache.Use, dir string) error {
 	p.uses, p.dirs = append(p.uses, use), append(p.dirs, dir)
 	p.mounts = append(p.mounts, corev1.VolumeMount{Name: mount.Name, SubPath: mount.SubPath, MountPath: use.Volume})
 	return nil
+}
+
+func (p *cachePlacer) inRegistryWorkspace(dir string) bool {
+	mount, _ := p.mountsAround(dir)
+	return slices.ContainsFunc(p.workspaces.Registry.Workspaces, func(w crds.RegistryWorkspace) bool { return p.workspaces.VolumeName(w) == mount.Name })
 }
 
 // mountsAround returns the innermost mount of any step that holds dir, and whether a step mounts a Secret in dir.
