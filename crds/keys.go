@@ -89,7 +89,7 @@ const (
 const (
 	// AnnotationPrestart makes Millrace create each task's pod while the tasks before it still run. The pod then waits,
 	// so the task starts sooner.
-	//   - Value: `"true"` or `"false"`
+	//   - Value: `"true"`, `"false"`, or `shared-files`, which includes more tasks that share a workspace
 	//   - Default: `"false"`
 	//   - Set on: Pipeline, PipelineRun
 	//   - See: Prestart (docs/use/prestart.md)
@@ -332,8 +332,9 @@ const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
-	// AnnotationAdoptedAt is the time of adoption. The controller changes and then removes it, so that the kubelet publishes the late values again.
-	AnnotationAdoptedAt = "millrace.dev/adopted-at"
+	// AnnotationReleasedAt is the time at which the controller let the steps of a running pod start. The controller later removes it,
+	// so that the kubelet publishes the late values and AnnotationReady again.
+	AnnotationReleasedAt = "millrace.dev/released-at"
 	// AnnotationNoSidecars is "true" on a pod that is created with AnnotationReady because it has no sidecar. If a webhook injects one, the
 	// admission policy PolicySidecars rejects the pod. The controller then retries with "false" and without AnnotationReady.
 	AnnotationNoSidecars = "millrace.dev/no-sidecars"
@@ -342,6 +343,15 @@ const (
 // AnnotationCAPublishedAt is on the webhook's Secret. It holds the time from which every caBundle has contained all of the Secret's CAs.
 // Package webhook/certificate writes and reads it.
 const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
+
+// PrestartSharedFiles is the value of AnnotationPrestart that also prestarts the pods that change a shared volume when they start.
+// "true" leaves them out, because an existing pipeline may rely on them getting an image or a Secret that an earlier task updates.
+const PrestartSharedFiles = "shared-files"
+
+// UsesPrestart reports whether a PipelineRun's annotations turn on prestart.
+func UsesPrestart(annotations map[string]string) bool {
+	return annotations[AnnotationPrestart] == "true" || annotations[AnnotationPrestart] == PrestartSharedFiles
+}
 
 // AppliesToNestedRuns reports whether a user's annotation on a PipelineRun also takes effect in its
 // nested runs, where it overrides the nested Pipeline's value.

@@ -203,7 +203,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 	case crds.AnnotationPrestart:
 		if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
 			r.addForbiddenf(fldPath, "prestart applies to a whole pipeline; move the annotation to the Pipeline or PipelineRun")
-		} else if known := []string{"true", "false"}; !slices.Contains(known, value) {
+		} else if known := []string{"true", "false", crds.PrestartSharedFiles}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}
 	}

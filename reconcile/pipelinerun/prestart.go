@@ -29,7 +29,7 @@ func (r *Reconciler) hasWaitingPods(run types.UID) bool {
 // syncWaitingPods passes the run's upcoming TaskRuns to the Prestarter. A run that has completed or
 // no longer opts in has none, so its waiting pods are deleted.
 func (r *Reconciler) syncWaitingPods(ctx context.Context, key types.NamespacedName, o *observation) (requeue time.Duration) {
-	optedIn := o.Run.Annotations[crds.AnnotationPrestart] == "true"
+	optedIn := crds.UsesPrestart(o.Run.Annotations)
 	if r.parts.Prestart == nil || !o.isManaged() || !optedIn && !r.hasWaitingPods(o.Run.UID) {
 		return 0
 	}
@@ -56,6 +56,9 @@ func (r *Reconciler) predict(ctx context.Context, key types.NamespacedName, o *o
 		p := planner.Predict(o.Observation, time.Now(), o.config.plannerConfig(), declared)
 		if len(p.Results) == 0 {
 			for _, u := range p.Upcoming {
+				if o.Run.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles {
+					u.Run.Annotations[crds.AnnotationPrestart] = crds.PrestartSharedFiles
+				}
 				upcoming = append(upcoming, prestart.Upcoming{Run: u.Run, After: u.After})
 			}
 			break

@@ -95,11 +95,11 @@ func describeAction(action plan.Action) string {
 		return "create ResolutionRequest"
 	case plan.DeletePod:
 		return "delete pod"
-	case plan.AdoptPod, plan.RefreshPod:
+	case plan.AdoptPod:
 		return "adopt pod"
 	case plan.DiscardPod:
 		return "delete waiting pod"
-	case plan.MarkPodReady:
+	case plan.MarkPodReady, plan.RefreshPod:
 		return "mark pod ready"
 	case plan.StopPod:
 		return "stop pod"
@@ -343,6 +343,10 @@ func (r *Reconciler) markPodReady(ctx context.Context, key types.NamespacedName,
 	marker, ok := r.deps.Client.(ReadyMarker)
 	if !ok {
 		return errors.New("cannot set the pod's ready annotation: the Client must implement ReadyMarker")
+	}
+	if client, ok := r.deps.Client.(Adopter); ok && a.ReleasedAt != "" {
+		refresh := plan.RefreshPod{Name: a.Name, UID: a.UID, ReleasedAt: &a.ReleasedAt}
+		return r.annotatePod(ctx, client, key, refresh, map[string]*string{crds.AnnotationReady: new(crds.ReadyValue)})
 	}
 	version, err := marker.MarkPodReady(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
 	r.deps.Gate.Wrote(key, r.deps.Caches.Pods, version)

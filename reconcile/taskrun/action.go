@@ -103,7 +103,7 @@ func (a FindClaim) String() string     { return plan.FindClaim(a).String() }
 func (a CreateRequest) String() string { return plan.CreateRequest(a).String() }
 func (a DeletePod) String() string     { return plan.DeletePod(a).String() }
 func (a StopPod) String() string       { return plan.StopPod(a).String() }
-func (a MarkPodReady) String() string  { return plan.MarkPodReady(a).String() }
+func (a MarkPodReady) String() string  { return plan.MarkPodReady{Name: a.Name, UID: a.UID}.String() }
 func (a FallBack) String() string      { return plan.FallBack(a).String() }
 
 // exportPlan converts the internal planner's Plan to the public Plan type.
@@ -134,7 +134,7 @@ func exportAction(action plan.Action) Action {
 	case plan.StopPod:
 		return StopPod(a)
 	case plan.MarkPodReady:
-		return MarkPodReady(a)
+		return MarkPodReady{a.Name, a.UID}
 	case plan.FallBack:
 		return FallBack(a)
 	default:

@@ -57,7 +57,7 @@ func (w *world) addCommands() {
 		"pod":       {Run: w.doPod, Options: []string{"phase", "reason", "node", "ago"}, TakesInput: true},
 		"container": {Run: w.doContainer, TakesInput: true},
 		"log":       {Run: w.doLog, TakesInput: true},
-		"prestart":  {Run: w.doPrestart, TakesInput: true},
+		"prestart":  {Run: w.doPrestart, Options: []string{"value"}, TakesInput: true},
 		"result":    {Run: w.doResult, Options: []string{"repeat"}, TakesInput: true},
 		"notify":    {Run: w.doNotify},
 		"before":    {Run: w.doBefore, TakesInput: true, InputIsCommand: true},
@@ -101,6 +101,9 @@ func (w *world) doPrestart(command transcript.Command) error {
 		return err
 	}
 	run := w.childRun(variables.Pending)
+	if value := command.Value("value"); value != "" {
+		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationPrestart, value)
+	}
 	before, firstRequest := fixture.Must(yaml.Marshal(run)), len(w.Requests)
 	pod, err := w.reconciler().WaitingPod(w.t.Context(), run)
 	switch after := fixture.Must(yaml.Marshal(run)); {

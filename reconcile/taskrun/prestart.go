@@ -24,7 +24,8 @@ import (
 
 // WaitingPod builds the pod that waits for run, a TaskRun that does not exist yet and has
 // variables.Pending in place of each unknown value. The pod has no owner. WaitingPod returns nil if
-// the task cannot be prestarted. It resolves the Task as the real run will.
+// the task cannot be prestarted. It resolves the Task as the real run will. To pass on the PipelineRun's
+// crds.PrestartSharedFiles, set crds.AnnotationPrestart on run.
 //
 // WaitingPod writes nothing, but may read Secrets and images. It is safe for concurrent use.
 func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
@@ -69,6 +70,9 @@ func observePredictedRun(ctx context.Context, r *Reconciler, run *crds.TaskRun, 
 		o.Run.UID += "." + parent.UID
 	}
 	o.Run.CreationTimestamp, o.Predicted = metav1.Now(), true
+	if o.MayShareFiles = o.Run.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles; o.MayShareFiles {
+		delete(o.Run.Annotations, crds.AnnotationPrestart) // the real TaskRun lacks it
+	}
 	mode, _ := r.modeSelector.selectMode(o.config.Mode, run.Namespace, time.Now())
 	o.ImageVolume, o.Images = mode == ModeImageVolume, map[string]pod.ImageLookup{}
 	if err := (definitionLoader{&r.deps, func(*crds.TaskRun, string, string, string) {}}).observeTask(ctx, o); err != nil {
@@ -149,7 +153,16 @@ func refreshPod(ctx context.Context, r *Reconciler, key types.NamespacedName, a 
 	if !ok {
 		return nil
 	}
-	annotations := map[string]*string{crds.AnnotationAdoptedAt: a.AdoptedAt}
+	err := r.annotatePod(ctx, client, key, a, map[string]*string{})
+	if err != nil && (call.IsAnswer(err) || call.WebhookAway(err)) {
+		return nil
+	}
+	return err
+}
+
+// annotatePod sets crds.AnnotationReleasedAt together with other annotations.
+func (r *Reconciler) annotatePod(ctx context.Context, client Adopter, key types.NamespacedName, a plan.RefreshPod, annotations map[string]*string) error {
+	annotations[crds.AnnotationReleasedAt] = a.ReleasedAt
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": a.UID, "annotations": annotations}})
 	if err != nil {
 		return fmt.Errorf("encode patch: %w", err)
@@ -157,8 +170,6 @@ func refreshPod(ctx context.Context, r *Reconciler, key types.NamespacedName, a 
 	refreshed, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
 	if err == nil {
 		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, refreshed.ResourceVersion)
-	} else if call.IsAnswer(err) || call.WebhookAway(err) {
-		return nil
 	}
 	return err
 }

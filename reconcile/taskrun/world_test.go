@@ -231,7 +231,7 @@ func describePodWrite(r *reconciletest.Request) string {
 		return "adopt it"
 	case r.Verb == "patch" && has("activeDeadlineSeconds"):
 		return "stop it"
-	case r.Verb == "patch" && has(crds.AnnotationAdoptedAt):
+	case r.Verb == "patch" && has(crds.AnnotationReleasedAt) && !has(crds.AnnotationReady):
 		return "refresh it"
 	case r.Verb == "patch":
 		return "mark it ready"

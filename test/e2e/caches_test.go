@@ -7,7 +7,7 @@ import "strings"
 // A cache in a workspace reaches later tasks, and one outside is restored by them. A failed attempt
 // saves nothing, and a pull request that claims to be the default branch changes only its own caches.
 func (s registrySpace) cachesKeepTheLastGoodState(cli string) {
-	const caches = `millrace.dev/prestart: "true", millrace.dev/cache: "write: in=$(workspaces.w.path)/deps\nwrite, read: out=/out"`
+	const caches = `millrace.dev/prestart: shared-files, millrace.dev/cache: "write: in=$(workspaces.w.path)/deps\nwrite, read: out=/out"`
 	const pac = "pipelinesascode.tekton.dev/"
 	for _, run := range []struct{ name, event, want string }{
 		{"first", "", "first first"}, {"pull", "1", "first pull first pull"}, {"second", "", "first second first second"},

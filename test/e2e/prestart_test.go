@@ -207,7 +207,8 @@ spec:
       taskSpec: {steps: [{name: s, image: busybox, script: touch /workspace/w/ran}, {name: t, image: busybox, workingDir: w/file, script: "true"}]}
     finally: [{name: last, workspaces: *w, taskSpec: {steps: [{name: s, image: busybox, script: "ls /workspace/w | xargs"}]}}]
 `
-	s.create(strings.NewReplacer("NAME", "early", "PRESTART", "true").Replace(run) + strings.NewReplacer("NAME", "plain", "PRESTART", "false").Replace(run))
+	s.create(strings.NewReplacer("NAME", "early", "PRESTART", "shared-files").Replace(run) +
+		strings.NewReplacer("NAME", "plain", "PRESTART", "false").Replace(run))
 	pods := map[string]string{"root": s.untilWaitingPod("early-root"), "file": s.untilWaitingPod("early-file")}
 	s.must("wait", "pod/early-user-pod", "--for=create", "--timeout=5m")
 	pods["user"] = s.field("pod/early-user-pod", "{.metadata.uid}")

@@ -94,7 +94,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 }
 
 func (s registrySpace) everyKindOfTaskSeesItsAncestors(cli string) {
-	run := s.pipelineRun("r", `millrace.dev/prestart: "true"`,
+	run := s.pipelineRun("r", `millrace.dev/prestart: shared-files`,
 		fileTask("first", "", "mkdir -m 750 dir; echo 1 >dir/file; chown 7:8 dir/file; touch -d @1000 dir/file; ln -s dir/file link; touch gone")+
 			fileTask("skipped", "runAfter: [first], when: [{input: a, operator: in, values: [b]}]", "touch skipped")+
 			fileTask("matrix", "runAfter: [skipped], matrix: {params: [{name: p, value: [a, b]}]}", "rm gone; touch $(params.p)")+

@@ -101,7 +101,7 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	t.Helper()
 	e := &execution{client: client, lax: isLax(text)}
 	if client.prestart {
-		text = withAnnotation(t, text, crds.AnnotationPrestart, "true", crds.KindPipelineRun)
+		text = withAnnotation(t, text, crds.AnnotationPrestart, crds.PrestartSharedFiles, crds.KindPipelineRun)
 	}
 	for _, annotation := range client.annotations {
 		key, value, _ := strings.Cut(annotation, "=")

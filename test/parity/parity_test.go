@@ -61,10 +61,10 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	}
 }
 
-var tightTimeout = regexp.MustCompile(`\b(timeout|pipeline|tasks|finally): *["']?([1-9]\d?s|1m)\b`)
+var tightTimeout = regexp.MustCompile(`\b(timeout|pipeline|tasks|finally): *["']?([1-9]\d?s|1m|(1\d\ds|2m)\b(?s:.*)\bsidecars)\b`)
 
-// racesATimeout reports whether a file's first run must succeed in under 100 s. Such a file runs alone, because its
-// pods would otherwise spend that time waiting for the kubelet to start those of the other files.
+// racesATimeout reports whether a file's first run must succeed in under 100 s, or 200 s with sidecars. Such a file runs
+// alone, because its pods would otherwise spend that time waiting for the kubelet to start those of the other files.
 func racesATimeout(t *testing.T, file string, want map[string]any) bool {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))

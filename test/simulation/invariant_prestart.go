@@ -50,7 +50,7 @@ func noEarlyDeadline(c checker) {
 // checks every pod of a PipelineRun that enables prestart. The pods that were not prestarted confirm that the test computes the expected values correctly.
 func sameValues(c checker) {
 	c.onStep(func(s kubelet.StepStart, pod *Pod) {
-		if pod.run == nil || pod.run.parent == nil || pod.run.parent.pipelineRun().Annotations[crds.AnnotationPrestart] != "true" {
+		if pod.run == nil || pod.run.parent == nil || !crds.UsesPrestart(pod.run.parent.pipelineRun().Annotations) {
 			return
 		}
 		words, env := expectedInputs(pod.run.taskRun(), s)

@@ -25,7 +25,9 @@ func prestartWorkloads() []Workload {
 	}
 }
 
-func prestarting() map[string]string { return map[string]string{crds.AnnotationPrestart: "true"} }
+func prestarting() map[string]string {
+	return map[string]string{crds.AnnotationPrestart: crds.PrestartSharedFiles}
+}
 
 // prestartUsers creates PipelineRuns that prestart their pods. Some also use a randomly chosen feature: concurrency groups, reruns or cleanup.
 func prestartUsers(w *World) {

@@ -77,6 +77,8 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
+	case r.Status.CompletionTime == nil && r.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles:
+		return release + " does not support " + crds.AnnotationPrestart + ": " + crds.PrestartSharedFiles
 	case r.Status.CompletionTime != nil, release == previousRelease,
 		release == releaseWithOlderLayers && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
 		return ""

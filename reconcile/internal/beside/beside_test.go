@@ -17,7 +17,7 @@ func TestOnlyALabelledRunGetsWarningsAboutItsAnnotations(t *testing.T) {
 	}
 	run.Labels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
 	const want = `metadata.annotations[millrace.dev/fail-fats]: unknown annotation has no effect: did you mean millrace.dev/fail-fast?
-metadata.annotations[millrace.dev/prestart]: Unsupported value: "yes": supported values: "true", "false"`
+metadata.annotations[millrace.dev/prestart]: Unsupported value: "yes": supported values: "true", "false", "shared-files"`
 	if got := strings.Join(AnnotationWarnings(crds.KindPipelineRun, run), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

@@ -49,8 +49,9 @@ type StopPod struct {
 
 // MarkPodReady allows the first step to start in the pod with this UID.
 type MarkPodReady struct {
-	Name string
-	UID  types.UID
+	Name       string
+	UID        types.UID
+	ReleasedAt string // if set, the pod later gets a [RefreshPod]
 }
 
 // FallBack switches new pods from the image volume to an init container, for a limited time.

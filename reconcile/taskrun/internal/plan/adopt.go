@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/pod"
 	"millrace/reconcile/taskrun/internal/status"
@@ -53,6 +51,8 @@ func discard(waiting *corev1.Pod, because string) DiscardPod {
 func podActions(pl *planner, in pod.Input, built pod.Output) []Action {
 	create := append(ensureClaims(pl.Run, built.Claims), CreatePod{Pod: built.Pod})
 	switch {
+	case pl.Predicted && !pl.MayShareFiles && pod.SharesFiles(built.Pod, in.Config.OpenShift):
+		return nil
 	case pl.Predicted:
 		if waiting := pod.Waiting(built.Pod); waiting != nil && len(built.Claims) == 0 && pl.Run.Spec.Debug == nil {
 			return []Action{CreatePod{Pod: waiting}}
@@ -97,41 +97,12 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	if status.NeedsReadyAnnotation(waiting) {
 		changes.Annotations[layout.AnnotationReady] = new(layout.ReadyValue)
 	}
-	changes.Annotations[crds.AnnotationAdoptedAt] = new(pl.clock.now.UTC().Format(time.RFC3339Nano))
+	changes.Annotations[crds.AnnotationReleasedAt] = new(pl.clock.now.UTC().Format(time.RFC3339Nano))
 	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
 	return AdoptPod{
 		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
 		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl.clock), Adoption: changes,
 	}, nil
-}
-
-// RefreshPod updates an adopted pod again. The kubelet can miss the adoption if it is refreshing the pod's volumes at
-// that moment. The steps would then wait for its periodic sync, up to 90 seconds, and the pod's status does not show that.
-type RefreshPod struct {
-	Name      string
-	UID       types.UID
-	AdoptedAt *string // the new value of the annotation; nil removes it
-}
-
-func (a RefreshPod) String() string { return fmt.Sprintf("refresh pod %s, uid %s", a.Name, a.UID) }
-
-// withRefresh refreshes the pod twice, because a busy kubelet can handle the adoption and the first refresh as one update.
-func (pl planner) withRefresh(p Plan) Plan {
-	const mark = " refreshed"
-	text, refreshed := strings.CutSuffix(pl.Pod.Annotations[crds.AnnotationAdoptedAt], mark)
-	delay, next := 400*time.Millisecond, new(text+mark)
-	if refreshed {
-		delay, next = 10*time.Second, nil
-	}
-	adopted, err := time.Parse(time.RFC3339, text)
-	switch wait := adopted.Add(delay).Sub(pl.clock.now); {
-	case err != nil, NeedsRead(p):
-	case wait > 0 && wait <= delay: // a longer wait comes from another replica's clock
-		p.Requeue = pure.Soonest(p.Requeue, wait)
-	default:
-		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID, next})
-	}
-	return p
 }
 
 // serverTime estimates the API server's clock. The run's creation time is a lower bound, in case the

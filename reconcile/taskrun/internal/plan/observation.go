@@ -45,9 +45,10 @@ type Observation struct {
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
 
 	// These fields are for prestart. A waiting pod is never in Pod, so it is never a started attempt.
-	Predicted bool        // Run does not exist yet; plan its waiting pod
-	Waiting   *corev1.Pod // the waiting pod that has the attempt's pod name
-	AdoptErr  error       // the error with which the API server rejected the adoption
+	Predicted     bool        // Run does not exist yet; plan its waiting pod
+	MayShareFiles bool        // the predicted run has crds.PrestartSharedFiles
+	Waiting       *corev1.Pod // the waiting pod that has the attempt's pod name
+	AdoptErr      error       // the error with which the API server rejected the adoption
 
 	// These fields hold the responses to the actions and reads of earlier plans.
 	Images               map[string]pod.ImageLookup

@@ -68,7 +68,7 @@ func (pl planner) updateStatusFromPod() Plan {
 	}
 	p.Requeue = pure.Soonest(p.Requeue, nextRead)
 	if status.NeedsReadyAnnotation(pod) && !NeedsRead(p) {
-		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
+		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID, pl.clock.now.UTC().Format(time.RFC3339) + oneRefreshLeft})
 	}
 	return pl.withRefresh(p)
 }

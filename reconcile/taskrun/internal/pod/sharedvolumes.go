@@ -39,6 +39,12 @@ func (shared sharedVolumes) changedByStartOf(c *corev1.Container) bool {
 	})
 }
 
+// SharesFiles reports whether an ordinary pod is prestarted only with crds.PrestartSharedFiles.
+func SharesFiles(pod *corev1.Pod, openShift bool) bool {
+	return findContainer(pod, layout.PullContainer) != nil || len(ClaimsWithFSGroup(pod, openShift)) > 0 ||
+		slices.ContainsFunc(stepsOf(pod), sharedVolumesOf(pod).changedByStartOf)
+}
+
 // needsDirectoryBelow reports whether the container's working directory or a mount is below dir.
 func needsDirectoryBelow(c *corev1.Container, dir string) bool {
 	below := func(path string) bool {
