@@ -126,14 +126,14 @@ func (build realBuild) compare(b *testing.B) {
 		}
 	}
 	rounds, _ := strconv.Atoi(os.Getenv("ROUNDS"))
-	firstRounds, _ := strconv.Atoi(os.Getenv("FIRST_ROUNDS"))
+	slowRounds, _ := strconv.Atoi(os.Getenv("SLOW_ROUNDS"))
 	for round := range cmp.Or(rounds, 5) {
-		if firstRounds == 0 || round < firstRounds {
+		if slowRounds == 0 || round < slowRounds {
 			measure("uncached", ours, build)
 			benchShell(b, "", "k delete resolutionrequests --all; rm -rf "+ours.storage+"/docker")
 			measure("first", ours, cached)
+			measure("tekton", tekton, build)
 		}
-		measure("tekton", tekton, build)
 		measure("cached", ours, cached)
 		if addOn.AddOn != "" && round == 0 {
 			measure("add-on-first", tekton, addOn)
