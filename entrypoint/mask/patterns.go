@@ -15,7 +15,7 @@ const maxShortValueBytes = 512
 // whitespace is ignored at both ends of a value and of a line.
 const whitespace = " \t\r\n"
 
-// isMaskable reports whether text is rare enough to be replaced. docs/use/mask-secrets.md lists the words.
+// isMaskable reports whether text is rare enough to be replaced.
 func isMaskable(text string) bool {
 	switch strings.ToLower(text) {
 	case "default", "latest", "master", "enabled", "disabled", "production", "staging", "development", "localhost", "127.0.0.1",

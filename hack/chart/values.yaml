@@ -1,4 +1,4 @@
-# The manual's page docs/operate/helm.md describes these values. An empty value keeps what the manifests specify.
+# An empty value keeps what the manifests specify.
 
 # full replaces Tekton. trial and controller-only run beside Tekton, in Tekton's namespace.
 mode: full

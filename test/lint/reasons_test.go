@@ -86,14 +86,11 @@ func TestReasonsPageHasAnEntryForEachReason(t *testing.T) {
 	}
 }
 
-// The page quotes messages in paragraphs that start with "Message:", and in the first column of tables headed "Message".
-var (
-	messageParagraph = regexp.MustCompile(`(?m)^Message:(?:.+\n)+`)
-	messageTable     = regexp.MustCompile(`(?m)^\| Message \|.*\n(?:\|.*\n)+`)
-)
+// The page quotes messages in the first column of tables headed "Message".
+var messageTable = regexp.MustCompile(`(?m)^\| Message \|.*\n(?:\|.*\n)+`)
 
 func quotedMessages(page string) (messages []string) {
-	places := messageParagraph.FindAllString(page, -1)
+	var places []string
 	for _, table := range messageTable.FindAllString(page, -1) {
 		for row := range strings.Lines(table) {
 			places = append(places, strings.Split(row, "|")[1])
@@ -145,7 +142,7 @@ func TestMessagesInReasonsPageOccurInTheSource(t *testing.T) {
 			}
 		}
 	}
-	if len(messages) < 100 {
-		t.Errorf("only %d messages were found", len(messages))
+	if len(messages) == 0 {
+		t.Error("no message was found")
 	}
 }

@@ -149,7 +149,8 @@ func (c *Config) Rows() []Row {
 		{"tracing-resource-attributes", "OTEL_RESOURCE_ATTRIBUTES", "tracing.resourceAttributes", option.Text(&c.Tracing.ResourceAttributes, ""),
 			"name=value,name=value resource attributes, URL-encoded; they override the built-in ones"},
 		{"logging-format", "LOGGING_FORMAT", "logging.format", option.Choice(&c.LogFormat, "text", "json"), "text or json"},
-		{"v", "LOG_LEVEL", "logging.verbosity", option.Number(&c.Verbosity, 0, 0, unbounded), "log verbosity; 2 logs the cause of each reconcile"},
+		{"v", "LOG_LEVEL", "logging.verbosity", option.Number(&c.Verbosity, 0, 0, unbounded),
+			"log verbosity; 1 logs certificate renewals, 2 the cause of each reconcile, 4 its plan"},
 	}
 }
 

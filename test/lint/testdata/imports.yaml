@@ -49,7 +49,7 @@ webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, 
   test/util/race, test/util/require, test/util/testserver, webhook/certificate]
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
-# The reconcilers. walls_test.go has further rules for them.
+# The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
