@@ -76,7 +76,7 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 	}
 	for _, c := range listed {
 		use := buildcache.Choose(record, scope, crds.ExpandRepository(repository, o.Run.Namespace), c.NameFor(params), time.Now())
-		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, EveryTask: inPipeline && c.Tasks == nil, Problem: problem})
+		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Problem: problem})
 	}
 	return nil
 }

@@ -38,6 +38,14 @@ var (
 	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
 )
 
+// Params returns the names of the params in the cache's name and directory.
+func (c Cache) Params() (names []string) {
+	for _, match := range param.FindAllStringSubmatch(c.Name+"="+c.Dir, -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
 // NameFor returns the cache's name for a task that is passed these params. Each value of a param in the name or the directory
 // has its own cache, so that the combinations of a matrix do not get each other's files.
 func (c Cache) NameFor(params map[string]string) string {

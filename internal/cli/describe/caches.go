@@ -2,6 +2,7 @@ package describe
 
 import (
 	"fmt"
+	"strings"
 
 	"millrace/crds/validation"
 	"millrace/internal/cli/terminal"
@@ -18,7 +19,10 @@ func cacheNotes(root *Task) (notes, warnings []string) {
 			if c.Digest != "" {
 				outcome += ", saved " + terminal.ByteSize(c.SavedBytes)
 			}
-			if notes = append(notes, fmt.Sprintf("%s%s, %.1fs", title, outcome, c.Seconds)); c.Warning != "" {
+			if !strings.HasPrefix(c.Warning, "not used") {
+				notes = append(notes, fmt.Sprintf("%s%s, %.1fs", title, outcome, c.Seconds))
+			}
+			if c.Warning != "" {
 				warnings = append(warnings, title+c.Warning)
 			}
 		}

@@ -26,9 +26,10 @@ import (
 type Cache struct {
 	buildcache.Use
 
-	Dir       string // as written in the annotation
-	EveryTask bool   // the annotation gives it to all tasks of a pipeline
-	Problem   error  // why the task cannot use the cache
+	Dir       string   // as written in the annotation
+	Params    []string // those in its name and directory
+	EveryTask bool     // the annotation gives it to all tasks of a pipeline
+	Problem   error    // why the task cannot use the cache
 }
 
 // addCaches gives the steps the volumes of their caches, and returns the containers that restore and save them. A cache that
@@ -45,7 +46,7 @@ func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs 
 	var warnings []cachespec.Report
 	for _, c := range b.Caches {
 		dir := path.Clean(vars.Text(c.Dir))
-		err := cmp.Or(c.Problem, cachespec.CheckDir(dir))
+		err := cmp.Or(c.Problem, b.checkCacheParams(c), cachespec.CheckDir(dir))
 		if b.Run.Annotations[annotationExecutionMode] == "hermetic" {
 			err = errors.New("the steps are hermetic")
 		}
@@ -72,6 +73,23 @@ func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs 
 		return nil, nil
 	}
 	return b.cacheContainers(p, inputs)
+}
+
+// checkCacheParams rejects a param whose value is not in the cache's name, because runs with different values would share the cache.
+// A default is the same in every run, unless the task is embedded, where the pipeline's param replaces it.
+func (b podBuilder) checkCacheParams(c Cache) error {
+	embedded := b.Run.Spec.TaskSpec != nil && b.Run.Labels[layout.LabelPipelineTask] != ""
+	for _, name := range c.Params {
+		i := slices.IndexFunc(b.Run.Spec.Params, func(p crds.Param) bool { return p.Name == name })
+		usable := !embedded && slices.ContainsFunc(b.Spec.Params, func(p crds.ParamSpec) bool { return p.Name == name })
+		if i >= 0 {
+			usable = b.Run.Spec.Params[i].Value.Type == crds.ParamTypeString
+		}
+		if !usable {
+			return fmt.Errorf("the task is not passed a string param %q; add it to the task's params", name)
+		}
+	}
+	return nil
 }
 
 func (b podBuilder) cacheContainers(p cachePlacer, inputs resolvedPodInputs) (restore, save []corev1.Container) {
