@@ -130,6 +130,7 @@ func BenchmarkCacheMemory(b *testing.B) {
 		if strings.Count(restored, `"hit":true`) != 2 {
 			b.Fatalf("saved %s, and restored %s", message, restored)
 		}
+		b.Logf("saved %s, and restored %s", message, restored)
 		b.ReportMetric(save, "MiB/save")
 		b.ReportMetric(restore, "MiB/restore")
 	}
