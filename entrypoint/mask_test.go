@@ -167,10 +167,11 @@ func TestMaskedStepDoesNotWaitForBackgroundProcesses(t *testing.T) {
 	equal(t, "leaks", strings.Count(p.steps[0].stderr.String(), "hunter2-token"), 0)
 }
 
+// The shell creates the file itself. The signal could still reach a touch, and the shell would then print "Terminated".
 func TestMaskedStepGetsSignalsAndLogsAfterThem(t *testing.T) {
 	p := newMaskedPod(t, 1)
 	c := p.masked(`trap 'kill `+filterPID+`; echo bye $TOKEN; exit 3' TERM
-		touch started; while :; do sleep 0.01 & wait; done`, token).start()
+		: >started; while :; do sleep 0.01 & wait; done`, token).start()
 	p.waitForFile("workspace", "started")
 	must(t, c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit code", c.exit(), 3)
