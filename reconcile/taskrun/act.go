@@ -344,7 +344,7 @@ func (r *Reconciler) markPodReady(ctx context.Context, key types.NamespacedName,
 	if !ok {
 		return errors.New("cannot set the pod's ready annotation: the Client must implement ReadyMarker")
 	}
-	if client, ok := r.deps.Client.(Adopter); ok && a.ReleasedAt != "" {
+	if client, ok := marker.(*APIClient); ok && a.ReleasedAt != "" { // any other ReadyMarker must still be called
 		refresh := plan.RefreshPod{Name: a.Name, UID: a.UID, ReleasedAt: &a.ReleasedAt}
 		return r.annotatePod(ctx, client, key, refresh, map[string]*string{crds.AnnotationReady: new(crds.ReadyValue)})
 	}
