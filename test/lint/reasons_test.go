@@ -142,7 +142,8 @@ func TestMessagesInReasonsPageOccurInTheSource(t *testing.T) {
 			}
 		}
 	}
-	if len(messages) == 0 {
-		t.Error("no message was found")
+	rows := strings.Count(messageTable.FindString(sources(t, ".md")[reasonsPage]), "\n") - 2 // without the header
+	if rows < 1 || len(messages) < rows {
+		t.Errorf("found %d messages in %d rows, want at least as many messages as rows", len(messages), rows)
 	}
 }
