@@ -86,7 +86,7 @@ func (t transfer) restoreCache(ctx context.Context, job cachespec.Job) (cachespe
 	if job.Path != "." { // other tasks and a retry may see the volume, so the files must appear all at once
 		c.Dir = filepath.Join(filepath.Dir(final), ".millrace-"+job.Name+"-"+t.author)
 	}
-	err := prepareCacheDir(job)
+	err := cmp.Or(prepareCacheDir(job), t.checkSourceTimes())
 	if result.Usable = err == nil; result.Usable && job.Digest != "" {
 		if result.State, err = t.restoreThrough(ctx, job.Digest, c, final); err != nil {
 			result.State, result.Usable = layers.CacheState{}, !errors.Is(err, errOccupied)
@@ -126,9 +126,18 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 	}
 	awaitSteps(ctx, t.postFiles)
 	failed := slices.ContainsFunc(t.postFiles, func(file string) bool { return unix.Access(file, unix.F_OK) != nil })
+	oldSources := t.checkSourceTimes()
 	return t.forEachCache(ctx, func(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
 		start, c := time.Now(), t.cache(job)
 		before, err := readRestored(c, job)
+		if before.Usable && oldSources != nil { // the steps have unpacked them
+			problem := "not saved"
+			if before.Report.Hit {
+				problem = "the outputs may be stale"
+			}
+			t.noteOutcome(&before.Report, start, problem, oldSources)
+			return before.Report, nil
+		}
 		if err == nil && (failed || job.ReadOnly || !before.Usable) {
 			return before.Report, nil
 		}

@@ -44,7 +44,7 @@ func (p *cachePod) do(t *testing.T, args ...string) cachespec.Report {
 	t.Helper()
 	jobs := must(json.Marshal([]cachespec.Job{p.job}))
 	var reports []cachespec.Report
-	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out"}
+	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out", "-source", p.job.Volume}
 	message := must(run(t.Context(), slices.Concat(flags, args)))
 	check(json.Unmarshal([]byte(message), &reports))
 	return reports[0]
@@ -189,6 +189,25 @@ func TestMakeRebuildsASourceThatIsOlderThanTheSavedOutput(t *testing.T) {
 	}
 }
 
+func TestSourcesFromAReproducibleArchiveGetNoCache(t *testing.T) {
+	const warning = ": Makefile is dated 1970, so make would miss changes; unpack with tar -m, or touch the sources"
+	unpack := func(source string) string {
+		return "mkdir -p ../src; cd ../src; printf " + source + " >in; echo '../cache/out: in; cp in $@' >Makefile; touch -d @0 *"
+	}
+	repository := openRegistry(t)
+	first := newCachePod(t, repository, "").build(t, unpack("one")+"; make")
+	require.Equal(t, []string{first.Digest, first.Warning}, []string{"", "not saved" + warning})
+
+	// A makefile in the cache is a downloaded package's.
+	digest := newCachePod(t, repository, "").build(t, "printf one >out; touch -d @0 Makefile").Digest
+	p := newCachePod(t, repository, digest)
+	filetest.Shell(t, p.job.Volume, "mkdir -p sub/src; cd sub/src; "+unpack("two"))
+	require.Equal(t, p.build(t, "make -C ../src").Warning, "not restored"+warning)
+	require.Equal(t, require.ReadFile(t, p.files()+"/out"), "two")
+
+	require.Equal(t, newCachePod(t, repository, digest).build(t, unpack("two")).Warning, "the outputs may be stale"+warning)
+}
+
 func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 	repository := openRegistry(t)
 	digest := newCachePod(t, repository, "").build(t, "echo cached >file").Digest
@@ -200,7 +219,6 @@ func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 		"sub is a symlink":                   shell("ln -s . sub"),
 		"the workspace is empty":             func(p *cachePod) { p.job.InWorkspace = true },
 		"the workspace has no directory sub": func(p *cachePod) { p.job.InWorkspace = true; shell("touch other")(p) },
-		"main.c is dated 1970":               func(p *cachePod) { p.job.InWorkspace = true; shell("mkdir sub; touch -d 1970-02-01 main.c")(p) },
 		"it was saved on":                    func(p *cachePod) { p.job.Users = "user 7" },
 		"the registry no longer has it":      func(p *cachePod) { p.job.Digest = "sha256:" + strings.Repeat("0", 64) },
 	} {

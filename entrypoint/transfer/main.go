@@ -39,6 +39,7 @@ type transfer struct {
 	postFiles      []string
 	workspaces     []string // NAME=DIGEST,DIGEST
 	caches         []cachespec.Job
+	sources        []string
 	group          *layers.FSGroup
 	exclude        string
 	allowConflicts bool
@@ -89,6 +90,10 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		return nil
 	})
 	flags.Func("caches", "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
+	flags.Func("source", "a `directory` with the task's sources; may be repeated", func(value string) error {
+		t.sources = append(t.sources, value)
+		return nil
+	})
 	flags.StringVar(&t.lateValues, "await", "", "the `file` in which a prestarted pod gets its digests")
 	flags.BoolVar(&t.early, "early", false, "restore the caches before that file has content")
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")

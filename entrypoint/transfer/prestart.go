@@ -62,7 +62,7 @@ func (t transfer) restoreCaches(ctx context.Context) (string, error) {
 func (t transfer) updateCache(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
 	start, c := time.Now(), t.cache(job)
 	result, err := readRestored(c, job)
-	if err == nil && result.Report.Hit && job.Digest != "" {
+	if err == nil && result.Report.Hit && job.Digest != "" && t.checkSourceTimes() == nil {
 		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, job.Digest, c); err == nil {
 			result.Report.RestoredBytes = result.State.Transferred
 			if published, err := os.Stat(t.lateValues); err == nil { // only the time after adoption has delayed the task

@@ -53,11 +53,11 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
-		"0.5.0": "",
-		"0.4.0": "registry",
-		"0.3.0": "binding binding-a | prestarted | registry",
-		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure",
-		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task",
+		"0.5.0": "shared",
+		"0.4.0": "registry | shared",
+		"0.3.0": "binding binding-a | prestarted | registry | shared",
+		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure | shared",
+		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task | shared",
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
 		require.NoError(t, err)

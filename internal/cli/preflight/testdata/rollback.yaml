@@ -20,6 +20,7 @@
     status: {annotations: {millrace.dev/binding-defaults.a: $(params.p)}}
   - metadata: {namespace: ci, name: binding-a, annotations: {millrace.dev/binding-defaults: '{"params.p":"x"}'}}
   - metadata: {namespace: ci, name: prestarted, annotations: {millrace.dev/prestart: "true"}}
+  - metadata: {namespace: ci, name: shared, annotations: {millrace.dev/prestart: shared-files}}
   - metadata: {namespace: ci, name: registry}
     status: {annotations: {millrace.dev/workspace-inputs: '{"repository":"r.example/files"}'}}
   - metadata: {namespace: ci, name: reuses-failure}

@@ -97,6 +97,7 @@ func (b podBuilder) cacheContainers(p cachePlacer, inputs resolvedPodInputs) (re
 	first.WorkingDir, first.Command = "/", []string{"/transfer"}
 	first.Args = append([]string{layout.CachesFlag, escapeDollars(string(encodeJSON(p.uses)))}, access.Args(p.uses[0].Base.Repository)...)
 	first.VolumeMounts = slices.Concat([]corev1.VolumeMount{{Name: transferVolume, MountPath: transfer.Dir + "/state"}}, access.CredentialMounts, p.mounts)
+	p.mountSources(&first)
 	last := *first.DeepCopy()
 	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "-author", b.Run.Name, "restore")
 	for _, step := range b.runVolumeMounts() {
@@ -150,6 +151,23 @@ func (p *cachePlacer) place(use buildcache.Use, dir string) error {
 	p.uses, p.dirs = append(p.uses, use), append(p.dirs, dir)
 	p.mounts = append(p.mounts, corev1.VolumeMount{Name: mount.Name, SubPath: mount.SubPath, MountPath: use.Volume})
 	return nil
+}
+
+// mountSources lets c read the file times in the steps' workspaces. It uses no subPath, which the kubelet would create too early in a waiting pod.
+func (p *cachePlacer) mountSources(c *corev1.Container) {
+	for i, v := range append(p.workspaces.Volumes(), p.volume(layout.VolumePrefix+"workspace")) {
+		root, dirs := transfer.Dir+"/source-"+strconv.Itoa(i), []string(nil)
+		for _, step := range p.steps {
+			for _, m := range step.VolumeMounts {
+				if dir := escapeDollars(path.Join(root, m.SubPath)); m.Name == v.Name && !slices.Contains(dirs, dir) {
+					dirs = append(dirs, "-source", dir)
+				}
+			}
+		}
+		if len(dirs) > 0 && (v.EmptyDir != nil || v.PersistentVolumeClaim != nil) {
+			c.Args, c.VolumeMounts = append(c.Args, dirs...), append(c.VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: root, ReadOnly: true})
+		}
+	}
 }
 
 func (p *cachePlacer) inRegistryWorkspace(dir string) bool {

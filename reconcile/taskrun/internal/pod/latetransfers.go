@@ -23,7 +23,7 @@ func deferTransfers(pod *corev1.Pod, shared sharedVolumes) bool {
 		return pull != nil
 	}
 	awaitAdoption(restore)
-	if !slices.ContainsFunc(restore.VolumeMounts, func(m corev1.VolumeMount) bool { return shared[m.Name] }) {
+	if !slices.ContainsFunc(restore.VolumeMounts, func(m corev1.VolumeMount) bool { return shared[m.Name] && !m.ReadOnly }) {
 		restore.Command = append(restore.Command, "-early")
 		if pull != nil {
 			*pull, *restore = *restore, *pull // only the first one runs before adoption
