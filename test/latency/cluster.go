@@ -92,6 +92,7 @@ type side struct {
 	*cluster
 
 	name   string
+	builds int    // how many the scale workload starts
 	labels object // for the objects that it creates
 }
 

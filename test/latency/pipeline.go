@@ -38,6 +38,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs an earlier release (optional)")
 	theirs := flags.String("tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
 	variant := flags.String("variant", "", "text to add to the Kubernetes version in the title")
+	builds := flags.Int("builds", activeBuilds, "how many builds the workload scale starts")
 	c := comparison{titles: map[string]string{}}
 	if err := c.Parse(flags, args); err != nil {
 		return err
@@ -63,7 +64,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 			defer connected.close(ctx)
 			clusters[each.kubeconfig] = connected
 		}
-		c.sides = append(c.sides, side{cluster: clusters[each.kubeconfig], name: each.name})
+		c.sides = append(c.sides, side{cluster: clusters[each.kubeconfig], name: each.name, builds: *builds})
 	}
 	c.kind = "Kubernetes " + c.sides[0].version + *variant
 	if err := c.prepare(ctx); err != nil {

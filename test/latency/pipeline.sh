@@ -5,6 +5,7 @@
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
 #   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the workload scale removes that cluster
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale
+#   BUILDS=300          the builds that scale starts; the number of completed ones changes in proportion
 #   RELEASED=0          leave out the earlier release
 #   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
@@ -17,7 +18,7 @@ export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
 export APISERVER_ARGS=--etcd-compaction-interval=0 # the benchmark counts bytes in etcd's history
 if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
 current=race-$port released=race-$((port + 1))
-release=0a8e3eb0
+release=675f8b8e
 dir=.build/pipeline
 
 case ${IMAGE_VOLUMES:-1} in
@@ -87,6 +88,7 @@ sleep 1
 flock -s 6
 exec 6>&-
 
-.build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} -variant "$variant" \
+.build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} \
+  -variant "$variant${BUILDS:+, $BUILDS builds}" ${BUILDS:+-builds "$BUILDS"} \
   ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
   ${WRITE:+-results test/latency/results.json -write-docs bench/README.md}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"maps"
 	"math/rand/v2"
 	"os/exec"
 	"regexp"
@@ -22,9 +23,11 @@ import (
 )
 
 const (
-	completedBuilds, activeBuilds = 1250, 300 // a build has 16 TaskRuns
+	// A build has 16 TaskRuns. The flag -builds changes both numbers in proportion.
+	completedBuilds, activeBuilds = 1250, 300
 
 	startupSeconds, idleMemory = "startup", "idle-memory"
+	storedTotal, storedPods    = "stored", "stored-pods"
 
 	// The completed pods move from the real node to one without a kubelet. The two names have the same length.
 	realNode, completedNode = "localhost", "completed"
@@ -38,10 +41,11 @@ func scale(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	if err := s.prepareBuild(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.scaleEngine(ctx, 0); err != nil {
+	stored, err := s.storedKilobytes(ctx)
+	if err := errors.Join(err, s.scaleEngine(ctx, 0)); err != nil {
 		return nil, err
 	}
-	if err := s.addCompletedBuilds(ctx); err != nil {
+	if err := s.addCompletedBuilds(ctx, completedBuilds*s.builds/activeBuilds); err != nil {
 		return nil, err
 	}
 	startup, idle, err := s.startEngine(ctx)
@@ -58,9 +62,33 @@ func scale(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	if err != nil {
 		return nil, err
 	}
+	maps.Copy(sample, stored)
 	sample[startupSeconds], sample[idleMemory] = startup.Seconds(), idle.RSS/mebibyte
 	_, err = s.devcluster(ctx, "down.sh")
 	return sample, err
+}
+
+// storedKilobytes returns the size of the first build's runs and pods in etcd.
+func (c *cluster) storedKilobytes(ctx context.Context) (benchmark.Sample, error) {
+	sizes := benchmark.Sample{}
+	for _, resource := range buildResources() {
+		entries, err := c.EtcdGet(ctx, "/registry/"+resource+"/"+c.namespace+"/"+firstBuild)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range entries {
+			size := float64(len(e.Key)+len(e.Value)) / 1000
+			if sizes[storedTotal] += size; resource == "pods" {
+				sizes[storedPods] += size
+			}
+		}
+	}
+	return sizes, nil
+}
+
+// buildResources lists owners first, because the garbage collector would delete a copy without its owner.
+func buildResources() []string {
+	return []string{"tekton.dev/pipelineruns", "tekton.dev/taskruns", "pods"}
 }
 
 // scaleEngine sets the replicas of the engine's Deployments, and waits for their pods.
@@ -88,7 +116,7 @@ func (c *cluster) scaleEngine(ctx context.Context, replicas int) error {
 }
 
 // addCompletedBuilds copies the objects of the first build directly in etcd. It first turns off v1beta1, so that the API server needs no webhook.
-func (c *cluster) addCompletedBuilds(ctx context.Context) error {
+func (c *cluster) addCompletedBuilds(ctx context.Context, count int) error {
 	for _, resource := range []string{"taskruns", "pipelineruns"} {
 		versions, err := c.JSONPath(ctx, "", "customresourcedefinitions/"+resource+".tekton.dev", "{.spec.versions[*].name}")
 		if err != nil {
@@ -103,9 +131,8 @@ func (c *cluster) addCompletedBuilds(ctx context.Context) error {
 	if _, err := c.CoreV1().Nodes().Create(ctx, &node, metav1.CreateOptions{}); err != nil {
 		return err
 	}
-	// Owners come first, or the garbage collector would delete their objects.
-	for _, resource := range []string{"tekton.dev/pipelineruns", "tekton.dev/taskruns", "pods"} {
-		log.Printf("storing the %s of %d builds", resource, completedBuilds)
+	for _, resource := range buildResources() {
+		log.Printf("storing the %s of %d builds", resource, count)
 		originals, err := c.EtcdGet(ctx, "/registry/"+resource+"/"+c.namespace+"/"+firstBuild)
 		if err != nil {
 			return err
@@ -114,7 +141,7 @@ func (c *cluster) addCompletedBuilds(ctx context.Context) error {
 		for i, original := range originals {
 			copiers[i] = newCopier(original)
 		}
-		for build := range completedBuilds {
+		for build := range count {
 			copies := make([]testcluster.EtcdEntry, len(copiers))
 			for i, copyOf := range copiers {
 				copies[i] = copyOf(build)
@@ -213,7 +240,7 @@ func (s side) startBuilds(ctx context.Context, name string) error {
 	s.labels = object{holdLabel: "true"}
 	var creating errgroup.Group
 	creating.SetLimit(2)
-	for i := range activeBuilds {
+	for i := range s.builds {
 		creating.Go(func() error {
 			name := fmt.Sprint(name, "-", i)
 			spec, _ := s.buildRun(name)
@@ -234,9 +261,9 @@ func (s side) startBuilds(ctx context.Context, name string) error {
 		if event.Type == watch.Added {
 			running++
 		}
-		if running == activeBuilds {
+		if running == s.builds {
 			return nil
 		}
 	}
-	return fmt.Errorf("the watch ended when %d of %d builds were running", running, activeBuilds)
+	return fmt.Errorf("the watch ended when %d of %d builds were running", running, s.builds)
 }

@@ -64,6 +64,9 @@ func targets(results benchmark.Results) []benchmark.Target {
 	toTekton := func(workload, value string) float64 {
 		return results.Of(workload, current).Ratio(results.Of(workload, tekton), value)
 	}
+	toRelease := func(value string) float64 {
+		return results.Of("scale", current).Ratio(results.Of("scale", released), value)
+	}
 	return []benchmark.Target{
 		benchmark.AtMost("`noop`, s above a bare pod", of("noop", current)-of("noop", bare), 0.3),
 		benchmark.AtMost("`chain`, relative to Tekton", toTekton("chain", total), 0.3),
@@ -74,6 +77,8 @@ func targets(results benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),
 		benchmark.AtMost("`build`, engine CPU relative to Tekton", toTekton("build", engineCPU), 0.1),
 		benchmark.AtMost("`scale`, engine memory relative to Tekton", toTekton("scale", engineMemory), 0.2),
+		benchmark.AtMost("`scale`, API server CPU relative to the release", toRelease(apiCPU), 0.4),
+		benchmark.AtMost("`scale`, etcd bytes relative to the release", toRelease(etcdTotal), 0.6),
 	}
 }
 

@@ -35,7 +35,8 @@ func workloads() []workload {
 		{name: "typical", without: []string{bare, released}, measure: typical, rows: []row{{total, "s", "%.1f"}}},
 		{name: "steps", without: []string{bare, prestart}, measure: manySteps, rows: []row{{total, "s", "%.2f"}}},
 		{name: "build", without: []string{bare, released, prestart}, measure: build, rows: append([]row{{total, "s", "%.1f"}}, costRows()...)},
-		{name: "scale", without: []string{bare, released, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
+		{name: "scale", without: []string{bare, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
+			[]row{{storedTotal, "KB of one completed build", "%.0f"}, {storedPods, "KB of its pods", "%.0f"}},
 			[]row{{startupSeconds, "s until the restarted engine is idle", "%.0f"}, {idleMemory, "engine memory then, MiB", "%.0f"}},
 			[]row{{total, "s to start the builds", "%.0f"}}, costRows(), []row{{enginePeak, "engine peak memory, MiB", "%.0f"}})},
 	}
