@@ -11,9 +11,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
+	"golang.org/x/sync/singleflight"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -42,6 +44,7 @@ type Admitter struct {
 	api           rest.Interface
 	acceptedSpecs *cache.LRUExpireCache // accepted definitions by digest; the value is the mutated spec, or nil
 	failingSince  *cache.Expiring       // the time of the first failed dry run, by dryRunKey
+	running       singleflight.Group    // by digest
 }
 
 // A dryRunKey identifies the dry run of one Task, Pipeline or StepAction for one run.
@@ -65,7 +68,7 @@ type definitionObject struct {
 // Admit creates a Task, Pipeline or StepAction in the run's namespace as a dry run. It returns the
 // spec if a policy mutated it, and nil otherwise. A returned error is transient.
 func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav1.ObjectMeta, spec []byte) ([]byte, resolution.Outcome, error) {
-	apiVersion, resource := resourceOf(q.Kind)
+	apiVersion, _ := resourceOf(q.Kind)
 	definition := definitionObject{
 		TypeMeta: metav1.TypeMeta{APIVersion: apiVersion, Kind: q.Kind},
 		Metadata: metav1.ObjectMeta{Namespace: q.Run.GetNamespace(), Labels: metadata.Labels, Annotations: metadata.Annotations},
@@ -76,6 +79,20 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 		return nil, resolution.Outcome{}, err
 	}
 	id := dryRunKey{string(q.Run.GetUID()), sha256.Sum256(content)}
+	// Wait for another run's request with the same definition, because its result may be cached then.
+	var changed []byte
+	var outcome resolution.Outcome
+	admit := sync.OnceValues(func() (any, error) {
+		changed, outcome, err = a.admit(ctx, q, id, metadata.Name, definition)
+		return nil, err
+	})
+	_, _, _ = a.running.Do(string(id.digest[:]), admit)
+	_, err = admit()
+	return changed, outcome, err
+}
+
+func (a *Admitter) admit(ctx context.Context, q resolution.Query, id dryRunKey, name string, definition definitionObject) ([]byte, resolution.Outcome, error) {
+	_, resource := resourceOf(q.Kind)
 	if cached, ok := a.acceptedSpecs.Get(id.digest); ok {
 		changed, _ := cached.([]byte)
 		return changed, resolution.Outcome{}, nil
@@ -97,9 +114,9 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 		}
 		return changed, resolution.Outcome{}, nil
 	case isDenial(err):
-		return nil, resolution.Outcome{Err: fmt.Errorf("%w %.253s: %w", resolution.ErrInvalid, metadata.Name, err)}, nil
+		return nil, resolution.Outcome{Err: fmt.Errorf("%w %.253s: %w", resolution.ErrInvalid, name, err)}, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
-		return nil, a.retryUntilTimeout(id, q.Timeout, fmt.Errorf("dry-run create of %s %.253s: %w", q.Kind, metadata.Name, err)), nil
+		return nil, a.retryUntilTimeout(id, q.Timeout, fmt.Errorf("dry-run create of %s %.253s: %w", q.Kind, name, err)), nil
 	default:
 		return nil, resolution.Outcome{}, fmt.Errorf("dry-run create of %s: %w", q.Kind, err)
 	}

@@ -80,7 +80,7 @@ func (t *retryAfterRecorder) header() http.Header {
 // secrets. Like the kubelet, it skips missing Secrets, but it returns their names.
 func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missing []string, err error) {
 	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
-	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount",
+	account, err := getObject(ctx, r, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.namespace,
 		r.paramOrSetting("serviceAccount", "default-service-account", "default"))
 	if err == nil {
 		refs = append(refs, account.ImagePullSecrets...)

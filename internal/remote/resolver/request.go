@@ -7,10 +7,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/internal/network/egress"
@@ -26,10 +29,13 @@ type request struct {
 	kind      string // the referenced kind in lower case, such as "task"
 	params    map[string]string
 	settings  settings
+
+	run         types.UID
+	recentReads *cache.Expiring
 }
 
 func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request, error) {
-	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace()}
+	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace(), run: q.Run.GetUID(), recentReads: s.recentReads}
 	flags, err := s.loadSettings(ctx, featureFlagsConfigMap)
 	if err = cmp.Or(err, checkEnabled(flags, r.resolver)); err != nil {
 		return nil, err
@@ -95,7 +101,7 @@ func (r *request) secretValue(ctx context.Context, namespace, name, key string) 
 }
 
 func (r *request) getSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
-	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
+	secret, err := getObject(ctx, r, r.config.Core.Secrets(namespace).Get, "Secret", namespace, name)
 	if err != nil {
 		return nil, fmt.Errorf("namespace %s: %w", namespace, err)
 	}
@@ -112,12 +118,20 @@ func hostOf(address string) string {
 }
 
 // getObject validates name, which may come from a user's param, and gets that Kubernetes object.
-func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
+func getObject[T any](ctx context.Context, r *request, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, namespace, name string,
+) (*T, error) {
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // do not quote the value, which may be a token
 	}
+	key := [...]string{string(r.run), kind, namespace, name} // a run's references share one read, but each run sees the current credentials
+	recent, _ := r.recentReads.Get(key)
+	if object, ok := recent.(*T); ok {
+		return object, nil
+	}
 	object, err := get(ctx, name, metav1.GetOptions{})
-	if err != nil && !apierrors.IsNotFound(err) {
+	if err == nil {
+		r.recentReads.Set(key, object, time.Second)
+	} else if !apierrors.IsNotFound(err) {
 		err = apiError(kind, name, err)
 	}
 	return object, err

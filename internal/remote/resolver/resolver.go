@@ -57,6 +57,7 @@ type Service struct {
 	config         Config
 	configMaps     *cache.Expiring // caches settings by ConfigMap name
 	checkouts      *cache.Expiring // the *checkout values that runs can share, by repository and revision
+	recentReads    *cache.Expiring // the ServiceAccounts and Secrets that each run has just read
 	fetches        *fetchStore
 	packs          *packStore
 	limiter        *limiter
@@ -88,7 +89,7 @@ func New(config Config) *Service {
 	ctx, cancel := context.WithCancel(context.Background())
 	var downloads sync.WaitGroup
 	return &Service{
-		config: config, configMaps: cache.NewExpiring(), checkouts: cache.NewExpiring(),
+		config: config, configMaps: cache.NewExpiring(), checkouts: cache.NewExpiring(), recentReads: cache.NewExpiring(),
 		fetches: newFetchStore(), packs: newPackStore(), limiter: newLimiter(), runs: map[types.UID]*runState{},
 		startGoroutine: func(f func(context.Context)) { downloads.Go(func() { f(ctx) }) },
 		stopDownloads:  func() { cancel(); downloads.Wait() },

@@ -23,7 +23,13 @@ const policyAPIPath = "/apis/" + crds.Group + "/" + crds.VersionVerificationPoli
 var errUnavailable = errors.New("API request failed")
 
 func (v Verifier) getJSON(ctx context.Context, path string, into any) error {
-	result := v.API.Get().AbsPath(path).SetHeader("Accept", "application/json").Do(ctx)
+	result, ok := v.responses[path]
+	if !ok {
+		result = v.API.Get().AbsPath(path).SetHeader("Accept", "application/json").Do(ctx)
+	}
+	if v.responses != nil {
+		v.responses[path] = result
+	}
 	raw, err := result.Raw()
 	if err == nil {
 		err = json.Unmarshal(raw, into)

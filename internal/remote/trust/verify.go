@@ -40,6 +40,14 @@ type Verifier struct {
 	API rest.Interface
 	// NoMatch returns the current value of trusted-resources-verification-no-match-policy.
 	NoMatch func() NoMatchPolicy
+
+	responses map[string]rest.Result // by path; nil except in ForOneRun
+}
+
+// ForOneRun returns a Verify function that reads the policies and each key only once. That function is not safe for concurrent use.
+func (v Verifier) ForOneRun() func(context.Context, resolution.Document) (resolution.Verdict, error) {
+	v.responses = map[string]rest.Result{}
+	return v.Verify
 }
 
 // Verify checks a document against every policy that matches its source.

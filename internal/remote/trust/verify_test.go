@@ -75,7 +75,7 @@ func (r replies) RoundTrip(request *http.Request) (*http.Response, error) {
 func wantOutcome(t *testing.T, api replies, noMatch NoMatchPolicy, raw, pattern string) {
 	t.Helper()
 	client := must(corev1client.NewForConfig(&rest.Config{Host: "api.invalid", Transport: api}))
-	v := Verifier{client.RESTClient(), func() NoMatchPolicy { return noMatch }}
+	v := Verifier{API: client.RESTClient(), NoMatch: func() NoMatchPolicy { return noMatch }}
 	verdict, err := v.Verify(t.Context(),
 		resolution.Document{Namespace: "team", Kind: "Task", Raw: []byte(raw), Source: &crds.RefSource{URI: "git+https://example.com/tasks"}})
 	got := "runs"
