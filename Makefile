@@ -108,6 +108,7 @@ verify: ### test all: add make lint and the slow suites: race detector, simulati
 	$(MAKE) sim SEEDS=500
 	$(MAKE) sim-features SEEDS=500
 	$(MAKE) sim-retests SEEDS=300
+	$(MAKE) sim-definitions SEEDS=300
 	$(MAKE) sim-prestart SEEDS=500
 	$(MAKE) sim-controls SEEDS=500
 	$(MAKE) sim-registry SEEDS=125
@@ -210,6 +211,9 @@ sim-random: ### sim random: SEEDS (100) runs with random faults, starting at see
 sim-features: ### sim features: random faults on concurrency groups, reruns and cleanup, with a leader and then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)
 	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,ShardsWriteOnly)
+
+sim-definitions: ### sim definitions: random faults on runs that share remote definitions, with pushes and cleanup
+	@WORKLOAD=definitions $(MAKE) sim FROM=$(FROM)
 
 sim-retests: ### sim retests: random faults on runs with a reuse key, with cleanup and two retests at once
 	@WORKLOAD=retests $(MAKE) sim FROM=$(FROM)

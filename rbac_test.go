@@ -27,6 +27,8 @@ func unused() map[string]string {
 		"update taskruns/finalizers.tekton.dev":     "checked by an admission plugin that the model server lacks",
 		"update pipelineruns/finalizers.tekton.dev": "likewise",
 
+		"delete resolutionrequests.resolution.tekton.dev": "the same plugin requires it to add an owner",
+
 		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 

@@ -107,7 +107,7 @@ func simulate(t *testing.T, p simulation.Plan) *simulation.Result {
 func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
 	t.Helper()
 	grants := granted(t)
-	if slices.Contains([]string{simulation.Features, simulation.Retests, simulation.Prestart, simulation.Controls}, p.Workload) {
+	if slices.Contains([]string{simulation.Features, simulation.Retests, simulation.Definitions, simulation.Prestart, simulation.Controls}, p.Workload) {
 		flags = append(flags, "--prune-interval=23s")
 		grants = append(grants, []simulation.Grant{
 			{Verb: "delete", Group: "tekton.dev", Resource: "taskruns"},

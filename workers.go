@@ -27,7 +27,8 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	})
 	verifier := trust.Verifier{API: a.API.Tekton, NoMatch: func() trust.NoMatchPolicy { return a.API.Settings.Now().NoMatchPolicy }}
 	hooks.Verify, hooks.Checksum = verifier.Verify, trust.Checksum
-	hooks.Admit = a.API.DryRuns.Admit
+	hooks.NewVerify, hooks.Admit = verifier.ForOneRun, a.API.DryRuns.Admit
+	hooks.SharedPins = resolution.NewSharedPins(a.API.Tekton)
 	return hooks
 }
 

@@ -30,7 +30,8 @@ rules:
 # To pin the remote definitions of a PipelineRun, to call external resolvers, and to record build caches.
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
-  verbs: [get, create]
+  # Runs that share pins are added as owners. On OpenShift, that also needs delete.
+  verbs: [get, create, patch, delete]
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests/status]
   verbs: [patch]

@@ -58,6 +58,8 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 		return r.pvcsAndAssistants.createAssistant(ctx, o, a.Set)
 	case planner.StoreResolvedDefinition:
 		return o.handleCreateResult(a.Request.Name, r.definitions.storeResolvedDefinition(ctx, a.Request))
+	case planner.ShareDefinitions:
+		return r.shareDefinitions(ctx, key, o, a.Pins)
 	case planner.ShareClaim:
 		return r.pvcsAndAssistants.addRunAsPVCOwner(ctx, o, a.Claim)
 	case planner.ReserveSource:

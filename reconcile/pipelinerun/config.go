@@ -62,7 +62,7 @@ type Config struct {
 
 	// These fields are true if Parts.Resolution.Fetch, Parts.Objects and Parts.Pins, in turn, are
 	// set.
-	canFetchRemote, hasObjectClient, canStoreDefinitions bool
+	canFetchRemote, hasObjectClient, canStoreDefinitions, sharesDefinitions bool
 }
 
 func (c *Config) canResolve(resolver string) bool {
@@ -83,8 +83,9 @@ func (c *Config) plannerConfig() *planner.Config {
 	return &planner.Config{
 		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256), KeepDescriptions: !c.OmitDescriptions,
 		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanStoreDefinitions: c.canStoreDefinitions, CanManageObjects: c.hasObjectClient,
-		Check:       check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
-		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},
+		SharesDefinitions: c.sharesDefinitions,
+		Check:             check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
+		Concurrency:       planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},
 		Children: children.Config{
 			ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Inherit: concurrency.Inherit,
 			Coschedule: children.Coschedule{

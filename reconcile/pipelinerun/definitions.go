@@ -230,3 +230,17 @@ func (l definitionLoader) storeResolvedDefinition(ctx context.Context, request *
 	}
 	return l.parts.Pins.PatchRequestStatus(ctx, request)
 }
+
+// shareDefinitions stores the pins in a shared set, or else each by itself.
+func (r *Reconciler) shareDefinitions(ctx context.Context, key types.NamespacedName, o *observation, pins []resolution.Pin) (replan bool, _ error) {
+	stored, err := r.parts.Resolution.SharedPins.Store(ctx, o.Run, runinfo.OwnerReference(o.Run), pins)
+	if stored || err != nil {
+		return o.handleCreateResult("the ResolutionRequest for the pins", err)
+	}
+	for _, pin := range pins {
+		if replan, err := r.performAction(ctx, key, o, planner.StoreDefinition(o.Run, pin.Ref, pin.Document, time.Now())); replan || err != nil {
+			return replan, err
+		}
+	}
+	return false, nil
+}

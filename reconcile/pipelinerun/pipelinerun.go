@@ -125,7 +125,7 @@ func New(config Config, parts Parts) *Reconciler {
 
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
-	c.canFetchRemote = r.parts.Resolution.Fetch != nil
+	c.canFetchRemote, c.sharesDefinitions = r.parts.Resolution.Fetch != nil, r.parts.Resolution.SharedPins != nil
 	c.hasObjectClient, c.canStoreDefinitions = r.parts.Objects != nil, r.parts.Pins != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)

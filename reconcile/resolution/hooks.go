@@ -31,6 +31,10 @@ type Hooks struct {
 	// Checksum returns the SHA-256 digest that the cluster resolver reports for a JSON
 	// document. Its errors fail the run. Default: the digest that Source computes.
 	Checksum func(raw []byte) ([]byte, error)
+	// NewVerify returns a replacement for Verify that serves one Scope, and so needs to read the policies only once.
+	NewVerify func() func(context.Context, Document) (Verdict, error)
+	// SharedPins lets PipelineRuns share their pins. Set it for both reconcilers, or for neither.
+	SharedPins *SharedPins
 }
 
 // IsRemote reports whether resolver is one of the built-in resolvers that use the network.

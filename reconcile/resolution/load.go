@@ -119,6 +119,9 @@ func (s *Scope) newQuery(kind string, ref crds.ResolverRef) Query {
 }
 
 func (s *Scope) verifyDocument(ctx context.Context, doc Document) (Verdict, error) {
+	if s.NewVerify != nil {
+		s.Verify, s.NewVerify = s.NewVerify(), nil
+	}
 	if s.Verify == nil || doc.Kind == crds.KindStepAction { // Tekton does not verify StepActions
 		return Verdict{}, nil
 	}

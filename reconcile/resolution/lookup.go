@@ -42,6 +42,7 @@ type Scope struct {
 	Warn func(message string)
 
 	resolvedBytes int
+	set           loadedSet
 }
 
 // An Outcome describes a lookup of a definition, which is pending, has failed or has succeeded.

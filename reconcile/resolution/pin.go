@@ -42,19 +42,22 @@ func storedCopyName(run types.UID, kind string, ref crds.ResolverRef) string {
 
 // NewPin returns a ResolutionRequest that stores owner's copy of the document that ref resolved to.
 func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now metav1.Time) *crds.ResolutionRequest {
-	var compressed bytes.Buffer
-	w := gzip.NewWriter(&compressed)
-	_, _ = w.Write(doc.Raw) // writing to a buffer cannot fail
-	_ = w.Close()
-
 	request := Request(doc.Namespace, owner.Name, owner, ref)
 	request.Name, request.Labels[crds.LabelResolver] = storedCopyName(owner.UID, doc.Kind, ref), storedCopyResolver
-	request.Status = crds.ResolutionRequestStatus{
+	request.Status = storedCopyStatus(doc.Raw, now)
+	request.Status.RefSource = doc.Source
+	return request
+}
+
+func storedCopyStatus(content []byte, now metav1.Time) crds.ResolutionRequestStatus {
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, _ = w.Write(content) // writing to a buffer cannot fail
+	_ = w.Close()
+	return crds.ResolutionRequestStatus{
 		Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
 		Data:       base64.StdEncoding.EncodeToString(compressed.Bytes()),
-		RefSource:  doc.Source,
 	}
-	return request
 }
 
 // ReadPin returns a PipelineRun's stored copy of the document for ref, and whether it exists.
@@ -68,6 +71,14 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 	if run == "" {
 		return nil, Outcome{}, nil
 	}
+	set, err := s.loadSet(ctx, run)
+	if entry, ok := set.entries[storedCopyName("", kind, ref)]; ok || set.damaged != nil {
+		return []byte(entry.Raw), Outcome{Pinned: true, Source: entry.Source, Err: set.damaged}, nil
+	}
+	// A starting run writes its link before any separate copy of a Task.
+	if err != nil || s.SharedPins != nil && !set.hasLink && kind == crds.KindTask && run == s.Run.GetUID() {
+		return nil, Outcome{}, err
+	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && request.Status.Data == "": // no copy exists, or its status has not been written yet
@@ -75,12 +86,15 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	out := Outcome{Pinned: true, Source: request.Status.RefSource}
 	data, err := decompressStoredCopy(request.Status.Data)
-	if err != nil {
-		out.Err = fmt.Errorf("status.data of ResolutionRequest %s was modified: %w; create the run again", request.Name, err)
+	return data, Outcome{Pinned: true, Source: request.Status.RefSource, Err: modifiedError(request.Name, err)}, nil
+}
+
+func modifiedError(name string, cause error) error {
+	if cause == nil {
+		return nil
 	}
-	return data, out, nil
+	return fmt.Errorf("status.data of ResolutionRequest %s was modified: %w; create the run again", name, cause)
 }
 
 func decompressStoredCopy(encoded string) ([]byte, error) {

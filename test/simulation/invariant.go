@@ -56,6 +56,7 @@ func Invariants() []Invariant {
 		{"I30", "timeouts.finally expires on time, even if a quota blocks the finally tasks", finallyTimesOut},
 		{"I31", "with a registry, only finally runs without the files of an earlier attempt, and no run succeeds after that or a failed transfer",
 			ancestorsFilesArrive},
+		{"I32", "a run's tasks use the remote definitions that it started with, and no pin outlives the last run", pinsLastAsLongAsTheirRuns},
 		{"fault 5", "a silent watch is dropped within 90 s", silentWatchIsDropped},
 		{"fault 17", "a TaskRun waits while a quota, RBAC or an unavailable webhook blocks its pod, " +
 			"and fails for another rejection only with that in its message", rejectionsAreAwaitedOrReported},

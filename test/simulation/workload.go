@@ -35,6 +35,8 @@ const (
 	Random = "storm"
 	// Retests exercises millrace.dev/reuse-key with cleanup and simultaneous retests.
 	Retests = "retests"
+	// Definitions exercises the pins that runs share, with pushes, deletions and cleanup.
+	Definitions = "definitions"
 	// Features exercises opt-in features, such as concurrency groups, reruns and cleanup.
 	Features = "features"
 	// Prestart exercises PipelineRuns that create a task's pod in advance, before its TaskRun exists.
@@ -67,6 +69,7 @@ func workload(name string) Workload {
 	randomized := []Workload{
 		{Name: Random, Duration: faultPeriod, Users: randomUsers},
 		{Name: Features, Duration: faultPeriod, Users: featureUsers},
+		{Name: Definitions, Duration: definitionsDuration, Users: definitionUsers},
 		{Name: Retests, Duration: retestsDuration, Users: retestUsers},
 		{Name: Prestart, Duration: prestartDuration, Users: prestartUsers},
 		{Name: Controls, Duration: controlsDuration, Users: controlUsers, PodFaults: podFault("evicted-pod", "evicted", 4*time.Second)},

@@ -35,6 +35,7 @@ func featureWorkloads() []Workload {
 		}},
 		{Name: "rerun", Users: func(w *World) { w.reruns(soon, "blue", "p", nil) }},
 		{Name: "reuse key", Users: func(w *World) { w.retests(soon, time.Second, "blue", "p") }},
+		{Name: "shared pins", Users: sharesDefinitions},
 		{Name: "PVC cleanup", Users: onePipelineRun(cleansUp())},
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -61,6 +62,10 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
 		require.NoError(t, err)
+		if release != firstRelease { // a warning follows the blockers
+			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
+			report.Findings = slices.Delete(report.Findings, report.Blockers, report.Blockers+1)
+		}
 		var findings []string
 		for _, f := range report.Findings {
 			findings = append(findings, strings.NewReplacer("PipelineRun ci/", "", "TaskRun ci/", "").Replace(strings.Join(f.Objects, " ")))

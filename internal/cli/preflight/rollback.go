@@ -39,7 +39,10 @@ type rollbackRun struct {
 	}
 }
 
-type rollbackTask struct{ Matrix *struct{} }
+type rollbackTask struct {
+	Matrix               *struct{}
+	TaskRef, PipelineRef struct{ Resolver string }
+}
 
 // checkRollback adds a blocker for each unfinished run that the older release would mishandle. It also adds one if the
 // controller runs in a mode that the older release lacks.
@@ -52,6 +55,10 @@ func (c *checker) checkRollback(ctx context.Context) {
 			labelledRuns = labelledRuns || run.Labels[crds.LabelEngine] != ""
 			if problem := run.problemIn(c.RollbackTo); problem != "" {
 				c.report.addFinding(Blocker, kind+" "+run.Namespace+"/"+run.Name, problem, "wait for these runs or cancel them, then run this check again")
+			} else if run.needsPins() {
+				c.report.addFinding(Warning, kind+" "+run.Namespace+"/"+run.Name,
+					c.RollbackTo+" cannot read shared pins, so later tasks would fetch their remote definitions again",
+					"wait for these runs if their definitions come from a branch or tag that may change")
 			}
 		})
 	}
@@ -99,6 +106,12 @@ func (r *rollbackRun) problemIn(release string) string {
 	default:
 		return ""
 	}
+}
+
+func (r *rollbackRun) needsPins() bool {
+	spec := r.Status.PipelineSpec
+	return r.Status.CompletionTime == nil && spec != nil &&
+		slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.TaskRef.Resolver+t.PipelineRef.Resolver != "" })
 }
 
 // mayHaveIncompleteMatrix reports whether the run may have a matrix with only some of its children created. A matrix that has

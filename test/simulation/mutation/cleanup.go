@@ -40,6 +40,12 @@ func cleanupMutations() []Mutation {
 			"g.validate(at, global)", "g.validate(at, map[bool]*limits{false: global}[%s])"),
 		retentionMutation("prune-null", "cleanup ignores a limit without a value", "&& root != nil {", "&& root != nil && !%s {"),
 		retentionMutation("prune-data-key", "cleanup ignores a misspelled ConfigMap key", "if other != key &&", "if !%s && other != key &&"),
+		{
+			Name: "pins-deleted-in-use", Description: "shared pins are deleted with their first run", CaughtBy: "I32",
+			Dir: "reconcile/resolution", Plans: workloadOnly("shared pins"),
+			Old: "run.Controller, run.BlockOwnerDeletion = nil, nil",
+			New: "run.Controller, run.BlockOwnerDeletion = nil, nil; if mutated(\"pins-deleted-in-use\") { return true }",
+		},
 	}
 }
 

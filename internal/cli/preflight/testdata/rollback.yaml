@@ -9,7 +9,7 @@
     status: {annotations: {millrace.dev/max-parallel: "1"}, pipelineSpec: *matrix}
   - metadata: {namespace: ci, name: queued, annotations: *limit}
   - metadata: {namespace: ci, name: no-matrix, annotations: {millrace.dev/max-parallel: "1"}}
-    status: {pipelineSpec: {tasks: [{name: a}]}}
+    status: {pipelineSpec: {tasks: [{name: a, taskRef: {resolver: git}}]}}
   - metadata: {namespace: ci, name: unlimited}
     status: {pipelineSpec: *matrix}
   - metadata: {namespace: ci, name: abandoned}

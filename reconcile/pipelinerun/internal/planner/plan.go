@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/internal/describe"
+	"millrace/reconcile/resolution"
 )
 
 // A Plan is the next step for a run: actions, then lookups. After lookups, Next is called again.
@@ -127,6 +128,11 @@ type CreateRequest struct{ Request *crds.ResolutionRequest }
 // StoreResolvedDefinition saves a resolved remote Task or Pipeline in a ResolutionRequest, so that
 // every run that needs it uses the same version.
 type StoreResolvedDefinition struct{ Request *crds.ResolutionRequest }
+
+// ShareDefinitions saves the definitions of all tasks with resolution.SharedPins.
+type ShareDefinitions struct{ Pins []resolution.Pin }
+
+func (ShareDefinitions) String() string { return "pin the definitions in a shared ResolutionRequest" }
 
 // CreateAssistant creates the run's affinity assistant.
 type CreateAssistant struct{ Set *appsv1.StatefulSet }

@@ -75,6 +75,7 @@ type Config struct {
 	OmitRefSource       bool
 	KeepDescriptions    bool
 	CanStoreDefinitions bool // resolved remote Tasks and Pipelines can be saved in ResolutionRequests
+	SharesDefinitions   bool // runs with the same definitions share those ResolutionRequests
 	CanManageObjects    bool // the reconciler has a client to create affinity assistants and to delete them and PVCs
 
 	Check       check.Options

@@ -41,7 +41,7 @@ func (p *planner) storeRerunSnapshot() Plan {
 	plan := p.addStatusAnnotations("the rerun copies its source", p.Snapshot.Annotations)
 	// If the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again.
 	if doc := p.Snapshot.StoredPipeline; doc != nil && len(p.Rejected) == 0 {
-		plan.Actions = slices.Insert(plan.Actions, 0, storeDefinitionAction(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
+		plan.Actions = slices.Insert(plan.Actions, 0, StoreDefinition(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
 	}
 	for _, claim := range p.Snapshot.Claims {
 		if NeedsOwner(claim, p.Run) {

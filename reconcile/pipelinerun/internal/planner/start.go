@@ -254,22 +254,27 @@ func (p *planner) storeDefinitionActions() []Action {
 		return nil
 	}
 	var actions []Action
+	if ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document; ref != nil && mayBecomeSource(p.Run) && doc != nil && !p.Lookup.Pinned {
+		actions = append(actions, StoreDefinition(p.Run, ref.ResolverRef, *doc, p.now)) // not shared, because it often changes with each commit
+	}
+	var pins []resolution.Pin
 	var planned []*resolution.Document // tasks with the same reference share a Document
-	add := func(ref crds.ResolverRef, outcome resolution.Outcome) {
-		if doc := outcome.Document; doc != nil && !outcome.Pinned && !slices.Contains(planned, doc) {
-			actions, planned = append(actions, storeDefinitionAction(p.Run, ref, *doc, p.now)), append(planned, doc)
+	for _, t := range p.dag.Tasks {
+		if r := p.Definitions.Remote[t.Name]; r.Document != nil && !r.Pinned && !slices.Contains(planned, r.Document) {
+			pins, planned = append(pins, resolution.Pin{Ref: r.Ref, Document: *r.Document}), append(planned, r.Document)
 		}
 	}
-	if ref := runinfo.PipelineRef(p.Run); ref != nil && mayBecomeSource(p.Run) {
-		add(ref.ResolverRef, p.Lookup)
+	if p.config.SharesDefinitions && len(pins) > 0 {
+		return append(actions, ShareDefinitions{pins})
 	}
-	for _, t := range p.dag.Tasks {
-		add(p.Definitions.Remote[t.Name].Ref, p.Definitions.Remote[t.Name].Outcome)
+	for _, pin := range pins {
+		actions = append(actions, StoreDefinition(p.Run, pin.Ref, pin.Document, p.now))
 	}
 	return actions
 }
 
-func storeDefinitionAction(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
+// StoreDefinition returns the action that stores a run's own copy of one definition.
+func StoreDefinition(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
 	pin := resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))
 	if engine, ok := run.Labels[crds.LabelEngine]; ok { // pin is a ResolutionRequest; without this label, Tekton could overwrite its status
 		pin.Labels[crds.LabelEngine] = engine

@@ -1,0 +1,216 @@
+package resolution
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+)
+
+// PipelineRuns of one namespace that have resolved the same references to the same documents share one copy of them, a "set".
+// Each run has a small "link", whose name derives from the run's UID and whose spec names the set. Both are ResolutionRequests.
+//
+//	first run ──owns──▶ its link ──owns──▶ set
+//	                       ▲
+//	later run ──owns───────┴──▶ its link
+//
+// So Kubernetes deletes a set after the last of its runs. The runs do not own the set directly, because each new owner would
+// rewrite all of it. A later run creates its link last, so that a crash leaves no link to a set that the run does not keep.
+
+const (
+	// maxRunsPerSet balances the bytes of another set against those of rewriting a longer list of owners.
+	maxRunsPerSet = 40
+	maxSetBytes   = 1 << 20 // etcd's limit is 1.5 MiB
+	maxOpenSets   = 1000
+	linkParam     = "set"
+	// setMarker is a status annotation of a set. A user who can edit a link could otherwise point it at any resolver's output, and forge sources.
+	setMarker = "pinset"
+)
+
+// A Pin is a document, and the reference that resolved to it.
+type Pin struct {
+	Ref      crds.ResolverRef
+	Document Document
+}
+
+// A pinSet is the content of a set. Its keys are from storedCopyName, without a run's UID.
+type pinSet map[string]setEntry
+
+type setEntry struct {
+	Raw    string          `json:"raw"`
+	Source *crds.RefSource `json:"source,omitempty"`
+}
+
+// SharedPins stores the pins of a PipelineRun's tasks. It is safe for concurrent use.
+type SharedPins struct {
+	api      rest.Interface
+	open     *cache.LRUExpireCache // an *openSet for each namespace and content; a forgotten set only costs another copy
+	creating singleflight.Group
+}
+
+// An openSet is a set that more runs can join.
+type openSet struct {
+	name  string
+	owner metav1.OwnerReference // the first run's link
+	runs  atomic.Int32
+}
+
+// NewSharedPins returns a SharedPins. Requests use absolute paths, so api can be any group's REST client.
+func NewSharedPins(api rest.Interface) *SharedPins {
+	return &SharedPins{api: api, open: cache.NewLRUExpireCache(maxOpenSets)}
+}
+
+func linkName(run types.UID) string { return "pins-" + string(run) }
+
+// Store keeps the pins for as long as run exists. It returns false if they are too large, or if an earlier attempt was interrupted.
+// The caller must then store each with [NewPin].
+func (p *SharedPins) Store(ctx context.Context, run metav1.Object, owner metav1.OwnerReference, pins []Pin) (stored bool, err error) {
+	set := pinSet{}
+	for _, pin := range pins {
+		set[storedCopyName("", pin.Document.Kind, pin.Ref)] = setEntry{string(pin.Document.Raw), pin.Document.Source}
+	}
+	content, err := json.Marshal(set)
+	if err != nil {
+		return false, err
+	}
+	key := fmt.Sprintf("%s/%s/%x", run.GetNamespace(), run.GetLabels()[crds.LabelEngine], sha256.Sum256(content))
+	for done := false; !done; {
+		tried := p.openSet(key)
+		if tried != nil && tried.runs.Add(1) <= maxRunsPerSet && p.join(ctx, run.GetNamespace(), owner, tried) {
+			_, err = p.createLink(ctx, run, owner, tried.name)
+			stored = err == nil
+			break
+		}
+		_, _, _ = p.creating.Do(key, func() (any, error) { // concurrent runs wait for the new set, and then join it
+			if done = p.openSet(key) == tried; done {
+				stored, err = p.createSet(ctx, key, run, owner, content)
+			}
+			return nil, err
+		})
+	}
+	if apierrors.IsAlreadyExists(err) {
+		return false, nil
+	}
+	return stored, err
+}
+
+func (p *SharedPins) openSet(key string) *openSet {
+	value, _ := p.open.Get(key)
+	set, _ := value.(*openSet)
+	return set
+}
+
+// join makes a run an owner of the set's owner. It reports whether the set is then certain to outlive the run.
+func (p *SharedPins) join(ctx context.Context, namespace string, run metav1.OwnerReference, set *openSet) bool {
+	run.Controller, run.BlockOwnerDeletion = nil, nil
+	link, err := writeRequest(ctx, p.api.Patch(types.JSONPatchType).AbsPath(RequestPath(namespace, set.owner.Name)), []map[string]any{
+		{"op": "test", "path": "/metadata/uid", "value": set.owner.UID},
+		{"op": "add", "path": "/metadata/ownerReferences/-", "value": run},
+		{"op": "add", "path": "/metadata/managedFields", "value": []struct{}{{}}}, // clears them; they would repeat every owner
+	})
+	if err != nil || link.DeletionTimestamp != nil {
+		return false
+	}
+	// If the earlier owners are gone, the garbage collector may already have decided to delete the link. The run before this one
+	// would not do as proof, because it may still be making this check.
+	first := link.OwnerReferences[0]
+	other, err := call.Get[metav1.PartialObjectMetadata](ctx,
+		p.api.Get().AbsPath("/apis", crds.APIVersion).Namespace(namespace).Resource(crds.ResourcePipelineRuns).Name(first.Name), first.Kind)
+	if err != nil || other.UID != first.UID || other.DeletionTimestamp != nil {
+		return false
+	}
+	// A user may have deleted the set, or etcd may have been restored.
+	stored, err := call.Get[crds.ResolutionRequest](ctx, p.api.Get().AbsPath(RequestPath(namespace, set.name)), crds.KindResolutionRequest)
+	return err == nil && stored.Status.Data != "" && slices.Contains(stored.OwnerReferences, set.owner)
+}
+
+func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Object, owner metav1.OwnerReference, content []byte) (stored bool, _ error) {
+	p.open.Remove(key)
+	set, status := &openSet{name: "pinset-" + string(owner.UID)}, storedCopyStatus(content, metav1.Now())
+	status.Annotations = map[string]string{setMarker: "1"}
+	link, err := p.createLink(ctx, run, owner, set.name)
+	if err != nil || len(status.Data) > maxSetBytes || len(content) > maxResolvedBytes {
+		return false, err
+	}
+	set.owner = metav1.OwnerReference{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest, Name: link.Name, UID: link.UID}
+	empty, err := p.create(ctx, run, set.name, set.owner, nil)
+	if err == nil {
+		_, err = writeRequest(ctx, p.api.Patch(types.MergePatchType).AbsPath(RequestPath(run.GetNamespace(), set.name), "status"),
+			map[string]any{"metadata": map[string]any{"resourceVersion": empty.ResourceVersion}, "status": status})
+	}
+	if err != nil && call.IsAnswer(err) { // a policy or a limit may still allow separate copies
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	set.runs.Store(1)
+	p.open.Add(key, set, 7*24*time.Hour)
+	return true, nil
+}
+
+func (p *SharedPins) createLink(ctx context.Context, run metav1.Object, owner metav1.OwnerReference, set string) (*metav1.PartialObjectMetadata, error) {
+	return p.create(ctx, run, linkName(owner.UID), owner, crds.Params{{Name: linkParam, Value: crds.ParamValue{Type: crds.ParamTypeString, StringVal: set}}})
+}
+
+func (p *SharedPins) create(ctx context.Context, run metav1.Object, name string, owner metav1.OwnerReference, params crds.Params,
+) (*metav1.PartialObjectMetadata, error) {
+	request := Request(run.GetNamespace(), run.GetName(), owner, crds.ResolverRef{Resolver: storedCopyResolver, Params: params})
+	request.Name = name
+	if engine, ok := run.GetLabels()[crds.LabelEngine]; ok { // without this label, Tekton could overwrite the status
+		request.Labels[crds.LabelEngine] = engine
+	}
+	return writeRequest(ctx, p.api.Post().AbsPath(RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), request)
+}
+
+func writeRequest(ctx context.Context, request *rest.Request, body any) (*metav1.PartialObjectMetadata, error) {
+	raw, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	return call.Get[metav1.PartialObjectMetadata](ctx, request.Body(raw), crds.KindResolutionRequest)
+}
+
+// A loadedSet is what a Scope has read of one run's shared pins.
+type loadedSet struct {
+	run     types.UID
+	hasLink bool
+	entries pinSet
+	damaged error
+}
+
+func (s *Scope) loadSet(ctx context.Context, run types.UID) (loadedSet, error) {
+	if s.SharedPins == nil || s.set.run == run {
+		return s.set, nil
+	}
+	set, namespace := loadedSet{run: run}, s.Run.GetNamespace()
+	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: linkName(run)})
+	if set.hasLink = err == nil; set.hasLink && len(request.Spec.Params) > 0 {
+		request, err = s.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: request.Spec.Params[0].Value.StringVal})
+	}
+	switch {
+	case apierrors.IsNotFound(err):
+	case err != nil:
+		return set, fmt.Errorf("get ResolutionRequest: %w", err)
+	case request.Status.Annotations[setMarker] != "":
+		content, err := decompressStoredCopy(request.Status.Data)
+		if err == nil {
+			err = json.Unmarshal(content, &set.entries)
+		}
+		set.damaged = modifiedError(request.Name, err)
+	}
+	s.set = set
+	return set, nil
+}

@@ -1,0 +1,173 @@
+package resolution_test
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	random "math/rand/v2"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
+	"millrace/test/util/testserver"
+)
+
+type pinCluster struct {
+	*testing.T
+
+	server    *testserver.Server
+	api       rest.Interface
+	pins      *resolution.SharedPins
+	next      http.RoundTripper
+	intercept func() error // runs before each request of pins
+}
+
+func withPinCluster(t *testing.T, test func(*pinCluster)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		c := &pinCluster{T: t, server: testserver.Start(t, apiserver.Config{}), intercept: func() error { return nil }}
+		c.api = typedcorev1.NewForConfigOrDie(c.server.Config()).RESTClient()
+		config := c.server.Config()
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { c.next = next; return c })
+		c.pins = resolution.NewSharedPins(typedcorev1.NewForConfigOrDie(config).RESTClient())
+		test(c)
+	})
+}
+
+func (c *pinCluster) RoundTrip(r *http.Request) (*http.Response, error) {
+	if err := c.intercept(); err != nil {
+		return nil, err
+	}
+	return c.next.RoundTrip(r)
+}
+
+func (c *pinCluster) start(namespace, name, text string) (*apiserver.Object, bool) {
+	run, err := c.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
+	})
+	require.NoError(c, err)
+	stored, _ := c.pins.Store(c.Context(), &metav1.ObjectMeta{Namespace: namespace, Name: name},
+		metav1.OwnerReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: name, UID: run.GetUID(), Controller: new(true)},
+		[]resolution.Pin{{Document: resolution.Document{Kind: crds.KindTask, Raw: []byte(text), Source: &crds.RefSource{URI: "from "}}}})
+	return run, stored
+}
+
+func (c *pinCluster) read(run *apiserver.Object) string {
+	s := resolution.Scope{Hooks: resolution.Hooks{SharedPins: c.pins}, Run: &metav1.ObjectMeta{Namespace: run.GetNamespace()}}
+	s.GetRequest = func(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
+		return call.Get[crds.ResolutionRequest](ctx, c.api.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
+	}
+	doc, ok, err := s.ReadPin(c.Context(), run.GetUID(), crds.KindTask, crds.ResolverRef{})
+	if require.NoError(c, err); !ok {
+		return ""
+	}
+	return doc.Source.URI + string(doc.Raw)
+}
+
+func (c *pinCluster) delete(resource string, key types.NamespacedName) {
+	_, _ = c.server.Actor("user").Delete(resource, key, metav1.DeleteOptions{})
+}
+
+func (c *pinCluster) collectGarbage() {
+	for len(c.server.Orphans()) > 0 {
+		c.server.Actor("collector").Collect()
+	}
+}
+
+func TestConcurrentRunsShareASetWithinTheirNamespace(t *testing.T) {
+	withPinCluster(t, func(c *pinCluster) {
+		var runs sync.WaitGroup
+		for i := range 50 {
+			runs.Go(func() { c.start("a", fmt.Sprint("run-", i), "text") })
+		}
+		runs.Wait()
+		c.start("b", "run", "text")
+		require.Equal(c, len(c.server.Objects("resolutionrequests")), 51+3) // links and sets
+		for _, run := range c.server.Objects("pipelineruns") {
+			require.Equal(c, c.read(run), "from text")
+			c.delete("pipelineruns", run.Key())
+			c.collectGarbage()
+		}
+		require.Equal(c, len(c.server.Objects("resolutionrequests")), 0)
+	})
+}
+
+func TestPinsSurviveLostRequestsRestoresAndASlowGarbageCollector(t *testing.T) {
+	for seed := range uint64(8) {
+		withPinCluster(t, func(c *pinCluster) {
+			r, want, backup := random.New(random.NewPCG(seed, 0)), map[types.UID]string{}, c.server.Backup()
+			doomed := c.server.Orphans() // older Kubernetes versions delete these even if they have gained an owner since
+			sweep := func() {
+				for _, o := range doomed {
+					c.delete(o.Resource, o.Key)
+				}
+				doomed = c.server.Orphans()
+			}
+			c.intercept = func() error {
+				switch runs, n := c.server.Objects("pipelineruns"), r.IntN(12); {
+				case n == 0:
+					return errors.New("lost")
+				case n < 3 && len(runs) > 1:
+					c.delete("pipelineruns", runs[r.IntN(len(runs)-1)].Key())
+					fallthrough
+				case n < 4:
+					sweep()
+				}
+				return nil
+			}
+			for i := range 40 {
+				text := fmt.Sprint(r.IntN(2))
+				if run, stored := c.start("a", fmt.Sprintf("run-%02d", i), text); stored {
+					want[run.GetUID()] = "from " + text
+				}
+				if n := r.IntN(8); n == 0 {
+					backup = c.server.Backup()
+				} else if n == 1 {
+					c.server.Restore(backup, 1000)
+					doomed = nil
+				}
+				c.checkPins(want)
+			}
+		})
+	}
+}
+
+func (c *pinCluster) checkPins(want map[types.UID]string) {
+	for _, run := range c.server.Objects("pipelineruns") {
+		require.Equal(c, c.read(run), want[run.GetUID()])
+	}
+}
+
+func TestSeparatePinIsReadIfThereIsNoSet(t *testing.T) {
+	withPinCluster(t, func(c *pinCluster) {
+		var large strings.Builder
+		for large.Len() < 2<<20 {
+			large.WriteString(rand.Text())
+		}
+		run, stored := c.start("a", "run", large.String())
+		require.Equal(c, stored, false)
+		pin := resolution.NewPin(metav1.OwnerReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "run", UID: run.GetUID()},
+			crds.ResolverRef{}, resolution.Document{Namespace: "a", Kind: crds.KindTask, Raw: []byte("text")}, metav1.Now())
+		created, err := c.server.Actor("controller").Create("resolutionrequests", pin)
+		require.NoError(c, err)
+		status := fmt.Sprintf(`{"status": {"data": %q, "refSource": {"uri": "from "}}}`, pin.Status.Data)
+		_, err = c.server.Actor("controller").Patch("resolutionrequests", "status", created.Key(), status)
+		require.NoError(c, err)
+		require.Equal(c, c.read(run), "from text")
+		c.delete("resolutionrequests", types.NamespacedName{Namespace: "a", Name: "pins-" + string(run.GetUID())}) // as in earlier releases
+		require.Equal(c, c.read(run), "from text")
+	})
+}
