@@ -37,7 +37,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: '{{ $value }} Millrace replicas report leadership.'
-        description: More than one replica in {{ $labels.namespace }} has reported holding the Lease for two minutes. Check whether two installations are scraped as one, and check the node clocks.
+        description: More than one replica in {{ $labels.namespace }} has reported holding the Lease for two minutes. Check whether two installations are scraped as one, or else delete the pod that does not hold the Lease.
         runbook_url: docs/operate/monitoring.md#millracetwoleaders
     - alert: MillraceNamespacesUnserved
       expr: sum by (namespace) (sharding_share_ratio{job="millrace"}) < 0.999
@@ -247,6 +247,15 @@ spec:
         summary: '{{ $value | humanize }} pods in the last hour could not mount the entrypoint image and were recreated.'
         description: A node's container runtime does not support image volumes. Upgrade it or set --entrypoint-mode=init-container.
         runbook_url: docs/operate/monitoring.md#millraceentrypointfallsback
+    - alert: MillraceEtcdFilling
+      # Managed clusters hide etcd's metrics, so the quota defaults to etcd's own 2 GiB.
+      expr: max(apiserver_storage_size_bytes) / (min(etcd_server_quota_backend_bytes) or vector(2 * 1024 ^ 3)) > 0.7
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: etcd uses {{ $value | humanizePercentage }} of its quota.
+        description: A full etcd rejects every write in the cluster. Keep fewer finished runs or pods, and then defragment etcd.
+        runbook_url: docs/operate/monitoring.md#millraceetcdfilling
     - alert: MillraceTaskRunsFail
       expr: |
         sum by (namespace) (increase(tekton_pipelines_controller_taskrun_total{job="millrace",status="failed"}[1h]))

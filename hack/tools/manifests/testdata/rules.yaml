@@ -71,7 +71,7 @@ tests:
     - exp_labels: {severity: critical, namespace: tekton-pipelines}
       exp_annotations:
         summary: 2 Millrace replicas report leadership.
-        description: More than one replica in tekton-pipelines has reported holding the Lease for two minutes. Check whether two installations are scraped as one, and check the node clocks.
+        description: More than one replica in tekton-pipelines has reported holding the Lease for two minutes. Check whether two installations are scraped as one, or else delete the pod that does not hold the Lease.
         runbook_url: docs/operate/monitoring.md#millracetwoleaders
 - name: one replica is near its limit, another is not
   interval: 1m
@@ -580,3 +580,19 @@ tests:
     exp_samples:
     - {labels: 'kn_workqueue_depth{job="millrace",name="taskrun"}', value: 7}
     - {labels: 'kn_workqueue_process_duration_seconds_bucket{job="millrace",name="pipelinerun",le="+Inf"}', value: 3}
+- name: etcd grows, and its quota becomes known later
+  interval: 1m
+  input_series:
+  - {series: 'apiserver_storage_size_bytes{job="apiserver",storage_cluster_id="etcd-0"}', values: '1000000000x9 1610612736x30'}
+  - {series: 'etcd_server_quota_backend_bytes{job="etcd"}', values: '_x20 8589934592x20'}
+  alert_rule_test:
+  - {eval_time: 9m, alertname: MillraceEtcdFilling, exp_alerts: []}
+  - eval_time: 16m
+    alertname: MillraceEtcdFilling
+    exp_alerts:
+    - exp_labels: {severity: warning}
+      exp_annotations:
+        summary: etcd uses 75% of its quota.
+        description: A full etcd rejects every write in the cluster. Keep fewer finished runs or pods, and then defragment etcd.
+        runbook_url: docs/operate/monitoring.md#millraceetcdfilling
+  - {eval_time: 25m, alertname: MillraceEtcdFilling, exp_alerts: []}
