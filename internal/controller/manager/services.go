@@ -56,5 +56,10 @@ func (s *Scope) runPruner(ctx context.Context) {
 		Caches:  caches, Interval: s.Config.PruneInterval, Rate: s.Config.PruneRate,
 		Recorder: s.API.Recorder, Trace: s.Metrics.Pruner(),
 	}
+	for _, informer := range s.informers {
+		if informer.Name() == "pods" {
+			pruner.Pods = informer.Indexer
+		}
+	}
 	pruner.Run(ctx)
 }

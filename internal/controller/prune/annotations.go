@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -33,6 +34,7 @@ type runAnnotations struct {
 	neededRun string
 	// unreported is true if Pipelines-as-Code has yet to report the run's outcome. It would report a deleted run as cancelled.
 	unreported bool
+	results    resultsState
 }
 
 func (m *runAnnotations) exemptFromCleanup() bool { return m.limits.TTL != nil && *m.limits.TTL == -1 }
@@ -44,6 +46,7 @@ type annotationCache map[types.UID]annotationCacheEntry
 type annotationCacheEntry struct {
 	resourceVersion string
 	annotations     *runAnnotations // nil if the run has no relevant annotation
+	firstSeen       time.Time       // of this version
 }
 
 // parseAnnotations parses the annotations that affect a run's cleanup. It returns nil if there are
@@ -59,7 +62,7 @@ func parseAnnotations(o *wire.Object) *runAnnotations {
 		Status   metadata `json:"status"`
 	}](o)
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
-	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation]}
+	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation], results: resultsStateOf(o.UID(), annotations)}
 	m.nameLabelValue = labels[m.nameLabel]
 	m.unreported = run.Kind != crds.KindTaskRun && pac.Unreported(labels, annotations) // a TaskRun only inherits these keys
 	if run.Status.Annotations[crds.StatusOrigin] == "" {                               // set once a rerun has read the original run

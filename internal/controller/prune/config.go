@@ -48,6 +48,10 @@ type globalSpec struct {
 	limits
 
 	Namespaces map[string]*namespaceSpec `json:"namespaces"`
+
+	// Tekton's pruner lacks these fields.
+	PodTTL         *int32 `json:"podTTLSecondsAfterFinished"`
+	WaitForResults bool   `json:"waitForResults"`
 }
 
 type namespaceSpec struct {
@@ -245,6 +249,9 @@ func parseGlobalSpec(data map[string]string) (*globalSpec, error) {
 	}
 	if err := spec.validate(globalConfigKey, nil); err != nil {
 		return nil, err
+	}
+	if spec.PodTTL != nil && *spec.PodTTL < 0 {
+		return nil, fmt.Errorf("%s.podTTLSecondsAfterFinished: %d is negative: use 0 or more, or remove it to keep the pods", globalConfigKey, *spec.PodTTL)
 	}
 	for _, name := range slices.Sorted(maps.Keys(spec.Namespaces)) {
 		n, path := cmp.Or(spec.Namespaces[name], &namespaceSpec{}), globalConfigKey+".namespaces."+name

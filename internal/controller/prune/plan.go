@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -18,6 +19,10 @@ type Plan struct {
 	Deletions []*Deletion `json:"deletions"`
 	Problems  []Problem   `json:"problems,omitempty"` // invalid settings; the affected runs are kept
 	Ignored   []Problem   `json:"ignored,omitempty"`
+	// Unarchived lists the runs that only waitForResults keeps.
+	Unarchived []*Deletion `json:"unarchived,omitempty"`
+
+	podDeletions []*Deletion
 }
 
 // A Deletion identifies a run to delete, and gives the reason.
@@ -31,7 +36,8 @@ type Deletion struct {
 	uid             types.UID
 	resourceVersion string
 	createdUnix     int64
-	ignoredSettings []Problem // ignored settings that might have protected the run
+	ignoredSettings []Problem           // ignored settings that might have protected the run
+	pods            []metav1.ObjectMeta // if set, only these are deleted
 }
 
 // oldestFirst orders runs by creation time, then by completion time and name. Ties are common,
@@ -54,6 +60,7 @@ type historyGroupKey struct {
 type planner struct {
 	policy           *policy
 	now              time.Time
+	resultsGrace     time.Duration // zero in a dry run
 	facetsByResource map[string][]wire.Facet
 
 	previousAnnotations, annotationsByUID annotationCache
@@ -61,8 +68,10 @@ type planner struct {
 	currentRun                candidateRun // the run being added; reused to avoid an allocation per run
 	emptyAnnotations          runAnnotations
 	expiredRuns               map[limitRule][]*Deletion
+	expiredPods               map[types.UID]*Deletion // by top-level run
+	unarchived                []types.UID             // the runs that await Results, or their parents
 	runsByHistoryKey          map[historyGroupKey][]*Deletion
-	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
+	parentByUID               map[types.UID]types.UID // the parent of each nested PipelineRun, and with a pod TTL, of each TaskRun
 	children                  []childRun
 	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that a rerun or Pipelines-as-Code still has to read
 	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
@@ -85,6 +94,7 @@ func newPlanner(p *policy, now time.Time) *planner {
 		},
 		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyGroupKey][]*Deletion{},
 		parentByUID: map[types.UID]types.UID{}, stillNeeded: map[types.NamespacedName]bool{}, ignoredAnnotationsByRun: map[types.UID][]Problem{},
+		expiredPods: map[types.UID]*Deletion{},
 	}
 }
 
@@ -100,17 +110,21 @@ func (p *planner) addRun(resource string, o runObject) {
 	}
 	entry, ok := p.previousAnnotations[o.UID()]
 	if !ok || entry.resourceVersion != o.ResourceVersion() {
-		entry.annotations = parseAnnotations(r.fullObject())
+		entry.annotations, entry.firstSeen = parseAnnotations(r.fullObject()), p.now
 	}
-	p.annotationsByUID[o.UID()], r.annotations = annotationCacheEntry{o.ResourceVersion(), entry.annotations}, cmp.Or(entry.annotations, &p.emptyAnnotations)
+	entry.resourceVersion = o.ResourceVersion()
+	p.annotationsByUID[o.UID()], r.annotations = entry, cmp.Or(entry.annotations, &p.emptyAnnotations)
 
 	finished, parent := r.fieldValues[fieldSucceeded] == "True" || r.fieldValues[fieldSucceeded] == "False", types.UID(r.fieldValues[fieldParentUID])
 	if name := r.annotations.neededRun; name != "" && !finished && resource == crds.ResourcePipelineRuns {
 		p.stillNeeded[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
 	}
+	if p.awaitsResults(r.annotations.results, entry.firstSeen) {
+		p.unarchived = append(p.unarchived, cmp.Or(parent, o.UID()))
+	}
 	switch {
 	case parent != "":
-		if resource == crds.ResourcePipelineRuns {
+		if resource == crds.ResourcePipelineRuns || p.policy.global.PodTTL != nil {
 			p.parentByUID[o.UID()] = parent
 		}
 		if !finished || r.annotations.invalidMessage != "" || r.annotations.limits != (limits{}) {
@@ -164,6 +178,9 @@ func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
 	}
 	d := Deletion{Resource: r.resource, Namespace: key.Namespace, Name: key.Name, Completed: completed,
 		uid: r.object.UID(), resourceVersion: r.object.ResourceVersion(), createdUnix: created.Unix()}
+	if ttl := p.policy.global.PodTTL; ttl != nil && p.now.Sub(completed) >= time.Duration(*ttl)*time.Second {
+		p.expiredPods[d.uid] = new(d)
+	}
 	historyName := failedHistoryLimit
 	if r.fieldValues[fieldSucceeded] == "True" {
 		historyName = successfulHistoryLimit
@@ -219,12 +236,20 @@ func (p *planner) buildPlan() Plan {
 	kept, hasRunningChild := p.findProtectedPipelineRuns()
 	isKept := func(d *Deletion) bool { return kept[d.uid] }
 	plan := Plan{Deletions: []*Deletion{}, Problems: sortProblems(p.problems), Ignored: sortProblems(p.ignoredSettings)}
+	inUse := func(d *Deletion) bool {
+		return hasRunningChild[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.stillNeeded[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}]
+	}
+	unarchived := map[types.UID]bool{}
+	for _, uid := range p.unarchived {
+		unarchived[p.rootPipelineRun(uid)] = true
+	}
 	remove := func(runs []*Deletion, reason string) {
-		for _, d := range runs {
-			if hasRunningChild[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.stillNeeded[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
+		for _, d := range slices.DeleteFunc(runs, inUse) {
+			d.Reason, d.ignoredSettings = reason, p.ignoredSettingsOf(d)
+			if unarchived[d.uid] && p.policy.global.WaitForResults {
+				plan.Unarchived = append(plan.Unarchived, d)
 				continue
 			}
-			d.Reason, d.ignoredSettings = reason, slices.Concat(p.policy.ignoredSettingsByNamespace[d.Namespace], p.ignoredAnnotationsByRun[d.uid])
 			if len(d.ignoredSettings) > 0 {
 				d.Reason += ", at least an hour after the IgnoredSetting Event"
 			}
@@ -242,7 +267,13 @@ func (p *planner) buildPlan() Plan {
 		}
 	}
 	slices.SortFunc(plan.Deletions, oldestFirst)
+	slices.SortFunc(plan.Unarchived, oldestFirst)
+	plan.podDeletions = p.podDeletions(plan, func(d *Deletion) bool { return kept[d.uid] || inUse(d) || unarchived[d.uid] })
 	return plan
+}
+
+func (p *planner) ignoredSettingsOf(d *Deletion) []Problem {
+	return slices.Concat(p.policy.ignoredSettingsByNamespace[d.Namespace], p.ignoredAnnotationsByRun[d.uid])
 }
 
 func sortProblems(problems []Problem) []Problem {

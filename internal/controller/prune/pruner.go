@@ -47,6 +47,7 @@ type Trace struct {
 type Pruner struct {
 	Cluster  Cluster
 	Caches   []*indexer.Indexer // the PipelineRun and TaskRun caches; they must extract the fields from [Facets]
+	Pods     *indexer.Indexer   // it must extract status.phase
 	Interval time.Duration      // the time between cleanup passes
 	Rate     int                // deletions per second
 	Recorder call.Recorder
@@ -88,8 +89,8 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 	p.reportProblems(ctx, plan.Problems)
 	firstErr = p.warnAboutIgnoredSettings(ctx, limiter, plan.Ignored)
 	selected := p.deletableResourceVersions(plan)
-	for _, d := range plan.Deletions {
-		if selected[d.uid] != d.resourceVersion {
+	for _, d := range slices.Concat(plan.Deletions, plan.podDeletions) {
+		if selected[d.id()] != d.resourceVersion {
 			continue
 		}
 		if err := limiter.Wait(ctx); err != nil {
@@ -101,13 +102,15 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 			}
 			// Plan again, because a new run or a child's new annotation may now protect a run.
 			selected = p.deletableResourceVersions(p.planFromCaches(policy, time.Now()))
-			if checked = time.Now(); selected[d.uid] != d.resourceVersion {
+			if checked = time.Now(); selected[d.id()] != d.resourceVersion {
 				continue
 			}
 		}
-		switch err := p.deleteRun(ctx, d); {
+		switch err := p.deleteRun(ctx, limiter, d); {
 		case errors.Is(err, errCacheStale):
 			klog.FromContext(ctx).Info("Postponed the deletion of a finished run", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
+		case err == nil && d.pods != nil:
+			klog.FromContext(ctx).Info("Deleted the pods of a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name))
 		case err == nil:
 			klog.FromContext(ctx).Info("Deleted a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name), "reason", d.Reason)
 			p.Trace.Deleted(d.Resource)
@@ -123,13 +126,16 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 	return firstErr
 }
 
-var errCacheStale = errors.New("the cache lacks the current version of a child run")
+var errCacheStale = errors.New("the cache lacks the current version of the run or of a child run")
 
-func (p *Pruner) deleteRun(ctx context.Context, d *Deletion) error {
+func (p *Pruner) deleteRun(ctx context.Context, limiter *rate.Limiter, d *Deletion) error {
 	if d.Resource == crds.ResourcePipelineRuns {
 		if known, err := p.descendantsUpToDate(ctx, types.NamespacedName{Namespace: d.Namespace, Name: d.Name}, d.uid); !known {
 			return cmp.Or(err, errCacheStale)
 		}
+	}
+	if d.pods != nil {
+		return p.deletePods(ctx, limiter, d)
 	}
 	return p.Cluster.deleteRun(ctx, d)
 }
@@ -137,9 +143,9 @@ func (p *Pruner) deleteRun(ctx context.Context, d *Deletion) error {
 // deletableResourceVersions returns the resourceVersion of each run in plan that is not in a notice period.
 func (p *Pruner) deletableResourceVersions(plan Plan) map[types.UID]string {
 	versions := map[types.UID]string{}
-	for _, d := range plan.Deletions {
+	for _, d := range slices.Concat(plan.Deletions, plan.podDeletions) {
 		if !slices.ContainsFunc(d.ignoredSettings, p.inNoticePeriod) {
-			versions[d.uid] = d.resourceVersion
+			versions[d.id()] = d.resourceVersion
 		}
 	}
 	return versions
@@ -179,6 +185,7 @@ func (p *Pruner) warnAboutIgnoredSettings(ctx context.Context, limiter *rate.Lim
 
 func (p *Pruner) planFromCaches(policy *policy, now time.Time) Plan {
 	planner := newPlanner(policy, now)
+	planner.resultsGrace = resultsGrace
 	planner.previousAnnotations, p.annotationsByUID = p.annotationsByUID, planner.annotationsByUID
 	for _, cache := range p.Caches {
 		for key := range cache.Keys() {
@@ -187,6 +194,7 @@ func (p *Pruner) planFromCaches(policy *policy, now time.Time) Plan {
 			}
 		}
 	}
+	planner.addPods(p.Pods)
 	return planner.buildPlan()
 }
 

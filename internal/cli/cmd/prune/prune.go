@@ -3,6 +3,7 @@ package prune
 
 import (
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -48,6 +49,10 @@ func New(streams command.Streams) *cobra.Command {
 			}
 			for _, ignored := range plan.Ignored {
 				streams.Println("millrace: warning:", command.TableCell(ignored.String()))
+			}
+			if waiting := plan.Unarchived; len(waiting) > 0 {
+				streams.Println("millrace: warning: runs that are kept until Tekton Results archives them:", strconv.Itoa(len(waiting)),
+					"(the oldest is "+waiting[0].Namespace+"/"+waiting[0].Name+")")
 			}
 			if err := printPrunePlan(streams.Out, format, plan); err != nil || len(plan.Problems) == 0 {
 				return err
