@@ -55,8 +55,9 @@ func storedCopyStatus(content []byte, now metav1.Time) crds.ResolutionRequestSta
 	_, _ = w.Write(content) // writing to a buffer cannot fail
 	_ = w.Close()
 	return crds.ResolutionRequestStatus{
-		Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
-		Data:       base64.StdEncoding.EncodeToString(compressed.Bytes()),
+		ObservedGeneration: 1, // or Tekton, if it is installed, would keep trying to set it
+		Conditions:         crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
+		Data:               base64.StdEncoding.EncodeToString(compressed.Bytes()),
 	}
 }
 
@@ -75,13 +76,14 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 	if entry, ok := set.entries[storedCopyName("", kind, ref)]; ok || set.damaged != nil {
 		return []byte(entry.Raw), Outcome{Pinned: true, Source: entry.Source, Err: set.damaged}, nil
 	}
-	// A starting run writes its link before any separate copy of a Task.
-	if err != nil || s.SharedPins != nil && !set.hasLink && kind == crds.KindTask && run == s.Run.GetUID() {
+	if err != nil || set.isNewRun && kind == crds.KindTask {
 		return nil, Outcome{}, err
 	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && request.Status.Data == "": // no copy exists, or its status has not been written yet
+		// A run writes its link before any separate copy of a Task. Earlier releases wrote no link, but began with the first Task.
+		s.set.isNewRun = s.SharedPins != nil && !set.hasLink && kind == crds.KindTask && run == s.Run.GetUID()
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)

@@ -148,8 +148,7 @@ func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Objec
 	set.owner = metav1.OwnerReference{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest, Name: link.Name, UID: link.UID}
 	empty, err := p.create(ctx, run, set.name, set.owner, nil)
 	if err == nil {
-		_, err = writeRequest(ctx, p.api.Patch(types.MergePatchType).AbsPath(RequestPath(run.GetNamespace(), set.name), "status"),
-			map[string]any{"metadata": map[string]any{"resourceVersion": empty.ResourceVersion}, "status": status})
+		err = p.writeStatus(ctx, empty, status)
 	}
 	if err != nil && call.IsAnswer(err) { // a policy or a limit may still allow separate copies
 		return false, nil
@@ -162,7 +161,18 @@ func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Objec
 }
 
 func (p *SharedPins) createLink(ctx context.Context, run metav1.Object, owner metav1.OwnerReference, set string) (*metav1.PartialObjectMetadata, error) {
-	return p.create(ctx, run, linkName(owner.UID), owner, crds.Params{{Name: linkParam, Value: crds.ParamValue{Type: crds.ParamTypeString, StringVal: set}}})
+	params := crds.Params{{Name: linkParam, Value: crds.ParamValue{Type: crds.ParamTypeString, StringVal: set}}}
+	link, err := p.create(ctx, run, linkName(owner.UID), owner, params)
+	if err == nil && link.Labels[crds.LabelEngine] != "" { // Tekton is installed, and would keep trying to time out a request without a status
+		err = p.writeStatus(ctx, link, storedCopyStatus(nil, metav1.Now()))
+	}
+	return link, err
+}
+
+func (p *SharedPins) writeStatus(ctx context.Context, request *metav1.PartialObjectMetadata, status crds.ResolutionRequestStatus) error {
+	_, err := writeRequest(ctx, p.api.Patch(types.MergePatchType).AbsPath(RequestPath(request.Namespace, request.Name), "status"),
+		map[string]any{"metadata": map[string]any{"uid": request.UID}, "status": status})
+	return err
 }
 
 func (p *SharedPins) create(ctx context.Context, run metav1.Object, name string, owner metav1.OwnerReference, params crds.Params,
@@ -185,10 +195,11 @@ func writeRequest(ctx context.Context, request *rest.Request, body any) (*metav1
 
 // A loadedSet is what a Scope has read of one run's shared pins.
 type loadedSet struct {
-	run     types.UID
-	hasLink bool
-	entries pinSet
-	damaged error
+	run      types.UID
+	hasLink  bool
+	isNewRun bool // it has no separate copies of Tasks either
+	entries  pinSet
+	damaged  error
 }
 
 func (s *Scope) loadSet(ctx context.Context, run types.UID) (loadedSet, error) {
