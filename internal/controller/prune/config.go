@@ -28,6 +28,7 @@ const (
 	successfulHistoryLimit limitName = "successfulHistoryLimit"
 	failedHistoryLimit     limitName = "failedHistoryLimit"
 	historyLimit           limitName = "historyLimit"
+	podTTLAfterFinished    limitName = "podTTLSecondsAfterFinished"
 )
 
 // The highest TTL and history limit that a namespace may set, if the global policy has none.
@@ -42,6 +43,7 @@ type limits struct {
 	Successful *int32 `json:"successfulHistoryLimit"`
 	Failed     *int32 `json:"failedHistoryLimit"`
 	History    *int32 `json:"historyLimit"`
+	PodTTL     *int32 `json:"podTTLSecondsAfterFinished"` // Tekton's pruner lacks this field
 }
 
 type globalSpec struct {
@@ -49,9 +51,7 @@ type globalSpec struct {
 
 	Namespaces map[string]*namespaceSpec `json:"namespaces"`
 
-	// Tekton's pruner lacks these fields.
-	PodTTL         *int32 `json:"podTTLSecondsAfterFinished"`
-	WaitForResults bool   `json:"waitForResults"`
+	WaitForResults bool `json:"waitForResults"` // Tekton's pruner lacks this field
 }
 
 type namespaceSpec struct {
@@ -77,6 +77,8 @@ func (l *limits) valueOf(s limitName) *int32 {
 	switch s {
 	case ttlAfterFinished:
 		return l.TTL
+	case podTTLAfterFinished:
+		return l.PodTTL
 	case successfulHistoryLimit:
 		return l.Successful
 	case failedHistoryLimit:
@@ -89,7 +91,7 @@ func (l *limits) valueOf(s limitName) *int32 {
 // effectiveName returns the name of the field that supplies a limit. If l does not set the
 // successful or failed history limit, the general historyLimit applies instead.
 func (l *limits) effectiveName(s limitName) limitName {
-	if s != ttlAfterFinished && l.valueOf(s) == nil {
+	if s != ttlAfterFinished && s != podTTLAfterFinished && l.valueOf(s) == nil {
 		return historyLimit
 	}
 	return s
@@ -110,7 +112,7 @@ func (l *limits) maxForNamespaces(s limitName) int32 {
 	if n := l.valueOf(l.effectiveName(s)); n != nil {
 		return *n
 	}
-	if s == ttlAfterFinished {
+	if s == ttlAfterFinished || s == podTTLAfterFinished {
 		return maxTTLSeconds
 	}
 	return maxHistoryLimit
@@ -122,7 +124,7 @@ func (l *limits) validate(path string, global *limits) error {
 	if !slices.Contains([]string{"", levelGlobal, levelNamespace, levelResource}, l.Level) {
 		return fmt.Errorf("%s.enforcedConfigLevel: %q is not a level: use global, namespace or resource", path, l.Level)
 	}
-	for _, s := range []limitName{ttlAfterFinished, successfulHistoryLimit, failedHistoryLimit, historyLimit} {
+	for _, s := range []limitName{ttlAfterFinished, successfulHistoryLimit, failedHistoryLimit, historyLimit, podTTLAfterFinished} {
 		written := l.effectiveName(s)
 		switch n := l.valueOf(written); {
 		case n == nil:
@@ -249,9 +251,6 @@ func parseGlobalSpec(data map[string]string) (*globalSpec, error) {
 	}
 	if err := spec.validate(globalConfigKey, nil); err != nil {
 		return nil, err
-	}
-	if spec.PodTTL != nil && *spec.PodTTL < 0 {
-		return nil, fmt.Errorf("%s.podTTLSecondsAfterFinished: %d is negative: use 0 or more, or remove it to keep the pods", globalConfigKey, *spec.PodTTL)
 	}
 	for _, name := range slices.Sorted(maps.Keys(spec.Namespaces)) {
 		n, path := cmp.Or(spec.Namespaces[name], &namespaceSpec{}), globalConfigKey+".namespaces."+name

@@ -71,7 +71,7 @@ type planner struct {
 	expiredPods               map[types.UID]*Deletion // by top-level run
 	unarchived                []types.UID             // the runs that await Results, or their parents
 	runsByHistoryKey          map[historyGroupKey][]*Deletion
-	parentByUID               map[types.UID]types.UID // the parent of each nested PipelineRun, and with a pod TTL, of each TaskRun
+	parentByUID               map[types.UID]types.UID // the parent of each child run
 	children                  []childRun
 	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that a rerun or Pipelines-as-Code still has to read
 	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
@@ -124,9 +124,7 @@ func (p *planner) addRun(resource string, o runObject) {
 	}
 	switch {
 	case parent != "":
-		if resource == crds.ResourcePipelineRuns || p.policy.global.PodTTL != nil {
-			p.parentByUID[o.UID()] = parent
-		}
+		p.parentByUID[o.UID()] = parent
 		if !finished || r.annotations.invalidMessage != "" || r.annotations.limits != (limits{}) {
 			p.children = append(p.children, childRun{r.reference(), parent, r.annotations, finished})
 		}
@@ -178,7 +176,7 @@ func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
 	}
 	d := Deletion{Resource: r.resource, Namespace: key.Namespace, Name: key.Name, Completed: completed,
 		uid: r.object.UID(), resourceVersion: r.object.ResourceVersion(), createdUnix: created.Unix()}
-	if ttl := p.policy.global.PodTTL; ttl != nil && p.now.Sub(completed) >= time.Duration(*ttl)*time.Second {
+	if limit, ok := findLimitRule(sources, podTTLAfterFinished); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
 		p.expiredPods[d.uid] = new(d)
 	}
 	historyName := failedHistoryLimit

@@ -18,6 +18,7 @@ func podScanner() *wire.Scanner { return wire.NewScanner(wire.NewFacetOf[corev1.
 func TestPodsAndRunsWaitForWhoeverNeedsThem(t *testing.T) {
 	const podTTL, wait = "podTTLSecondsAfterFinished: 1", ", waitForResults: true"
 	const runTTL = podTTL + ", ttlSecondsAfterFinished: 1"
+	const unreported = "annotations: &a {pipelinesascode.tekton.dev/state: started, pipelinesascode.tekton.dev/repository: r}, labels: *a"
 	marked := func(uid, mark string) string {
 		return "annotations: {results.tekton.dev/record: ci/results/a/records/" + uid + ", results.tekton.dev/" + mark + "}"
 	}
@@ -27,9 +28,11 @@ func TestPodsAndRunsWaitForWhoeverNeedsThem(t *testing.T) {
 		"expired":            {podTTL, "", "", "pods of a: Failed Succeeded"},
 		"too early":          {podTTL + "00000", "", "", ""},
 		"the run goes":       {runTTL, "", "", "a"},
+		"excluded namespace": {podTTL + ", namespaces: {ci: {}}", "", "", ""},
+		"one namespace":      {"namespaces: {ci: {" + podTTL + "}}", "", "", "pods of a: Failed Succeeded"},
 		"exempt":             {podTTL, exemption, "", ""},
 		"exempt child":       {podTTL, "", exemption, ""},
-		"unreported":         {podTTL, "annotations: &a {pipelinesascode.tekton.dev/state: started, pipelinesascode.tekton.dev/repository: r}, labels: *a", "", ""},
+		"unreported":         {podTTL, unreported, "", ""},
 		"seen by Results":    {podTTL, stored("a"), marked("child", "stored: 'false'"), ""},
 		"unknown to Results": {runTTL + wait, "", "", ""},
 		"unarchived child":   {runTTL + wait, stored("a"), "", ""},
@@ -50,7 +53,7 @@ func TestPodsAndRunsWaitForWhoeverNeedsThem(t *testing.T) {
 		if first := p.planFromCaches(policy, now); policy.global.WaitForResults && len(first.Deletions)+len(first.podDeletions) > 0 {
 			t.Errorf("%s: Results gets no time to copy the logs", name)
 		}
-		plan := p.planFromCaches(policy, now.Add(time.Minute))
+		plan := p.planFromCaches(policy, now.Add(3*time.Minute))
 		got := names(plan)
 		for _, d := range plan.podDeletions {
 			got += "pods of " + d.Name + ":"

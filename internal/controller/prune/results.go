@@ -10,9 +10,9 @@ import (
 // Tekton Results marks each run that it has archived. Its finalizer is not enough: a run that is created while Results is stopped
 // has none, and Results removes it ten minutes after the run's completion, even if the database is down.
 
-// resultsGrace is how long an archived run must be unchanged. Results marks a run before it has copied the log, and cleanup
-// does not see a CustomRun's mark.
-const resultsGrace = time.Minute
+// resultsGrace is how long an archived run must be unchanged. Results marks a run before it has copied the log, and by default
+// gives a log forwarder 150 seconds. Cleanup also does not see a CustomRun's mark.
+const resultsGrace = 3 * time.Minute
 
 type resultsState int8
 
