@@ -73,11 +73,11 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 		return nil, Outcome{}, nil
 	}
 	set, err := s.loadSet(ctx, run)
-	if entry, ok := set.entries[storedCopyName("", kind, ref)]; ok || set.damaged != nil {
-		return []byte(entry.Raw), Outcome{Pinned: true, Source: entry.Source, Err: set.damaged}, nil
-	}
 	if err != nil || set.isNewRun && kind == crds.KindTask {
 		return nil, Outcome{}, err
+	}
+	if entry, ok := set.entries[storedCopyName("", kind, ref)]; ok || set.damaged != nil {
+		return []byte(entry.Raw), Outcome{Pinned: true, Source: entry.Source, Err: set.damaged}, nil //nolint:nilerr // it fails the run, not the reconcile
 	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {

@@ -58,7 +58,8 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 		"0.4.0": "registry | shared",
 		"0.3.0": "binding binding-a | prestarted | registry | shared",
 		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure | shared",
-		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success unlimited task | shared",
+		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success " +
+			"unlimited task | shared",
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
 		require.NoError(t, err)

@@ -86,8 +86,9 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 		changed, outcome, err = a.admit(ctx, q, id, metadata.Name, definition)
 		return nil, err
 	})
-	_, _, _ = a.running.Do(string(id.digest[:]), admit)
-	_, err = admit()
+	if _, _, shared := a.running.Do(string(id.digest[:]), admit); shared {
+		_, err = admit() // it does nothing if this run made the request
+	}
 	return changed, outcome, err
 }
 
