@@ -1,7 +1,7 @@
 // Package shard divides namespaces between replicas.
 //
 // One replica's caches may not fit a large cluster. With sharding, each replica caches and
-// reconciles one range of namespace hashes, and no two replicas may work on the same namespace.
+// reconciles one range of namespace hashes, and no two replicas may work on the same namespace. A single range keeps the watch selector short.
 //
 //	namespace ──FNV-1a──▶ 0x0000…                                              …ffff
 //	Division              ├─ millrace-shard-1 ─┼─ millrace-shard-0 ─┼─ millrace-shard-3 ─┤
