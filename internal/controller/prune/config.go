@@ -231,6 +231,9 @@ func decodePolicy(data map[string]string, key string, into any) error {
 	warnings, err := yamlread.DecodeLenient([]byte(text), into)
 	if len(warnings) > 0 {
 		err = warnings[0]
+		if place, _, ok := strings.Cut(err.Error(), "waitForResults: unknown field"); ok { // the usual advice, to remove it, would lose runs
+			err = fmt.Errorf("%swaitForResults applies to all namespaces: move it to the top level of %s", place, globalConfigKey)
+		}
 	}
 	if err == nil {
 		var root *yaml.Node

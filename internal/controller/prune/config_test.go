@@ -41,3 +41,10 @@ func TestPolicyAcceptsUnquotedLabelValuesAndCaseInsensitiveKeys(t *testing.T) {
 	want := []runGroup{{limits: limits{TTL: new(int32(60))}, Selector: []runSelector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
 	require.Equal(t, got.PipelineRuns, want, cmp.AllowUnexported(runGroup{}))
 }
+
+func TestMisplacedWaitForResultsIsToBeMoved(t *testing.T) {
+	const want = "global-config: line 1: namespaces.a.waitForResults applies to all namespaces: move it to the top level of global-config"
+	if _, err := parseGlobalSpec(map[string]string{globalConfigKey: "namespaces: {a: {waitForResults: true}}"}); err == nil || err.Error() != want {
+		t.Errorf("%v; want %s", err, want)
+	}
+}
