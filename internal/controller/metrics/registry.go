@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 )
 
 // A Registry holds one process's metrics and is safe for concurrent use. Registering a series twice
@@ -45,11 +46,15 @@ func (r *Registry) Part() *Registry {
 
 // Handler serves the metrics, including those of the current child registry (see Part).
 func (r *Registry) Handler() http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+	// Gather for one client at a time. On a busy node, many at once would delay the renewal of the Lease until it is lost.
+	turn := make(chan struct{}, 1)
+	return promhttp.HandlerFor(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		turn <- struct{}{}
+		defer func() { <-turn }()
 		all := prometheus.Gatherers{r.registry}
 		if part := r.childRegistry.Load(); part != nil {
 			all = append(all, part)
 		}
-		promhttp.HandlerFor(all, promhttp.HandlerOpts{EnableOpenMetrics: true}).ServeHTTP(w, request)
-	})
+		return all.Gather()
+	}), promhttp.HandlerOpts{EnableOpenMetrics: true})
 }
