@@ -159,6 +159,11 @@ func (r *Run) seeUpdate(e apiserver.Exchange) {
 	if !isController(e.Actor) && e.Before.GetGeneration() != e.After.GetGeneration() {
 		r.disturb("its spec was changed")
 	}
+	// A run may give up on the admission of a remote definition, but only after the resolution timeout.
+	if s := stateOf(e.After); s.failed && r.Completed.Sub(r.created) >= time.Minute &&
+		strings.Contains(s.Message, "dry-run create") && strings.Contains(s.Message, "because it is being terminated") {
+		r.disturb("its namespace was terminating")
+	}
 	if r.resource != "taskruns" {
 		return
 	}

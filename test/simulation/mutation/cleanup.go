@@ -46,6 +46,11 @@ func cleanupMutations() []Mutation {
 			Old: "run.Controller, run.BlockOwnerDeletion = nil, nil",
 			New: "run.Controller, run.BlockOwnerDeletion = nil, nil; if mutated(\"pins-deleted-in-use\") { return true }",
 		},
+		{
+			Name: "dry-run-gives-up", Description: "a run fails as soon as its namespace rejects a dry run", CaughtBy: "I16",
+			Dir: "internal/remote/dryrun", Plans: []simulation.Plan{{Seed: 720012, Workload: simulation.Definitions, Chaos: 1}},
+			Old: "time.Since(since) >= timeout", New: "time.Since(since) >= timeout || mutated(\"dry-run-gives-up\")",
+		},
 	}
 }
 
