@@ -2,6 +2,7 @@ package resolution
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
@@ -45,7 +46,7 @@ func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now
 	request := Request(doc.Namespace, owner.Name, owner, ref)
 	request.Name, request.Labels[crds.LabelResolver] = storedCopyName(owner.UID, doc.Kind, ref), storedCopyResolver
 	request.Status = storedCopyStatus(doc.Raw, now)
-	request.Status.RefSource = doc.Source
+	request.Status.RefSource = cmp.Or(doc.Source, request.Status.RefSource)
 	return request
 }
 
@@ -58,6 +59,8 @@ func storedCopyStatus(content []byte, now metav1.Time) crds.ResolutionRequestSta
 		ObservedGeneration: 1, // or Tekton, if it is installed, would keep trying to set it
 		Conditions:         crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
 		Data:               base64.StdEncoding.EncodeToString(compressed.Bytes()),
+		// Tekton's CRD requires both. Its webhook adds them, but is not registered yet just after a return to Tekton.
+		Source: &crds.RefSource{}, RefSource: &crds.RefSource{},
 	}
 }
 
@@ -87,6 +90,9 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
+	}
+	if source := request.Status.RefSource; source != nil && source.URI+source.EntryPoint == "" && len(source.Digest) == 0 {
+		request.Status.RefSource = nil
 	}
 	data, err := decompressStoredCopy(request.Status.Data)
 	return data, Outcome{Pinned: true, Source: request.Status.RefSource, Err: modifiedError(request.Name, err)}, nil

@@ -171,3 +171,8 @@ func TestSeparatePinIsReadIfThereIsNoSet(t *testing.T) {
 		require.Equal(c, c.read(run), "from text")
 	})
 }
+
+func TestPinHasTheFieldsThatTektonsCRDRequires(t *testing.T) {
+	status := resolution.NewPin(metav1.OwnerReference{}, crds.ResolverRef{}, resolution.Document{}, metav1.Now()).Status
+	require.Equal(t, []bool{status.Data != "", status.Source != nil, status.RefSource != nil}, []bool{true, true, true})
+}

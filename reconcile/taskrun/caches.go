@@ -144,7 +144,10 @@ func (r *Reconciler) writeCacheRecord(ctx context.Context, run *crds.TaskRun, sa
 		return err
 	}
 	done := crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}}
-	patch, err := json.Marshal(map[string]any{"status": map[string]any{"annotations": changes, "conditions": done}})
+	patch, err := json.Marshal(map[string]any{"status": map[string]any{
+		"annotations": changes, "conditions": done,
+		"observedGeneration": 1, "data": "", "source": struct{}{}, "refSource": struct{}{}, // for Tekton's controller and CRD
+	}})
 	if err != nil {
 		return err
 	}
