@@ -28,7 +28,7 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	verifier := trust.Verifier{API: a.API.Tekton, NoMatch: func() trust.NoMatchPolicy { return a.API.Settings.Now().NoMatchPolicy }}
 	hooks.Verify, hooks.Checksum = verifier.Verify, trust.Checksum
 	hooks.NewVerify, hooks.Admit = verifier.ForOneRun, a.API.DryRuns.Admit
-	hooks.SharedPins = resolution.NewSharedPins(a.API.Tekton)
+	hooks.SharedPins = resolution.NewSharedPins(pipelinerun.NewAPIClient(a.API.Tekton, a.API.TektonBeta, a.API.CoreV1))
 	return hooks
 }
 

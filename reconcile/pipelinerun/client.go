@@ -201,6 +201,19 @@ func (c *APIClient) PatchRequestStatus(ctx context.Context, request *crds.Resolu
 	return err
 }
 
+// WriteRequest implements resolution.PinSetClient.
+func (c *APIClient) WriteRequest(ctx context.Context, patch types.PatchType, path string, body any) (*metav1.PartialObjectMetadata, error) {
+	raw, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	request := c.tektonV1.Post().SetHeader("Content-Type", "application/json")
+	if patch != "" {
+		request = c.tektonV1.Patch(patch)
+	}
+	return call.Get[metav1.PartialObjectMetadata](ctx, request.AbsPath(path).Body(raw), crds.KindResolutionRequest)
+}
+
 // CreateClaim creates a PersistentVolumeClaim.
 func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	return c.coreV1.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()

@@ -14,10 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/call"
 )
 
 // PipelineRuns of one namespace that have resolved the same references to the same documents share one copy of them, a "set".
@@ -54,9 +52,17 @@ type setEntry struct {
 	Source *crds.RefSource `json:"source,omitempty"`
 }
 
+// PinSetClient is what SharedPins needs from the API server. *pipelinerun.APIClient implements it.
+type PinSetClient interface {
+	GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error)
+	GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error)
+	// WriteRequest patches the ResolutionRequest at an API path with body, as JSON. Without a patch type, it creates one there.
+	WriteRequest(ctx context.Context, patch types.PatchType, path string, body any) (*metav1.PartialObjectMetadata, error)
+}
+
 // SharedPins stores the pins of a PipelineRun's tasks. It is safe for concurrent use.
 type SharedPins struct {
-	api      rest.Interface
+	api      PinSetClient
 	open     *cache.LRUExpireCache // an *openSet for each namespace and content; a forgotten set only costs another copy
 	creating singleflight.Group
 }
@@ -68,8 +74,8 @@ type openSet struct {
 	runs  atomic.Int32
 }
 
-// NewSharedPins returns a SharedPins. Requests use absolute paths, so api can be any group's REST client.
-func NewSharedPins(api rest.Interface) *SharedPins {
+// NewSharedPins returns a SharedPins. It starts no goroutines.
+func NewSharedPins(api PinSetClient) *SharedPins {
 	return &SharedPins{api: api, open: cache.NewLRUExpireCache(maxOpenSets)}
 }
 
@@ -116,7 +122,7 @@ func (p *SharedPins) openSet(key string) *openSet {
 // join makes a run an owner of the set's owner. It reports whether the set is then certain to outlive the run.
 func (p *SharedPins) join(ctx context.Context, namespace string, run metav1.OwnerReference, set *openSet) bool {
 	run.Controller, run.BlockOwnerDeletion = nil, nil
-	link, err := writeRequest(ctx, p.api.Patch(types.JSONPatchType).AbsPath(RequestPath(namespace, set.owner.Name)), []map[string]any{
+	link, err := p.api.WriteRequest(ctx, types.JSONPatchType, RequestPath(namespace, set.owner.Name), []map[string]any{
 		{"op": "test", "path": "/metadata/uid", "value": set.owner.UID},
 		{"op": "add", "path": "/metadata/ownerReferences/-", "value": run},
 		{"op": "add", "path": "/metadata/managedFields", "value": []struct{}{{}}}, // clears them; they would repeat every owner
@@ -127,13 +133,12 @@ func (p *SharedPins) join(ctx context.Context, namespace string, run metav1.Owne
 	// If the earlier owners are gone, the garbage collector may already have decided to delete the link. The run before this one
 	// would not do as proof, because it may still be making this check.
 	first := link.OwnerReferences[0]
-	other, err := call.Get[metav1.PartialObjectMetadata](ctx,
-		p.api.Get().AbsPath("/apis", crds.APIVersion).Namespace(namespace).Resource(crds.ResourcePipelineRuns).Name(first.Name), first.Kind)
+	other, err := p.api.GetPipelineRun(ctx, types.NamespacedName{Namespace: namespace, Name: first.Name})
 	if err != nil || other.UID != first.UID || other.DeletionTimestamp != nil {
 		return false
 	}
 	// A user may have deleted the set, or etcd may have been restored.
-	stored, err := call.Get[crds.ResolutionRequest](ctx, p.api.Get().AbsPath(RequestPath(namespace, set.name)), crds.KindResolutionRequest)
+	stored, err := p.api.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: set.name})
 	return err == nil && stored.Status.Data != "" && slices.Contains(stored.OwnerReferences, set.owner)
 }
 
@@ -150,8 +155,8 @@ func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Objec
 	if err == nil {
 		err = p.writeStatus(ctx, empty, status)
 	}
-	if err != nil && call.IsAnswer(err) { // a policy or a limit may still allow separate copies
-		return false, nil
+	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) {
+		return false, nil // a policy or a limit may still allow separate copies
 	} else if err != nil {
 		return false, err
 	}
@@ -170,7 +175,7 @@ func (p *SharedPins) createLink(ctx context.Context, run metav1.Object, owner me
 }
 
 func (p *SharedPins) writeStatus(ctx context.Context, request *metav1.PartialObjectMetadata, status crds.ResolutionRequestStatus) error {
-	_, err := writeRequest(ctx, p.api.Patch(types.MergePatchType).AbsPath(RequestPath(request.Namespace, request.Name), "status"),
+	_, err := p.api.WriteRequest(ctx, types.MergePatchType, RequestPath(request.Namespace, request.Name)+"/status",
 		map[string]any{"metadata": map[string]any{"uid": request.UID}, "status": status})
 	return err
 }
@@ -182,15 +187,7 @@ func (p *SharedPins) create(ctx context.Context, run metav1.Object, name string,
 	if engine, ok := run.GetLabels()[crds.LabelEngine]; ok { // without this label, Tekton could overwrite the status
 		request.Labels[crds.LabelEngine] = engine
 	}
-	return writeRequest(ctx, p.api.Post().AbsPath(RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), request)
-}
-
-func writeRequest(ctx context.Context, request *rest.Request, body any) (*metav1.PartialObjectMetadata, error) {
-	raw, err := json.Marshal(body)
-	if err != nil {
-		return nil, err
-	}
-	return call.Get[metav1.PartialObjectMetadata](ctx, request.Body(raw), crds.KindResolutionRequest)
+	return p.api.WriteRequest(ctx, "", RequestPath(request.Namespace, ""), request)
 }
 
 // A loadedSet is what a Scope has read of one run's shared pins.

@@ -69,6 +69,9 @@ func queryProblems(t *testing.T, query string, metrics map[string]set) (all []st
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		switch n := node.(type) {
 		case *parser.VectorSelector:
+			if n.String() == "apiserver_storage_size_bytes" || n.String() == "etcd_server_quota_backend_bytes" {
+				break // the control plane exports these, under job names that differ between clusters
+			}
 			names, is := metrics[n.Name]
 			if !is {
 				all = append(all, "there is no metric "+n.Name)

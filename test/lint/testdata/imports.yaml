@@ -69,8 +69,8 @@ reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, i
   reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults,
   reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
   reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner,
-  reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/golden,
-  test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
+  reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver,
+  test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, test/util/transcript, test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
@@ -97,8 +97,7 @@ reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconci
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
   workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
-reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/call, reconcile/variables,
-  test/simulation/apiserver, test/util/require, test/util/testserver]
+reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pac, internal/base/pure, internal/buildcache,
   internal/network/egress, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,

@@ -1,7 +1,6 @@
-package resolution_test
+package pipelinerun_test
 
 import (
-	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -13,12 +12,14 @@ import (
 	"testing/synctest"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes/scheme"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/resolution"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
@@ -29,7 +30,7 @@ type pinCluster struct {
 	*testing.T
 
 	server    *testserver.Server
-	api       rest.Interface
+	api       *pipelinerun.APIClient
 	pins      *resolution.SharedPins
 	next      http.RoundTripper
 	intercept func() error // runs before each request of pins
@@ -39,12 +40,20 @@ func withPinCluster(t *testing.T, test func(*pinCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &pinCluster{T: t, server: testserver.Start(t, apiserver.Config{}), intercept: func() error { return nil }}
-		c.api = typedcorev1.NewForConfigOrDie(c.server.Config()).RESTClient()
+		c.api = pinClient(t, c.server.Config())
 		config := c.server.Config()
 		config.Wrap(func(next http.RoundTripper) http.RoundTripper { c.next = next; return c })
-		c.pins = resolution.NewSharedPins(typedcorev1.NewForConfigOrDie(config).RESTClient())
+		c.pins = resolution.NewSharedPins(pinClient(t, config))
 		test(c)
 	})
+}
+
+func pinClient(t *testing.T, config *rest.Config) *pipelinerun.APIClient {
+	t.Helper()
+	config.APIPath, config.GroupVersion, config.NegotiatedSerializer = "/apis", &schema.GroupVersion{Group: crds.Group, Version: "v1"}, scheme.Codecs
+	client, err := rest.RESTClientFor(config)
+	require.NoError(t, err)
+	return pipelinerun.NewAPIClient(client, client, typedcorev1.New(client))
 }
 
 func (c *pinCluster) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -67,9 +76,7 @@ func (c *pinCluster) start(namespace, name, text string) (*apiserver.Object, boo
 
 func (c *pinCluster) read(run *apiserver.Object) string {
 	s := resolution.Scope{Hooks: resolution.Hooks{SharedPins: c.pins}, Run: &metav1.ObjectMeta{Namespace: run.GetNamespace()}}
-	s.GetRequest = func(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
-		return call.Get[crds.ResolutionRequest](ctx, c.api.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
-	}
+	s.GetRequest = c.api.GetRequest
 	doc, ok, err := s.ReadPin(c.Context(), run.GetUID(), crds.KindTask, crds.ResolverRef{})
 	if require.NoError(c, err); !ok {
 		return ""
