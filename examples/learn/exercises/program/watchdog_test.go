@@ -72,7 +72,11 @@ var (
 // package _sync. Each result is " at FILE:LINE" if the goroutine is in the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
 func inspectBubble() (busy, blocked, locked string) {
 	stacks := make([]byte, 4<<20)
-	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+	size := runtime.Stack(stacks, true)
+	if size == len(stacks) { // with thousands of goroutines, the busy one may be cut off
+		busy = " "
+	}
+	for stack := range strings.SplitSeq(string(stacks[:size]), "\n\n") {
 		state, _, _ := strings.Cut(stack, "\n")
 		if !strings.Contains(state, "synctest bubble") {
 			continue
