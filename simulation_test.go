@@ -102,7 +102,7 @@ func simulate(t *testing.T, p simulation.Plan) *simulation.Result {
 	return simulateWith(t, p, program, grants)
 }
 
-// installedFor returns the controller to simulate and its RBAC permissions. For the Features, Prestart and Controls workloads, it enables pruning and
+// installedFor returns the controller to simulate and its RBAC permissions. For the workloads that use cleanup, it enables pruning and
 // adds the permissions from manifests/components/pruning.
 func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
 	t.Helper()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -14,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"millrace/internal/base/cachespec"
+	"millrace/internal/files/layers"
 )
 
 // prepareCacheDir creates a cache's empty directory, except in a workspace, where steps may test whether it exists.
@@ -31,10 +33,22 @@ func prepareCacheDir(job cachespec.Job) error {
 	case job.InWorkspace && unix.Access(filepath.Dir(dir), unix.F_OK) != nil:
 		return fmt.Errorf("the workspace has no directory %s yet; name a directory whose parent exists before the task starts", filepath.Dir(job.Path))
 	case job.InWorkspace:
-		return nil
+		return cmp.Or(checkNeighborTimes(job.Volume), checkNeighborTimes(filepath.Join(job.Volume, filepath.Dir(job.Path))))
 	default:
 		return os.MkdirAll(dir, 0o777) // any user's step can write to it, as to an emptyDir
 	}
+}
+
+// checkNeighborTimes rejects sources that look older than restored files, because make would skip them. A reproducible archive
+// gives every file such a time, so subdirectories are not read.
+func checkNeighborTimes(dir string) error {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && !info.IsDir() && info.ModTime().Before(layers.RestoredTime("")) {
+			return fmt.Errorf("%s is dated %d, so make would miss its changes; touch the sources in an earlier task", entry.Name(), info.ModTime().Year())
+		}
+	}
+	return nil
 }
 
 func hasFiles(dir string) bool {

@@ -219,6 +219,7 @@ func TestCacheIsLeftAloneWhereItCouldDoHarm(t *testing.T) {
 		"sub is a symlink":                   shell("ln -s . sub"),
 		"the workspace is empty":             func(p *cachePod) { p.job.InWorkspace = true },
 		"the workspace has no directory sub": func(p *cachePod) { p.job.InWorkspace = true; shell("touch other")(p) },
+		"main.c is dated 1970":               func(p *cachePod) { p.job.InWorkspace = true; shell("mkdir sub; touch -d 1970-02-01 main.c")(p) },
 		"it was saved on":                    func(p *cachePod) { p.job.Users = "user 7" },
 		"the registry no longer has it":      func(p *cachePod) { p.job.Digest = "sha256:" + strings.Repeat("0", 64) },
 	} {

@@ -39,7 +39,7 @@ func TestArchiveLosesNoRunWhileResultsIsStopped(t *testing.T) {
 	start("during")
 	s.create(runYAML("TaskRun", "alone", steps))
 	s.untilPipelineRun("during", "Succeeded")
-	time.Sleep(100 * time.Second) // the TTL and three cleanup passes
+	time.Sleep(100 * time.Second) // the outage under test; nothing may happen during the TTL and three cleanup passes
 	left := func() int { return len(strings.Fields(s.must("get", "pipelineruns,taskruns,pods", "-o", "name"))) }
 	kept := left()
 	system("scale", "deployment", "tekton-results-watcher", "--replicas=1")

@@ -1,4 +1,4 @@
-// Package prune deletes finished runs according to the ConfigMaps of Tekton's pruner.
+// Package prune deletes finished runs, or only their pods, according to the ConfigMaps of Tekton's pruner.
 //
 //	ConfigMaps ──▶ policy ──┐
 //	                        ├──▶ planner ──▶ Plan ──▶ rate limit ──▶ DELETE
