@@ -18,6 +18,7 @@ const (
 // definitionUsers starts overlapping runs of a remote Task that keeps changing. Users and cleanup delete some while others run.
 func definitionUsers(w *World) {
 	w.setCleanupPolicy()
+	w.startGitResolver()
 	w.startBranchResolver()
 	for i := range 10 {
 		name := fmt.Sprint("pinned-", i)
@@ -35,14 +36,16 @@ func definitionUsers(w *World) {
 
 // sharesDefinitions deletes the run that stored a definition, while a second run still needs it.
 func sharesDefinitions(w *World) {
+	w.startGitResolver()
 	w.startBranchResolver()
-	w.submits(soon, "blue", "p", pipelineRun(remoteTask("a", branchResolver)).expecting(Expect{Reason: succeeded, Runs: once("a")})).deletes(90 * time.Second)
+	w.submits(soon, "blue", "p", usesBranch(time.Second)).deletes(90 * time.Second)
 	w.submits(80*time.Second, "blue", "q", usesBranch(30*time.Second))
 }
 
 func usesBranch(pause time.Duration) manifest {
-	return pipelineRun(remoteTask("a", branchResolver), pipelineTask("pause", sleeping(pause))).withFinally(remoteTask("b", branchResolver)).
-		expecting(Expect{Reason: succeeded, Runs: once("a", "pause", "b"), Work: pause + 2*time.Second, TaskWork: pause + time.Second})
+	return pipelineRun(remoteTask("a", branchResolver), remoteTask("fixed", gitResolver), pipelineTask("pause", sleeping(pause))).
+		withFinally(remoteTask("b", branchResolver)).
+		expecting(Expect{Reason: succeeded, Runs: once("a", "fixed", "pause", "b"), Work: pause + 2*time.Second, TaskWork: pause + time.Second})
 }
 
 func (w *World) startBranchResolver() {

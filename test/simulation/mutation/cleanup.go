@@ -48,7 +48,8 @@ func cleanupMutations() []Mutation {
 		},
 		{
 			Name: "dry-run-gives-up", Description: "a run fails as soon as its namespace rejects a dry run", CaughtBy: "I16",
-			Dir: "internal/remote/dryrun", Plans: []simulation.Plan{{Seed: 720012, Workload: simulation.Definitions, Chaos: 1}},
+			Dir: "internal/remote/dryrun", Plans: []simulation.Plan{{Seed: 720012, Workload: simulation.Definitions, Chaos: 1,
+				Only: map[string]bool{"namespace terminating: at about 2m30s": true, "user run: blue/pinned-2": true}}},
 			Old: "time.Since(since) >= timeout", New: "time.Since(since) >= timeout || mutated(\"dry-run-gives-up\")",
 		},
 	}

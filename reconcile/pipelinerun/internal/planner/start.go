@@ -264,7 +264,7 @@ func (p *planner) storeDefinitionActions() []Action {
 			pins, planned = append(pins, resolution.Pin{Ref: r.Ref, Document: *r.Document}), append(planned, r.Document)
 		}
 	}
-	if p.config.SharesDefinitions && len(pins) > 0 {
+	if p.config.SharesDefinitions && len(pins) > 1 { // sharing takes up to two objects, so a single pin would need more of a quota
 		return append(actions, ShareDefinitions{pins})
 	}
 	for _, pin := range pins {
