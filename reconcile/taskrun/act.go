@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -74,6 +75,9 @@ func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName
 	if err != nil {
 		klog.FromContext(ctx).V(2).Info("Cannot read the pod's events", "err", err)
 		warning = o.Events.WarningFor(o.Pod.UID)
+	}
+	if o.Pod.Spec.NodeName != "" && strings.HasPrefix(warning, "FailedScheduling: ") {
+		warning = "" // the event is outdated
 	}
 	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
 	r.runStates.updateActiveState(key, func(a *activeRun) { a.lastEventCheck = o.Events })

@@ -123,3 +123,14 @@ func (c runClock) pendingReportTime(pod *corev1.Pod) time.Time {
 	}
 	return created.Add(c.pendingReportDelay)
 }
+
+// lateStartWait returns how much longer the status can stay unchanged if it already shows the pod as Pending, and the pod has since been
+// scheduled. Such a pod usually starts within pendingReportDelay, and reporting its progress would cost status writes and a scan of events.
+func (c runClock) lateStartWait(pod *corev1.Pod) time.Duration {
+	scheduled := status.ScheduledAt(pod)
+	reported := c.run.Status.PodName == pod.Name && c.run.Succeeded().Reason == string(crds.TaskRunReasonPending)
+	if !reported || scheduled.Before(c.pendingReportTime(pod)) || scheduled.After(c.now) {
+		return 0
+	}
+	return max(0, scheduled.Add(c.pendingReportDelay).Sub(c.now))
+}

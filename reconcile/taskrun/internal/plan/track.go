@@ -157,6 +157,9 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 		}
 		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
 	}
+	if wait := pl.clock.lateStartWait(pl.Pod); wait > 0 && !abnormal && failAt.IsZero() {
+		return Plan{Why: "the pod has just been scheduled", Requeue: pl.capDelayIfPodUncached(pure.Soonest(wait, pl.clock.untilTimeout(runStatus)))}
+	}
 	needsEvents := !abnormal && !pl.clock.now.Before(explainAt) && status.LacksWaitingReason(pl.Pod)
 	switch {
 	case needsEvents && !pl.Events.isFresh(pl.Pod.UID, pl.clock.now):

@@ -210,6 +210,14 @@ func UnschedulableMessage(pod *corev1.Pod) string {
 	return condition.Message
 }
 
+// ScheduledAt returns when the pod was assigned to a node, or the zero time.
+func ScheduledAt(pod *corev1.Pod) time.Time {
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue
+	})
+	return condition.LastTransitionTime.Time
+}
+
 // UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
 func UsesImageVolume(pod *corev1.Pod) bool {
 	bin, _ := find(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume })
