@@ -15,7 +15,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 unset KUBECONFIG # never use the developer's cluster
 export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
-export APISERVER_ARGS=--etcd-compaction-interval=0 # the benchmark counts bytes in etcd's history
+# The benchmark counts bytes in etcd's history. The consistency check decodes every stored object every five minutes, with or without new runs.
+export APISERVER_ARGS='--etcd-compaction-interval=0 --feature-gates=DetectCacheInconsistency=false'
 if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
 current=race-$port released=race-$((port + 1))
 release=675f8b8e

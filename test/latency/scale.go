@@ -58,6 +58,9 @@ func scale(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 		return nil, err
 	}
 	defer stopKwok()
+	if err := s.awaitIdleAPIServer(ctx); err != nil { // kwok starts by listing every completed pod
+		return nil, err
+	}
 	sample, err := s.measureCost(ctx, func() error { return s.startBuilds(ctx, name) })
 	if err != nil {
 		return nil, err
@@ -151,6 +154,10 @@ func (c *cluster) addCompletedBuilds(ctx context.Context, count int) error {
 			}
 		}
 	}
+	return c.awaitIdleAPIServer(ctx)
+}
+
+func (c *cluster) awaitIdleAPIServer(ctx context.Context) error {
 	server, err := c.Process("kube-apiserver")
 	if err != nil {
 		return err
