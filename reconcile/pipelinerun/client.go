@@ -91,10 +91,14 @@ func withPipelineRunSelector(request *restclient.Request, resource string, run t
 }
 
 func requestForKind(request *restclient.Request, kind, namespace string) *restclient.Request {
-	if kind == planner.KindStatefulSet {
+	switch kind {
+	case planner.KindStatefulSet:
 		return request.AbsPath("/apis/apps/v1").Namespace(namespace).Resource("statefulsets")
+	case crds.KindResolutionRequest:
+		return request.AbsPath("/apis", crds.APIVersionResolution).Namespace(namespace).Resource(crds.ResourceResolutionRequests)
+	default:
+		return request.AbsPath("/api/v1").Namespace(namespace).Resource("persistentvolumeclaims")
 	}
-	return request.AbsPath("/api/v1").Namespace(namespace).Resource("persistentvolumeclaims")
 }
 
 // GetPipelineRun reads a PipelineRun.

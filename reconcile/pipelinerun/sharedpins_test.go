@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -68,10 +69,14 @@ func (c *pinCluster) start(namespace, name, text string) (*apiserver.Object, boo
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
 	})
 	require.NoError(c, err)
-	stored, _ := c.pins.Store(c.Context(), &metav1.ObjectMeta{Namespace: namespace, Name: name},
-		metav1.OwnerReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: name, UID: run.GetUID(), Controller: new(true)},
-		[]resolution.Pin{{Document: resolution.Document{Kind: crds.KindTask, Raw: []byte(text), Source: &crds.RefSource{URI: "from "}}}})
+	stored, _ := c.store(run, text)
 	return run, stored
+}
+
+func (c *pinCluster) store(run *apiserver.Object, text string) (bool, error) {
+	return c.pins.Store(c.Context(), &metav1.ObjectMeta{Namespace: run.GetNamespace(), Name: run.GetName()},
+		metav1.OwnerReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: run.GetName(), UID: run.GetUID(), Controller: new(true)},
+		[]resolution.Pin{{Document: resolution.Document{Kind: crds.KindTask, Raw: []byte(text), Source: &crds.RefSource{URI: "from "}}}})
 }
 
 func (c *pinCluster) read(run *apiserver.Object) string {
@@ -174,8 +179,47 @@ func TestSeparatePinIsReadIfThereIsNoSet(t *testing.T) {
 		_, err = c.server.Actor("controller").Patch("resolutionrequests", "status", created.Key(), status)
 		require.NoError(c, err)
 		require.Equal(c, c.read(run), "from text")
-		c.delete("resolutionrequests", types.NamespacedName{Namespace: "a", Name: "pins-" + string(run.GetUID())}) // as in earlier releases
-		require.Equal(c, c.read(run), "from text")
+		require.Equal(c, len(c.server.Objects("resolutionrequests")), 1)
+	})
+}
+
+func TestFailedSharingLeavesTheWholeQuotaForSeparatePins(t *testing.T) {
+	lost, denied := errors.New("lost"), apierrors.NewBadRequest("denied")
+	for name, fault := range map[string]struct {
+		request int
+		err     error
+	}{
+		"link rejected": {1, denied}, "set rejected": {2, denied}, "status rejected": {3, denied}, "set lost": {2, lost}, "status lost": {3, lost},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withPinCluster(t, func(c *pinCluster) {
+				requests := 0
+				c.intercept = func() error {
+					if requests++; requests == fault.request || fault.request == 1 && requests == 3 { // the retry's link is rejected too
+						return fault.err
+					}
+					return nil
+				}
+				run, _ := c.start("a", "run", "text")
+				stored, err := c.store(run, "text")
+				require.NoError(c, err)
+				require.Equal(c, stored, false)
+				require.Equal(c, len(c.server.Objects("resolutionrequests")), 0)
+			})
+		})
+	}
+}
+
+func TestRepeatedStartKeepsACompleteSet(t *testing.T) {
+	withPinCluster(t, func(c *pinCluster) {
+		first, _ := c.start("a", "first", "text")
+		second, _ := c.start("a", "second", "text")
+		for _, run := range []*apiserver.Object{first, second} {
+			stored, err := c.store(run, "a Task that was added to the Pipeline")
+			require.NoError(c, err)
+			require.Equal(c, stored, false)
+		}
+		require.Equal(c, []string{c.read(first), c.read(second)}, []string{"from text", "from text"})
 	})
 }
 

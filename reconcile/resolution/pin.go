@@ -85,7 +85,7 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && request.Status.Data == "": // no copy exists, or its status has not been written yet
-		// A run writes its link before any separate copy of a Task. Earlier releases wrote no link, but began with the first Task.
+		// A run without a link writes its separate copies in the order in which it reads them.
 		s.set.isNewRun = s.SharedPins != nil && !set.hasLink && kind == crds.KindTask && run == s.Run.GetUID()
 		return nil, Outcome{}, nil
 	case err != nil:

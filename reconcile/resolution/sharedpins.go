@@ -58,12 +58,15 @@ type PinSetClient interface {
 	GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error)
 	// WriteRequest patches the ResolutionRequest at an API path with body, as JSON. Without a patch type, it creates one there.
 	WriteRequest(ctx context.Context, patch types.PatchType, path string, body any) (*metav1.PartialObjectMetadata, error)
+	// DeleteObject deletes an object unless it has changed.
+	DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error
 }
 
 // SharedPins stores the pins of a PipelineRun's tasks. It is safe for concurrent use.
 type SharedPins struct {
 	api      PinSetClient
 	open     *cache.LRUExpireCache // an *openSet for each namespace and content; a forgotten set only costs another copy
+	separate *cache.LRUExpireCache // the UIDs of runs that have given up sharing
 	creating singleflight.Group
 }
 
@@ -76,14 +79,18 @@ type openSet struct {
 
 // NewSharedPins returns a SharedPins. It starts no goroutines.
 func NewSharedPins(api PinSetClient) *SharedPins {
-	return &SharedPins{api: api, open: cache.NewLRUExpireCache(maxOpenSets)}
+	return &SharedPins{api: api, open: cache.NewLRUExpireCache(maxOpenSets), separate: cache.NewLRUExpireCache(maxOpenSets)}
 }
 
 func linkName(run types.UID) string { return "pins-" + string(run) }
+func setName(run types.UID) string  { return "pinset-" + string(run) }
 
-// Store keeps the pins for as long as run exists. It returns false if they are too large, or if an earlier attempt was interrupted.
-// The caller must then store each with [NewPin].
+// Store keeps the pins for as long as run exists. It returns false if they are too large or rejected, or if an earlier attempt was
+// interrupted. The caller must then store each with [NewPin], in the order in which it reads them.
 func (p *SharedPins) Store(ctx context.Context, run metav1.Object, owner metav1.OwnerReference, pins []Pin) (stored bool, err error) {
+	if _, ok := p.separate.Get(owner.UID); ok { // a quota is released slowly, so another attempt would take the room for the separate pins
+		return false, nil
+	}
 	set := pinSet{}
 	for _, pin := range pins {
 		set[storedCopyName("", pin.Document.Kind, pin.Ref)] = setEntry{string(pin.Document.Raw), pin.Document.Source}
@@ -107,10 +114,33 @@ func (p *SharedPins) Store(ctx context.Context, run metav1.Object, owner metav1.
 			return nil, err
 		})
 	}
-	if apierrors.IsAlreadyExists(err) {
-		return false, nil
+	if apierrors.IsAlreadyExists(err) || isRejection(err) { // a policy or a limit may still allow separate copies
+		return false, p.discardIncomplete(ctx, run.GetNamespace(), owner.UID)
 	}
 	return stored, err
+}
+
+func isRejection(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err)
+}
+
+// discardIncomplete deletes a run's link and set if they hold no pins. A quota may only have room for the separate pins.
+func (p *SharedPins) discardIncomplete(ctx context.Context, namespace string, run types.UID) error {
+	link, set, err := getLinkAndSet(ctx, p.api.GetRequest, namespace, run)
+	if err != nil || link == nil || set != nil && (set.Status.Data != "" || set.Name != setName(run)) {
+		return err
+	}
+	for _, request := range []*crds.ResolutionRequest{set, link} { // the set first, because a delayed write could still complete it
+		if request == nil {
+			continue
+		}
+		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{Kind: crds.KindResolutionRequest}, ObjectMeta: request.ObjectMeta}
+		if err := p.api.DeleteObject(ctx, object); err != nil && !apierrors.IsNotFound(err) && !isRejection(err) {
+			return err
+		}
+	}
+	p.separate.Add(run, nil, time.Hour)
+	return nil
 }
 
 func (p *SharedPins) openSet(key string) *openSet {
@@ -144,10 +174,13 @@ func (p *SharedPins) join(ctx context.Context, namespace string, run metav1.Owne
 
 func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Object, owner metav1.OwnerReference, content []byte) (stored bool, _ error) {
 	p.open.Remove(key)
-	set, status := &openSet{name: "pinset-" + string(owner.UID)}, storedCopyStatus(content, metav1.Now())
+	set, status := &openSet{name: setName(owner.UID)}, storedCopyStatus(content, metav1.Now())
 	status.Annotations = map[string]string{setMarker: "1"}
+	if len(status.Data) > maxSetBytes || len(content) > maxResolvedBytes {
+		return false, nil
+	}
 	link, err := p.createLink(ctx, run, owner, set.name)
-	if err != nil || len(status.Data) > maxSetBytes || len(content) > maxResolvedBytes {
+	if err != nil {
 		return false, err
 	}
 	set.owner = metav1.OwnerReference{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest, Name: link.Name, UID: link.UID}
@@ -155,9 +188,7 @@ func (p *SharedPins) createSet(ctx context.Context, key string, run metav1.Objec
 	if err == nil {
 		err = p.writeStatus(ctx, empty, status)
 	}
-	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) {
-		return false, nil // a policy or a limit may still allow separate copies
-	} else if err != nil {
+	if err != nil {
 		return false, err
 	}
 	set.runs.Store(1)
@@ -203,16 +234,12 @@ func (s *Scope) loadSet(ctx context.Context, run types.UID) (loadedSet, error) {
 	if s.SharedPins == nil || s.set.run == run {
 		return s.set, nil
 	}
-	set, namespace := loadedSet{run: run}, s.Run.GetNamespace()
-	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: linkName(run)})
-	if set.hasLink = err == nil; set.hasLink && len(request.Spec.Params) > 0 {
-		request, err = s.GetRequest(ctx, types.NamespacedName{Namespace: namespace, Name: request.Spec.Params[0].Value.StringVal})
+	link, request, err := getLinkAndSet(ctx, s.GetRequest, s.Run.GetNamespace(), run)
+	if err != nil {
+		return loadedSet{}, err
 	}
-	switch {
-	case apierrors.IsNotFound(err):
-	case err != nil:
-		return set, fmt.Errorf("get ResolutionRequest: %w", err)
-	case request.Status.Annotations[setMarker] != "":
+	set := loadedSet{run: run, hasLink: link != nil}
+	if request != nil && request.Status.Annotations[setMarker] != "" {
 		content, err := decompressStoredCopy(request.Status.Data)
 		if err == nil {
 			err = json.Unmarshal(content, &set.entries)
@@ -221,4 +248,22 @@ func (s *Scope) loadSet(ctx context.Context, run types.UID) (loadedSet, error) {
 	}
 	s.set = set
 	return set, nil
+}
+
+// getLinkAndSet reads a run's link and the set that it names. Either is nil if it does not exist.
+func getLinkAndSet(ctx context.Context, get func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error), namespace string, run types.UID,
+) (link, set *crds.ResolutionRequest, err error) {
+	find := func(name string) (*crds.ResolutionRequest, error) {
+		request, err := get(ctx, types.NamespacedName{Namespace: namespace, Name: name})
+		if apierrors.IsNotFound(err) {
+			return nil, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("get ResolutionRequest: %w", err)
+		}
+		return request, nil
+	}
+	if link, err = find(linkName(run)); link != nil && len(link.Spec.Params) > 0 {
+		set, err = find(link.Spec.Params[0].Value.StringVal)
+	}
+	return link, set, err
 }
