@@ -28,8 +28,8 @@ export CGO_ENABLED ?= 0
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
 # The releases whose Go API and recorded runs must keep working, and that the install test upgrades from.
-RELEASED := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e
-FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
+RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e
+FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
@@ -150,10 +150,10 @@ MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simula
 # No module could import these two programs. The make targets that ran them still work.
 MERGED_PROGRAMS := \,^- package millrace/test/(acceptance|latency/pipeline): removed$$,d
 
-apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
+apidiff: $(BUILD)/bin/apidiff $(RELEASE_COMMITS:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
 	@cd crcache && ../$< -m -w ../$(BUILD)/api.crcache millrace/crcache
-	@for release in $(RELEASED); do for module in '' .crcache; do \
+	@for release in $(RELEASE_COMMITS); do for module in '' .crcache; do \
 		[ -e $(BUILD)/api-$$release$$module ] || continue; \
 		changes=$$($< -m -incompatible $(BUILD)/api-$$release$$module $(BUILD)/api$$module 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
 		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
@@ -290,7 +290,7 @@ e2e-soak: ### e2e soak: run 200 pipelines on three kubelets while the nodes fail
 
 e2e-install: ### e2e install: run the documented install, upgrade and uninstall commands, from each release (or FROM=COMMIT)
 	@FROM='$(FROM_RELEASES)' test/operate/operate.sh install
-	@test/parity/releases.sh upgrade $(filter $(RELEASED),$(FROM_RELEASES))
+	@test/parity/releases.sh upgrade $(filter $(RELEASE_COMMITS),$(FROM_RELEASES))
 
 e2e-release: ### e2e release: install, upgrade and uninstall using only the files of make release
 	@test/operate/operate.sh release

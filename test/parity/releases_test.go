@@ -18,14 +18,14 @@ import (
 // On disk, each line has the form "FILE: OUTCOME, OUTCOME".
 type recording map[string][]string
 
-// releases returns the commit IDs of earlier releases, from the Makefile's RELEASED variable.
+// releases returns the commit IDs of earlier releases, from the Makefile's RELEASE_COMMITS variable.
 func releases(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot("Makefile"))
 	check(t, err)
-	match := regexp.MustCompile(`(?m)^RELEASED := (.+)$`).FindSubmatch(text)
+	match := regexp.MustCompile(`(?m)^RELEASE_COMMITS := (.+)$`).FindSubmatch(text)
 	if match == nil {
-		t.Fatal("the Makefile does not set RELEASED")
+		t.Fatal("the Makefile does not set RELEASE_COMMITS")
 	}
 	return strings.Fields(string(match[1]))
 }
