@@ -256,7 +256,7 @@ func getLinkAndSet(ctx context.Context, get func(context.Context, types.Namespac
 	find := func(name string) (*crds.ResolutionRequest, error) {
 		request, err := get(ctx, types.NamespacedName{Namespace: namespace, Name: name})
 		if apierrors.IsNotFound(err) {
-			return nil, nil
+			return nil, nil //nolint:nilnil // a missing link or set is not an error
 		} else if err != nil {
 			return nil, fmt.Errorf("get ResolutionRequest: %w", err)
 		}
