@@ -30,7 +30,7 @@ rules:
 # To pin the remote definitions of a PipelineRun, to call external resolvers, and to record build caches.
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
-  # Runs that share pins are added as owners. An incomplete set of pins is deleted.
+  # Runs that share pins are added as owners, which also needs delete on OpenShift. An incomplete set of pins is deleted.
   verbs: [get, create, patch, delete]
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests/status]
