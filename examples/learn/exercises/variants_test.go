@@ -48,6 +48,7 @@ var variants = []variant{
 	{2, "stores deletions", "if d.Deleted {", "if false {", "web was deleted, and your cache still has it"},
 	{2, "has no tombstones", "now == nil || now.GetUID()", "now != nil && now.GetUID()", "job was deleted during the disconnect, and your cache still has it"},
 	{2, "does not mark tombstones", ", Tombstone: true", "", "must be marked as a tombstone"},
+	{2, "does not mark tombstones as deleted", "Deleted: true, ", "", "also needs Deleted: true"},
 	{2, "adds only new objects", "deltas = append(deltas, Delta{Object: object})",
 		"if known[Key(object)] == nil { deltas = append(deltas, Delta{Object: object}) }", "web was updated during the disconnect"},
 	{2, "ignores UIDs", " || now.GetUID() != last.GetUID()", "", "Compare the UIDs"},

@@ -29,6 +29,7 @@ func (c *cacheStore) Add(d program.Delta) {
 		c.s.Printf("cache: Apply(%s)", describe(d.Object))
 	}
 	c.s.requiref(d.Object != nil, "Diff returned a delta without an object. A tombstone holds the last known state.")
+	c.s.requiref(d.Deleted || !d.Tombstone, "Diff returned a tombstone that is not a deletion. A tombstone also needs Deleted: true.")
 	if d.Deleted {
 		c.deleted = append(c.deleted, d)
 	}

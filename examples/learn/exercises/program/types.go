@@ -21,7 +21,7 @@ func Key(object Object) string { return object.GetNamespace() + "/" + object.Get
 type Delta struct {
 	Object    Object // the new state, or the last known state of a deleted object
 	Deleted   bool
-	Tombstone bool // the deletion was inferred from a list, so Object may be out of date
+	Tombstone bool // set with Deleted if the deletion was inferred from a list, so Object may be out of date
 }
 
 // A Store receives what a Reflector reads.

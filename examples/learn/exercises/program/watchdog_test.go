@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+	"testing"
 	"time"
 
 	"millrace/examples/learn/lab"
@@ -15,29 +17,42 @@ import (
 
 var patience = flag.Duration("patience", 0, "report a busy loop if a check uses this much CPU time (0: never)")
 
+// stackBytes is the size limit of a stack dump.
+const stackBytes = 4 << 20
+
+// watchdogStacks receives the watchdog's stack dumps. It is not on the heap, whose growth some checks measure.
+var watchdogStacks [stackBytes]byte
+
 // startWatchdog detects two mistakes that stop the fake clock: a busy loop, and a wait for something outside the bubble. If it finds one, it
 // prints an explanation and exits the process. It must be called outside the synctest bubble.
+//
+// Neither verdict depends on elapsed time. A deadlock is read from one stack dump, and a busy loop from the check's CPU time.
 func startWatchdog() (stop func()) {
-	done := make(chan struct{})
+	done, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
-		start, previous := cpuTime(), ""
+		defer close(stopped)
+		limit := cpuTime() + *patience
 		for {
 			select {
 			case <-done:
 				return
 			case <-time.After(200 * time.Millisecond):
 			}
-			busy, blocked, _ := inspectBubble()
+			before := cpuTime()
+			g := dumpGoroutines(watchdogStacks[:])
+			limit += cpuTime() - before // a busy machine takes more dumps during the same work
 			switch {
-			case busy == "" && blocked != "" && blocked == previous:
-				exitWith("a goroutine waits forever%s. Create channels in constructors, not in package variables.", blocked)
-			case *patience > 0 && cpuTime()-start > *patience:
-				exitWith("your code is in a busy loop%s. Block on a channel or a sync.Cond instead. A closed channel never blocks.", busy)
+			case g.deadlocked():
+				exitWith("a goroutine waits forever%s. Create channels in constructors, not in package variables.", g.blocked)
+			case *patience > 0 && cpuTime() > limit:
+				exitWith("your code is in a busy loop%s. Block on a channel or a sync.Cond instead. A closed channel never blocks.", g.busy)
 			}
-			previous = blocked
 		}
 	}()
-	return func() { close(done) }
+	return func() {
+		close(done)
+		<-stopped
+	}
 }
 
 // cpuTime returns the CPU time that the process has used. Unlike the elapsed time, it does not grow with the machine's load.
@@ -52,7 +67,7 @@ func mutexAdvice() string {
 	if !lab.Contended() {
 		return ""
 	}
-	if _, _, locked := inspectBubble(); locked != "" {
+	if locked := dumpGoroutines(make([]byte, stackBytes)).locked; locked != "" {
 		return " A goroutine is waiting for a mutex" + strings.TrimRight(locked, " ") + ". Unlock it on every path, and do not lock it twice."
 	}
 	return ""
@@ -68,35 +83,73 @@ var (
 	blockedState = regexp.MustCompile(`\[(sync\.|chan |select)`)
 )
 
-// inspectBubble looks in the synctest bubble for a busy goroutine, for one whose wait stops the fake clock, and for one that waits for a mutex of
-// package _sync. Each result is " at FILE:LINE" if the goroutine is in the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
-func inspectBubble() (busy, blocked, locked string) {
-	stacks := make([]byte, 4<<20)
-	size := runtime.Stack(stacks, true)
-	if size == len(stacks) { // with thousands of goroutines, the busy one may be cut off
-		busy = " "
+// goroutines summarizes a stack dump. Each string describes a goroutine in the synctest bubble: it is " at FILE:LINE" if the goroutine is in
+// the learner's code, " " if it is elsewhere, and "" if there is no such goroutine.
+type goroutines struct {
+	busy    string // it is not waiting
+	blocked string // its wait stops the fake clock
+	locked  string // it waits for a mutex of package _sync
+
+	// active is true if any goroutine of the process can go on. One outside the bubble counts, because it may hold a mutex. For example,
+	// the runtime takes a goroutine out of its bubble while that goroutine helps the garbage collector.
+	active bool
+}
+
+// deadlocked reports whether the fake clock is stopped by a wait that no goroutine can end.
+func (g goroutines) deadlocked() bool { return g.blocked != "" && !g.active }
+
+// dumpGoroutines stops the world and summarizes all goroutines but the caller.
+func dumpGoroutines(buffer []byte) goroutines {
+	size := runtime.Stack(buffer, true)
+	_, others, _ := bytes.Cut(buffer[:size], []byte("\n\n"))
+	g := summarizeStacks(others)
+	if size == len(buffer) { // with thousands of goroutines, an active one may be cut off
+		g.active = true
 	}
-	for stack := range strings.SplitSeq(string(stacks[:size]), "\n\n") {
-		state, _, _ := strings.Cut(stack, "\n")
-		if !strings.Contains(state, "synctest bubble") {
-			continue
-		}
-		place := " "
-		for _, frame := range learnerFrame.FindAllStringSubmatch(stack, -1) {
-			if place == " " && !strings.Contains(frame[1], "_test.go") {
-				place = " at " + frame[1]
-			}
+	return g
+}
+
+func summarizeStacks(stacks []byte) (g goroutines) {
+	for stack := range bytes.SplitSeq(stacks, []byte("\n\n")) {
+		state, _, _ := bytes.Cut(stack, []byte("\n"))
+		durable, blocked := bytes.Contains(state, []byte("(durable)")), blockedState.Match(state)
+		if !durable && !blocked {
+			g.active = true
 		}
 		switch {
-		case strings.Contains(state, "(durable)"):
-			if strings.Contains(stack, "(*waiters).await") {
-				locked = max(locked, place)
+		case !bytes.Contains(state, []byte("synctest bubble")):
+		case durable:
+			if bytes.Contains(stack, []byte("(*waiters).await")) {
+				g.locked = max(g.locked, learnerPlace(stack))
 			}
-		case blockedState.MatchString(state):
-			blocked = max(blocked, place)
+		case blocked:
+			g.blocked = max(g.blocked, learnerPlace(stack))
 		default:
-			busy = max(busy, place)
+			g.busy = max(g.busy, learnerPlace(stack))
 		}
 	}
-	return busy, blocked, locked
+	return g
+}
+
+// learnerPlace returns " at FILE:LINE" for the innermost frame in the learner's code, or " " if the stack has none.
+func learnerPlace(stack []byte) string {
+	for _, frame := range learnerFrame.FindAllSubmatch(stack, -1) {
+		if !bytes.Contains(frame[1], []byte("_test.go")) {
+			return " at " + string(frame[1])
+		}
+	}
+	return " "
+}
+
+func TestWatchdogReportsADeadlockOnlyIfNoGoroutineCanGoOn(t *testing.T) {
+	const waiting = "goroutine 1 [chan receive]:\ntesting.go:1\n\ngoroutine 7 [sleep (durable), synctest bubble 1]:\nlab.go:1\n\n" +
+		"goroutine 8 [sync.Mutex.Lock, synctest bubble 1]:\nexercises/program/ch6_test.go:3\nexercises/program/ch6_badge.go:9"
+	if g := summarizeStacks([]byte(waiting)); !g.deadlocked() || g.blocked != " at ch6_badge.go:9" {
+		t.Errorf("got %+v, want a deadlock at ch6_badge.go:9", g)
+	}
+	for _, state := range []string{"runnable, synctest bubble 1", "runnable", "GC assist wait", "semacquire", "syscall"} {
+		if summarizeStacks([]byte(waiting + "\n\ngoroutine 9 [" + state + "]:\nlab.go:2")).deadlocked() {
+			t.Errorf("got a deadlock, although a goroutine in the state %q may hold the mutex", state)
+		}
+	}
 }
