@@ -1,10 +1,8 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -71,25 +69,26 @@ func TestCommandThatCannotStartFailsDespiteOnErrorContinue(t *testing.T) {
 	equal(t, "posted", c.posted(), "out.err")
 }
 
-func TestTimeoutKillsProcessGroupAndKeepsEarlierResults(t *testing.T) {
-	for timeout := time.Second; ; timeout *= 2 {
-		p := newPod(t)
-		c := p.sh(`trap "" TERM; printf early > `+p.path("results", "r")+`; sleep 600 & echo $! > sleeper; wait`, "-timeout", timeout.String(), "-results", "r")
-		started := time.Now()
-		c.wantExit(exitFailed) // The step must exit without waiting for `sleep 600`.
-		if took := time.Since(started); took < timeout {
-			t.Errorf("took %v of %v", took, timeout)
-		}
-		c.wantStderr("timeout of " + timeout.String())
-		equal(t, "posted", c.posted(), "out.err")
-		sleeper := strings.TrimSpace(p.read("workspace", "sleeper"))
-		if _, err := strconv.Atoi(sleeper); err != nil {
-			continue // The timeout fired before the script wrote the PID. Retry with a longer one.
-		}
-		c.wantMessage("3/Reason", "TimeoutExceeded", "1/r", "early")
-		p.until("the background process is dead", func() bool { return !alive(sleeper) })
-		return
-	}
+// The timer starts in waitForCommand, so this test can wait for the script first, however slow the machine is.
+func TestTimeoutKillsProcessGroup(t *testing.T) {
+	p := newPod(t)
+	script := `trap "" TERM; sleep 600 & echo $! > "$0.tmp"; mv "$0.tmp" "$0"; wait`
+	s := stepRunner{command: []string{"/bin/sh", "-c", script, p.path("workspace", "sleeper")}, timeout: time.Nanosecond}
+	pid, err := s.spawn("/bin/sh", []uintptr{0, 1, 2})
+	p.must(err)
+	p.waitForFile("workspace", "sleeper")
+	equal(t, "reason", s.waitForCommand(pid, nil).reason, reasonTimeoutExceeded)
+	sleeper := strings.TrimSpace(p.read("workspace", "sleeper"))
+	p.until("the background process is dead", func() bool { return !alive(sleeper) })
+}
+
+func TestTimeoutKeepsEarlierResults(t *testing.T) {
+	p := newPod(t)
+	c := p.sh("sleep 600", "-timeout", "50ms", "-results", "r")
+	p.must(os.WriteFile(p.path("results", "r"), []byte("early"), 0o644)) // the script could be too slow to write it
+	c.wantExit(exitFailed).wantMessage("3/Reason", "TimeoutExceeded", "1/r", "early")
+	c.wantStderr("timeout of 50ms")
+	equal(t, "posted", c.posted(), "out.err")
 }
 
 func TestTimeoutFailsTheStepDespiteOnErrorContinue(t *testing.T) {
@@ -99,17 +98,21 @@ func TestTimeoutFailsTheStepDespiteOnErrorContinue(t *testing.T) {
 	equal(t, "posted", c.posted(), "out.err")
 }
 
+// A slow machine can only make the second step end later, which passes.
 func TestTimeoutExcludesTimeWaitingForPreviousStep(t *testing.T) {
-	status := exitFailed
-	for timeout := time.Second; status != 0 && timeout < 30*time.Second; timeout *= 2 { // Retry with longer timeouts on a slow machine.
-		p := newPod(t)
-		p.sh(fmt.Sprintf("sleep %v", 2*timeout.Seconds()))
-		second := p.sh("true", "-timeout", timeout.String()).start()
-		second.waitUntilBlocked()
-		p.steps[0].wantExit(0)
-		status = second.exit()
+	const timeout = 300 * time.Millisecond
+	p := newPod(t)
+	first := p.sh("true")
+	second := p.sh("sleep 600", "-timeout", timeout.String()).start()
+	second.waitUntilBlocked()
+	time.Sleep(timeout)
+	released := time.Now()
+	first.wantExit(0)
+	equal(t, "exit status", second.exit(), exitFailed)
+	second.wantMessage("3/Reason", "TimeoutExceeded")
+	if ran := time.Since(released); ran < timeout {
+		t.Errorf("the step was killed %v after its turn came, before its timeout of %v", ran, timeout)
 	}
-	equal(t, "second step", status, 0)
 }
 
 // A step with invalid flags must still write its failure marker file ("out.err"). Otherwise later steps would wait until the run times out.

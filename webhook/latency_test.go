@@ -7,22 +7,17 @@ package webhook
 import (
 	"testing"
 	"time"
+
+	"millrace/test/util/cputime"
 )
 
-// The test uses the fastest of five attempts, so that a busy machine does not cause a failure.
-func TestLargestObjectIsAdmittedWithinASecond(t *testing.T) {
-	h := NewHandler(Config{})
+func TestLargestObjectIsCheapToAdmit(t *testing.T) {
+	h, run := NewHandler(Config{}), largestRun()
 	for _, path := range []string{PathDefault, PathValidate} {
-		fastest := time.Hour
-		for range 5 {
-			began := time.Now()
-			if r := admit(t, h, path, review{kind: "PipelineRun", object: largestRun()}); !r.Allowed {
+		cputime.Within(t, time.Second, path, func() {
+			if r := admit(t, h, path, review{kind: "PipelineRun", object: run}); !r.Allowed {
 				t.Fatalf("%s: %+v", path, r.Result)
 			}
-			fastest = min(fastest, time.Since(began))
-		}
-		if fastest > time.Second {
-			t.Errorf("%s took %s", path, fastest)
-		}
+		})
 	}
 }

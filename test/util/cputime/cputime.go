@@ -1,32 +1,40 @@
-// Package cputime limits the CPU time of work in a test. Unlike a wall-clock limit, this checks
-// the code's complexity without failing on a busy machine.
-//
-// Work that exceeds the limit is tried twice more and the lowest time counts, because other virtual machines on
-// the same host can inflate the measured CPU time.
+// Package cputime limits the CPU time of work in a test, to check the complexity of code. CPU time does not grow with a
+// machine's load, and the limit grows on a machine that is slower than the reference.
 package cputime
 
 import (
+	"math/rand/v2"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
 )
 
-// tries is the maximum number of times that Within runs the work.
-const tries = 3
+// referenceCost is the CPU time of referenceWork on the machine that the limits are written for.
+const referenceCost = 200 * time.Millisecond
 
-// Within fails the test if the callback exceeds the CPU time limit in three attempts in a row.
+// Within runs the callback once, and fails the test if it exceeds the CPU time limit.
 // It measures the whole process, including the garbage collector, so other goroutines should be idle.
 func Within(tb testing.TB, bound time.Duration, what string, do func()) {
 	tb.Helper()
-	least := time.Duration(1<<63 - 1)
-	for range tries {
-		before := spent(tb)
-		do()
-		if least = min(least, spent(tb)-before); least <= bound {
-			return
-		}
+	used := cost(tb, do)
+	if used <= bound {
+		return
 	}
-	tb.Errorf("%s: used %v of CPU time, want at most %v", what, least, bound)
+	slowness := max(1, float64(cost(tb, referenceWork))/float64(referenceCost))
+	if limit := time.Duration(slowness * float64(bound)); used > limit {
+		tb.Errorf("%s: used %v of CPU time, want at most %v on this machine", what, used, limit)
+	}
+}
+
+// referenceWork sorts a fixed list of numbers.
+func referenceWork() { slices.Sort(rand.New(rand.NewPCG(1, 1)).Perm(1 << 20)) }
+
+func cost(tb testing.TB, do func()) time.Duration {
+	tb.Helper()
+	before := spent(tb)
+	do()
+	return spent(tb) - before
 }
 
 // spent returns the CPU time that the process has used so far.

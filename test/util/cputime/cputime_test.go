@@ -28,28 +28,16 @@ func burnCPU(t *testing.T, d time.Duration) {
 
 func TestSleepDoesNotCountAsCPUTime(t *testing.T) {
 	r := &recorder{TB: t}
-	Within(r, 500*time.Millisecond, "a sleep", func() { time.Sleep(time.Second) })
+	Within(r, 500*time.Millisecond, "a sleep", func() { time.Sleep(600 * time.Millisecond) })
 	if len(r.failures) > 0 {
 		t.Error(r.failures)
 	}
 }
 
-func TestCPULimitCheckFailsIfEveryAttemptExceedsTheLimit(t *testing.T) {
+func TestWorkOverTheLimitFailsAndIsNotRepeated(t *testing.T) {
 	r, n := &recorder{TB: t}, 0
-	Within(r, 20*time.Millisecond, "work", func() { n++; burnCPU(t, 50*time.Millisecond) })
-	if len(r.failures) != 1 || n != tries {
-		t.Errorf("%d tries: %q", n, r.failures)
-	}
-}
-
-func TestCPULimitCheckPassesIfTheLastAttemptMeetsTheLimit(t *testing.T) {
-	r, n := &recorder{TB: t}, 0
-	Within(r, 500*time.Millisecond, "work", func() {
-		if n++; n < tries {
-			burnCPU(t, time.Second)
-		}
-	})
-	if len(r.failures) > 0 || n != tries {
-		t.Errorf("%d tries: %q", n, r.failures)
+	Within(r, time.Microsecond, "work", func() { n++; burnCPU(t, 50*time.Millisecond) })
+	if len(r.failures) != 1 || n != 1 {
+		t.Errorf("%d runs: %q", n, r.failures)
 	}
 }
