@@ -1,6 +1,6 @@
 //go:build e2e
 
-package parity_test
+package parity
 
 import (
 	"flag"
@@ -44,17 +44,19 @@ func TestFilesEndAsTheyExpect(t *testing.T) {
 			t.Parallel()
 			text, err := os.ReadFile(filepath.Join(dir, file))
 			check(t, err)
-			checkExpectation(t, client, text)
+			e := newExecutionOf(t, client, text)
+			defer e.cleanUp(t)
+			checkExpectation(t, e)
 		})
 	}
 }
 
-func checkExpectation(t *testing.T, client cluster, text []byte) {
+// checkExpectation creates a file's objects, and compares the runs with the file's "# expect:" comment.
+func checkExpectation(t *testing.T, e *execution) {
 	t.Helper()
-	want, err := parseExpectation(string(text))
+	want, err := parseExpectation(string(e.text))
 	check(t, err)
-	e := newExecutionOf(t, client, text)
-	defer e.cleanUp(t)
+	e.mustSucceed = func(string) bool { return want.status == "True" }
 	err = e.create(t)
 	if want.refused {
 		if err == nil {

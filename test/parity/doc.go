@@ -9,7 +9,10 @@
 //     be skipped. releases/wrong.txt exempts the recorded outcomes that were bugs.
 //
 // If a file contains "# lax:", its objects are created without strict field validation, which is how client libraries create them.
-// The files in the folder "alpha" run with alpha features enabled. See differential.Profile.FeatureFlags for the flags.
+// The files in the folder "alpha", and those that contain "# alpha:", run with alpha features enabled. See differential.Profile.FeatureFlags
+// for the flags.
+//
+// [Replay] makes the same comparisons without a cluster, for the inputs whose steps are recorded in steps.json.
 //
 // The package also implements "make acceptance", which checks files and admission cases that state their own expected
 // outcome. README.md describes their formats.

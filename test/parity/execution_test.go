@@ -1,6 +1,6 @@
 //go:build e2e
 
-package parity_test
+package parity
 
 import (
 	"bytes"
@@ -9,7 +9,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -17,11 +16,10 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"millrace/crds"
 	"millrace/test/util/testcluster"
@@ -31,10 +29,7 @@ var (
 	timeout  = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
 	annotate = flag.String("annotate", "", "KEY=VALUE pairs, separated by spaces, to put on every run on the cluster under test")
 
-	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
-	defaultNamespace = regexp.MustCompile(`namespace:\s*(default\b|"default"|'default')`)
-	openingComment   = regexp.MustCompile(`^(#.*\n)+`)
-	createdLine      = regexp.MustCompile(`(?m)^Created (\w+) \S+/(\S+)$`)
+	createdLine = regexp.MustCompile(`(?m)^Created (\w+) \S+/(\S+)$`)
 )
 
 // A cluster is where input files are run, with the options for running them.
@@ -71,6 +66,9 @@ type execution struct {
 	namespace string
 	text      []byte
 	lax       bool
+	// mustSucceed reports whether the run with this path is known to succeed. It may be nil.
+	mustSucceed func(path string) bool
+	fixedNames  bool // complete each generateName as the replay does
 
 	rejected   bool
 	prestarted int          // the number of adopted pods; set by outcome
@@ -78,24 +76,11 @@ type execution struct {
 	runs       []run        // the latest list of the namespace's runs, including child TaskRuns
 }
 
-type createdRun struct{ path, kind, name string }
-
-func (c createdRun) is(r run) bool { return r.Kind == c.kind && r.Name == c.name }
-
-func includes(created []createdRun, r run) bool {
-	return slices.ContainsFunc(created, func(c createdRun) bool { return c.is(r) })
-}
-
-// newExecution reads a YAML file and creates a namespace for it. It strips image digests, because the development cluster's registry does not have them.
+// newExecution reads a YAML file and creates a namespace for it.
 func newExecution(t *testing.T, client cluster, file string) *execution {
 	t.Helper()
-	text, err := os.ReadFile(fromRoot(file))
-	check(t, err)
-	return newExecutionOf(t, client, imageDigest.ReplaceAll(text, []byte("$1")))
+	return newExecutionOf(t, client, readInput(t, file))
 }
-
-// isLax reports whether the file's objects are to be created without strict field validation.
-func isLax(text []byte) bool { return bytes.Contains(text, []byte("# lax:")) }
 
 func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	t.Helper()
@@ -110,7 +95,7 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 	// The expected outcomes were recorded with an 11-character namespace name. Another length would truncate derived names differently.
 	namespace, err := client.CreateNamespace(t.Context(), metav1.ObjectMeta{GenerateName: "parity", Labels: client.namespaceLabels})
 	check(t, err)
-	e.namespace, e.text = namespace, defaultNamespace.ReplaceAll(text, []byte("namespace: "+namespace))
+	e.namespace, e.text = namespace, inNamespace(text, namespace)
 	return e
 }
 
@@ -121,11 +106,9 @@ func (e *execution) cleanUp(t *testing.T) {
 
 // create creates the file's objects like "kubectl create", and returns an error if one of them is rejected.
 // It does not call kubectl, because starting kubectl for each file would add 10% to the test's CPU time.
-func (e *execution) create(t *testing.T) (err error) {
+func (e *execution) create(t *testing.T) error {
 	t.Helper()
-	for _, document := range documentSeparator.Split(string(e.text), -1) {
-		err = errors.Join(err, e.createDocument(t, document))
-	}
+	err := eachObject(e.text, func(object *unstructured.Unstructured) error { return e.createObject(t, object) })
 	if err == nil && e.client.cli != "" {
 		err = e.runWithCLI(t)
 	}
@@ -150,19 +133,6 @@ func (e *execution) runWithCLI(t *testing.T) error {
 	return nil
 }
 
-// createDocument creates the object in a YAML document, or each item of a List.
-func (e *execution) createDocument(t *testing.T, document string) error {
-	t.Helper()
-	var object unstructured.Unstructured
-	if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil || object.Object == nil {
-		return err
-	}
-	if !object.IsList() {
-		return e.createObject(t, &object)
-	}
-	return object.EachListItem(func(item runtime.Object) error { return e.createObject(t, item.(*unstructured.Unstructured)) })
-}
-
 func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured) error {
 	t.Helper()
 	kind := object.GroupVersionKind()
@@ -173,19 +143,33 @@ func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured
 	if e.lax {
 		options.FieldValidation = metav1.FieldValidationIgnore
 	}
-	var created *unstructured.Unstructured
-	var err error
-	testcluster.Eventually(t, *timeout, "the webhook to answer", func() bool { // see requireWebhooks
-		created, err = e.client.Create(t.Context(), e.namespace, object, options)
-		return err == nil || !strings.Contains(err.Error(), "failed calling webhook")
-	})
+	path := fmt.Sprint("run", len(e.created))
+	if kind.Kind == crds.KindTaskRun && e.mustSucceed != nil && e.mustSucceed(path) {
+		unstructured.RemoveNestedField(object.Object, "spec", "timeout") // it could expire only because the machine is slow
+	}
+	if e.fixedNames {
+		completeName(object, len(e.created))
+	}
+	created, err := e.client.createAdmitted(t, e.namespace, object, options)
 	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
-		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
+		e.created = append(e.created, createdRun{path, kind.Kind, created.GetName()})
 	}
 	if err == nil && kind.Kind == "LimitRange" {
 		testcluster.Eventually(t, *timeout, "the controller to cache the LimitRange", func() bool { return !e.client.limitRangesAreStale(t) })
 	}
 	return err
+}
+
+// createAdmitted creates an object, and waits for the webhook if it does not answer in time. See requireWebhooks.
+func (c cluster) createAdmitted(
+	t *testing.T, namespace string, object *unstructured.Unstructured, options metav1.CreateOptions,
+) (created *unstructured.Unstructured, err error) {
+	t.Helper()
+	testcluster.Eventually(t, *timeout, "the webhook to answer", func() bool {
+		created, err = c.Create(t.Context(), namespace, object, options)
+		return err == nil || !strings.Contains(err.Error(), "failed calling webhook")
+	})
+	return created, err
 }
 
 // limitRangesAreStale reports whether Millrace's metrics show that its cache lacks a LimitRange. Like Tekton, Millrace reads
@@ -209,10 +193,7 @@ func (e *execution) await(t *testing.T, awaited []createdRun) error {
 	if e.rejected {
 		return nil
 	}
-	return e.poll(t, func(r run) bool {
-		ignored := len(r.OwnerReferences) == 0 && !includes(awaited, r)
-		return ignored || r.Status.Done()
-	})
+	return e.poll(t, func(r run) bool { return isSettled(r, awaited) })
 }
 
 // poll lists the runs until all of them satisfy the predicate. The polling interval grows over time, to avoid adding load
@@ -234,16 +215,42 @@ func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	if e.rejected {
 		return map[string]any{"created": false}
 	}
-	o := outcome{t: t, pods: e.client.CoreV1().Pods(e.namespace), runs: e.runs, want: want, values: map[string]any{"created": true}, paths: map[string]string{}}
-	for _, c := range e.created {
-		if i := slices.IndexFunc(e.runs, c.is); i >= 0 {
-			o.add(e.runs[i], c.path)
-		}
+	o := outcome{
+		runs: e.runs, want: want,
+		log:        func(pod, container string) string { return e.log(t, pod, container) },
+		finalPhase: func(pod string) corev1.PodPhase { return e.finalPhase(t, pod) },
 	}
+	values := o.of(t, e.namespace, e.created)
 	if e.client.prestart {
-		e.prestarted = checkWaitingPods(t, o.pods)
+		e.prestarted = checkWaitingPods(t, e.client.CoreV1().Pods(e.namespace))
 	}
-	return o.normalized(e.namespace)
+	return values
+}
+
+// log returns a container's log. A deleted pod, or a container that never started, has an empty log.
+func (e *execution) log(t *testing.T, pod, container string) string {
+	t.Helper()
+	log, err := e.client.CoreV1().Pods(e.namespace).GetLogs(pod, &corev1.PodLogOptions{Container: container}).DoRaw(t.Context())
+	if err != nil {
+		return ""
+	}
+	return string(log)
+}
+
+// finalPhase waits for the pod to complete and returns its phase.
+func (e *execution) finalPhase(t *testing.T, name string) (phase corev1.PodPhase) {
+	t.Helper()
+	if err := wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
+		pod, err := e.client.CoreV1().Pods(e.namespace).Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return false, err
+		}
+		phase = pod.Status.Phase
+		return phase != corev1.PodPending && phase != corev1.PodRunning, nil
+	}); err != nil {
+		t.Errorf("pod %s did not complete: %v", name, err)
+	}
+	return phase
 }
 
 // listRuns lists PipelineRuns before TaskRuns, so that the result includes every TaskRun of a completed PipelineRun.

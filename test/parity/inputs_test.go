@@ -1,4 +1,4 @@
-package parity_test
+package parity
 
 import (
 	"io/fs"
@@ -12,34 +12,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
-
-	"millrace/crds"
 )
-
-const root = "../.."
-
-var documentSeparator = regexp.MustCompile(`(?m)^---.*$`)
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// fromRoot resolves a path that is absolute or relative to the repository's root.
-func fromRoot(path string) string {
-	if filepath.IsAbs(path) {
-		return path
-	}
-	return filepath.Join(root, path)
-}
 
 // repositoryInputs returns the repository's YAML files that start a run and that need only an empty namespace. It skips the
 // directories bench/ and crds/, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
-	check(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
+	check(t, fs.WalkDir(os.DirFS(fromRoot(".")), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -52,8 +31,6 @@ func repositoryInputs(t *testing.T) (files []string) {
 	}))
 	return files
 }
-
-func isRunKind(kind string) bool { return kind == crds.KindTaskRun || kind == crds.KindPipelineRun }
 
 // kindsIn returns the kinds of the objects in a YAML file. It returns nil if a document is not a Kubernetes object or names a non-default namespace.
 // It also returns nil for an example with a "# page:" comment, because such an example needs the commands on that documentation page.

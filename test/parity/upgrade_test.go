@@ -1,6 +1,6 @@
 //go:build e2e
 
-package parity_test
+package parity
 
 import (
 	"context"

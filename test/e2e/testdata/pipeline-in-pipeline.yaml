@@ -1,4 +1,5 @@
 # A pipeline runs another by name and one that is given with it, and takes their results.
+# alpha: it has a nested pipeline.
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata: {name: pipeline-in-pipeline-inner}

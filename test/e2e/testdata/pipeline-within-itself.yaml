@@ -1,4 +1,5 @@
 # expect: Succeeded=False reason=PipelineInvalidGraph message="pipeline-within-itself runs pipeline-within-itself"
+# alpha: it has a nested pipeline.
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata: {name: pipeline-within-itself}

@@ -46,7 +46,7 @@ internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/r
 internal/network/logins: []
 internal/network/plainhttp: []
 webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
-  test/util/race, test/util/require, test/util/testserver, webhook/certificate]
+  test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
@@ -309,7 +309,7 @@ test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/cal
 test/lint: [crds, test/util/released]
 test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
-test/parity: [crds, test/differential, test/util/testcluster]
+test/parity: [crds, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/testcluster, webhook]
 test/publish: []
 test/pullrequests: [test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]

@@ -8,7 +8,6 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: present}
 spec:
-  timeout: 140s
   taskSpec:
     stepTemplate: {env: [{name: A, valueFrom: {configMapKeyRef: {name: present, key: k}}}]}
     steps: [{name: s, image: busybox, env: [{name: A, value: ""}], script: 'echo "[${A-unset}]"'}]
@@ -17,7 +16,6 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: absent}
 spec:
-  timeout: 140s
   taskSpec:
     stepTemplate: {env: [{name: A, valueFrom: {configMapKeyRef: {name: absent, key: k}}}]}
     steps: [{name: s, image: busybox, env: [{name: A, value: ""}], script: 'echo "[${A-unset}]"'}]

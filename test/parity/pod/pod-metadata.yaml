@@ -5,7 +5,6 @@ metadata:
   name: r
   labels: {app.kubernetes.io/managed-by: other}
 spec:
-  timeout: 140s
   taskSpec:
     steps:
     - name: a

@@ -4,7 +4,6 @@ kind: TaskRun
 metadata:
   name: r
 spec:
-  timeout: 140s
   taskSpec:
     steps:
     - name: a

@@ -4,7 +4,6 @@ kind: TaskRun
 metadata:
   name: r
 spec:
-  timeout: 140s
   retries: 1
   workspaces: [{name: w, emptyDir: {}}]
   taskSpec:

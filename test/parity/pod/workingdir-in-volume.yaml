@@ -4,7 +4,6 @@ kind: TaskRun
 metadata:
   name: r
 spec:
-  timeout: 140s
   workspaces: [{name: w, emptyDir: {}}]
   taskSpec:
     workspaces: [{name: w, mountPath: /data}]

@@ -26,6 +26,15 @@ type Config struct {
 	OnStep func(StepStart)
 	// Files performs real file operations for steps and workspace transfers. Optional.
 	Files Files
+	// Recorded replaces the simulated programs. It is called when a step's turn comes, even if the step will be skipped. Optional.
+	Recorded func(pod types.NamespacedName, container string) RecordedStep
+}
+
+// A RecordedStep is how a step container ended on a real kubelet.
+type RecordedStep struct {
+	Duration time.Duration
+	ExitCode int32
+	Message  string // the termination message
 }
 
 // Files lets a test read and write real files for steps and workspace transfers. Without it, simulated containers touch no files.

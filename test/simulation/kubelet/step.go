@@ -260,16 +260,32 @@ func (k *Kubelet) awaitTurn(m *podState, i int) {
 	if m.over() || c.running == nil || c.commandStarted || c.sidecar || c.spec.Name == pushContainer || m.gated(c.step) {
 		return
 	}
-	switch before {
-	case failed:
+	switch {
+	case before == nothing:
+	case k.cfg.Recorded != nil:
+		c.commandStarted, c.began = true, metav1.NewTime(time.Now())
+		k.replayStep(m, i)
+	case before == failed:
 		k.later(m, time.Millisecond, 20*time.Millisecond, "skip", func(m *podState) {
 			k.endStep(m, i, 1, "Error", outcome{code: 1, reason: "Skipped"})
 		})
-	case nothing:
 	default:
 		c.commandStarted, c.began = true, metav1.NewTime(time.Now())
 		k.runProgram(m, i)
 	}
+}
+
+// replayStep schedules the recorded end of a step.
+func (k *Kubelet) replayStep(m *podState, i int) {
+	step, reason := k.cfg.Recorded(m.key, m.main[i].spec.Name), "Completed"
+	if step.ExitCode != 0 {
+		reason = "Error"
+	}
+	k.later(m, step.Duration+time.Millisecond, step.Duration+200*time.Millisecond, "work", func(m *podState) {
+		if !m.over() && m.main[i].running != nil {
+			k.postStep(m, i, step.ExitCode, reason, step.Message)
+		}
+	})
 }
 
 // runProgram starts a step's command and schedules its exit.
@@ -326,7 +342,7 @@ func (c *container) saveResults(o outcome) {
 	}
 }
 
-// endStep terminates a step's container, and tells the next step whether this one succeeded.
+// endStep ends a simulated program.
 func (k *Kubelet) endStep(m *podState, i int, exit int32, reason string, o outcome) {
 	c := m.main[i]
 	if m.over() || c.running == nil {
@@ -337,7 +353,12 @@ func (k *Kubelet) endStep(m *podState, i int, exit int32, reason string, o outco
 		began = metav1.NewTime(time.Now())
 	}
 	c.saveResults(o)
-	c.end(exit, reason, c.step.message(began, o))
+	k.postStep(m, i, exit, reason, c.step.message(began, o))
+}
+
+// postStep terminates a step's container, and tells the next step whether this one succeeded.
+func (k *Kubelet) postStep(m *podState, i int, exit int32, reason, message string) {
+	m.main[i].end(exit, reason, message)
 	m.posted[i] = succeeded
 	if exit != 0 {
 		m.posted[i] = failed

@@ -1,9 +1,6 @@
-//go:build e2e
-
-package parity_test
+package parity
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,12 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
 	"millrace/test/util/testcluster"
@@ -25,6 +19,20 @@ import (
 var entrypointLogLine = regexp.MustCompile(`(?m)^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d |entrypoint: ).*\n?`)
 
 type run = testcluster.Run
+
+// A createdRun is a run that an input file contains. Its path, such as run0, gives its position in the file.
+type createdRun struct{ path, kind, name string }
+
+func (c createdRun) is(r run) bool { return r.Kind == c.kind && r.Name == c.name }
+
+func includes(created []createdRun, r run) bool {
+	return slices.ContainsFunc(created, func(c createdRun) bool { return c.is(r) })
+}
+
+// isSettled reports whether a run has completed, or is neither a child run nor one of the awaited runs.
+func isSettled(r run, awaited []createdRun) bool {
+	return r.Status.Done() || len(r.OwnerReferences) == 0 && !includes(awaited, r)
+}
 
 // sortKey returns a run's params, which give the TaskRuns of a matrix a stable order.
 func sortKey(r run) (params []string) {
@@ -38,18 +46,31 @@ func sortKey(r run) (params []string) {
 // An outcome describes runs in the format of expected.json. Each key is "PATH PROPERTY". For example, the path
 // run0/build#1/compile means step "compile" in the first TaskRun of task "build" in the file's first run.
 type outcome struct {
-	t      *testing.T
-	pods   typedcorev1.PodInterface
-	runs   []run
-	want   map[string]any
+	runs       []run
+	want       map[string]any
+	log        func(pod, container string) string
+	finalPhase func(pod string) corev1.PodPhase // waits for the pod to complete
+
 	values map[string]any
 	paths  map[string]string // maps a run's name to its key prefix in expected.json, such as run0/build
+}
+
+// of returns the values of the runs that a file created in a namespace.
+func (o *outcome) of(t *testing.T, namespace string, created []createdRun) map[string]any {
+	t.Helper()
+	o.values, o.paths = map[string]any{"created": true}, map[string]string{}
+	for _, c := range created {
+		if i := slices.IndexFunc(o.runs, c.is); i >= 0 {
+			o.add(o.runs[i], c.path)
+		}
+	}
+	return o.normalized(t, namespace)
 }
 
 func (o *outcome) add(r run, path string) {
 	o.paths[r.Name] = path
 	results := map[string]json.RawMessage{}
-	var order []string
+	order := make([]string, 0, len(r.Status.Results))
 	for _, result := range r.Status.Results {
 		order = append(order, result.Name)
 		results[result.Name] = result.Value
@@ -94,21 +115,6 @@ func (o *outcome) add(r run, path string) {
 	o.values[path+" skipped"], o.values[path+" children"] = skipped, counts
 }
 
-// finalPhase waits for the pod to complete and returns its phase.
-func (o *outcome) finalPhase(name string) (phase corev1.PodPhase) {
-	if err := wait.PollUntilContextTimeout(o.t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
-		pod, err := o.pods.Get(ctx, name, metav1.GetOptions{})
-		if err != nil {
-			return false, err
-		}
-		phase = pod.Status.Phase
-		return phase != corev1.PodPending && phase != corev1.PodRunning, nil
-	}); err != nil {
-		o.t.Errorf("pod %s did not complete: %v", name, err)
-	}
-	return phase
-}
-
 func (o *outcome) addStep(pod string, step crds.StepState, path string) {
 	if step.Container == "" { // the run had no pod
 		return
@@ -127,11 +133,8 @@ func (o *outcome) addStep(pod string, step crds.StepState, path string) {
 		o.values[path+" artifacts"] = crds.Artifacts{Inputs: step.Inputs, Outputs: step.Outputs}
 	}
 	lines := []string{}
-	// A deleted pod, or a container that never started, counts as an empty log.
-	if log, err := o.pods.GetLogs(pod, &corev1.PodLogOptions{Container: step.Container}).DoRaw(o.t.Context()); err == nil {
-		for line := range strings.Lines(entrypointLogLine.ReplaceAllString(string(log), "")) {
-			lines = append(lines, strings.TrimRight(line, "\r\n"))
-		}
+	for line := range strings.Lines(entrypointLogLine.ReplaceAllString(o.log(pod, step.Container), "")) {
+		lines = append(lines, strings.TrimRight(line, "\r\n"))
 	}
 	slices.Sort(lines) // stdout and stderr interleave freely
 	o.values[path+" log"] = lines
@@ -141,7 +144,8 @@ func (o *outcome) addStep(pod string, step crds.StepState, path string) {
 var scriptSuffix = regexp.MustCompile(`(/tekton/scripts/script-\d+)-[a-z0-9]{5}\b`)
 
 // normalized replaces the namespace, UIDs and generated names with placeholders.
-func (o *outcome) normalized(namespace string) (values map[string]any) {
+func (o *outcome) normalized(t *testing.T, namespace string) (values map[string]any) {
+	t.Helper()
 	pairs := []string{namespace, "<namespace>"}
 	if slices.ContainsFunc(o.runs, func(r run) bool { return r.GenerateName != "" }) {
 		for _, name := range slices.SortedFunc(maps.Keys(o.paths), func(a, b string) int { return len(b) - len(a) }) {
@@ -152,8 +156,8 @@ func (o *outcome) normalized(namespace string) (values map[string]any) {
 		pairs = append(pairs, string(r.UID), "<uid>")
 	}
 	raw, err := json.Marshal(o.values)
-	check(o.t, err)
+	check(t, err)
 	raw = scriptSuffix.ReplaceAll(raw, []byte("$1"))
-	check(o.t, json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(raw))), &values))
+	check(t, json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(raw))), &values))
 	return values
 }
