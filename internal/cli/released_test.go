@@ -39,7 +39,6 @@ func TestReleasedProjectFileSetsTheSameFlags(t *testing.T) {
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile(".millrace.yaml", text, 0o600))
-	getenv := func(string) string { return "" }
 	for run, own := range map[string]map[string]string{
 		"ci": {
 			"param": "[mode=fast,tag=ci]", "only": "[test]", "result": "[build.digest=abc]", "out": "[src:dist=out]", "debug": "true",
@@ -47,23 +46,41 @@ func TestReleasedProjectFileSetsTheSameFlags(t *testing.T) {
 		},
 		"dev": {"param": "[mode=fast,tag=all]", "skip": "[deploy]", "watch": "true", "task": "[test]", "cache": "[.cache]", "clone-task": "[fetch]"},
 	} {
-		command, _, err := App{}.rootCommand(command.Streams{}).Find([]string{"run"})
-		require.NoError(t, err)
-		p, err := project.Find(t.Context(), getenv)
-		require.NoError(t, err)
-		file, err := p.Open(command.Flags())
-		require.NoError(t, err)
-		_, err = file.ApplyFilenames(true)
-		require.NoError(t, err)
-		_, err = file.Apply(run, nil, true)
-		require.NoError(t, err)
-		got, want := map[string]string{}, map[string]string{
+		want := map[string]string{
 			"filename": "[.tekton,tasks]", "namespace": "builds", "context": "kind", "service-account": "builder", "plain": "true",
 			"workspace": "[src=./app]", "placeholder": "[revision=main]", "disable": "[portability]",
 		}
 		maps.Copy(want, own)
-		command.Flags().Visit(func(f *pflag.Flag) { got[f.Name] = f.Value.String() })
+		defaultRun, got := applyProjectFile(t, run)
 		require.Equal(t, got, want)
-		require.Equal(t, file.Run, "ci")
+		require.Equal(t, defaultRun, "ci")
 	}
+}
+
+// The file has the keys that 0.6.0 added.
+func TestReleasedProjectFileSetsTheFlagsThatWereAddedLater(t *testing.T) {
+	text, err := os.ReadFile("testdata/released/358f4840.millrace.yaml")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile(".millrace.yaml", text, 0o600))
+	_, got := applyProjectFile(t, "")
+	require.Equal(t, got, map[string]string{"from-hub": "[git-clone=0.9]", "storage-class": "fast"})
+}
+
+// applyProjectFile returns the default run of the current directory's .millrace.yaml, and the flags that the file sets for the named run.
+func applyProjectFile(t *testing.T, run string) (defaultRun string, flags map[string]string) {
+	t.Helper()
+	command, _, err := App{}.rootCommand(command.Streams{}).Find([]string{"run"})
+	require.NoError(t, err)
+	p, err := project.Find(t.Context(), func(string) string { return "" })
+	require.NoError(t, err)
+	file, err := p.Open(command.Flags())
+	require.NoError(t, err)
+	_, err = file.ApplyFilenames(true)
+	require.NoError(t, err)
+	_, err = file.Apply(run, nil, true)
+	require.NoError(t, err)
+	flags = map[string]string{}
+	command.Flags().Visit(func(f *pflag.Flag) { flags[f.Name] = f.Value.String() })
+	return file.Run, flags
 }

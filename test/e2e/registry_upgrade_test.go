@@ -9,6 +9,7 @@ import (
 )
 
 // TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, and then upgrades Millrace with the shell command in $UPGRADE.
+// $HAS_RECORDS is set if that release has caches, shared pins and reuse.
 func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("UPGRADE") == "" {
 		t.Skip("run make e2e-install")
@@ -25,6 +26,10 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/failed", "", "Failed")
 	s.untilReason("r-sibling", "Succeeded")
 	s.untilReason("r-during", "Running")
+	checkRecords := func() {}
+	if os.Getenv("HAS_RECORDS") != "" {
+		checkRecords = newRegistrySpace(newSpace(t), s.testRegistry).holdRecords()
+	}
 
 	if out, err := exec.CommandContext(t.Context(), "bash", "-c", os.Getenv("UPGRADE")).CombinedOutput(); err != nil {
 		t.Fatalf("upgrade: %v\n%s", err, out)
@@ -35,4 +40,5 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	rerun := s.rerunFailed(program(t), "failed")
 	s.completes("pipelinerun/"+rerun, "", "Succeeded")
 	s.wantOut(rerun+"-b", "failed-a")
+	checkRecords()
 }

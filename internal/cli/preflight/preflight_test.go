@@ -54,6 +54,7 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
+		"0.6.0": "",
 		"0.5.0": "shared",
 		"0.4.0": "registry | shared",
 		"0.3.0": "binding binding-a | prestarted | registry | shared",
@@ -63,7 +64,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	} {
 		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
 		require.NoError(t, err)
-		if release != firstRelease { // a warning follows the blockers
+		if release != firstRelease && release != previousRelease { // a warning follows the blockers
 			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
 			report.Findings = slices.Delete(report.Findings, report.Blockers, report.Blockers+1)
 		}

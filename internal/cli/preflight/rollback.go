@@ -19,13 +19,15 @@ const (
 	releaseWithoutControls = "0.2.0"
 	// releaseWithOlderLayers can finish any run that the current release started, unless the run keeps its workspace files in a registry.
 	releaseWithOlderLayers = "0.4.0"
+	// releaseWithoutSharedPins has all modes of the current release. It lacks shared pins, and one value of the prestart annotation.
+	releaseWithoutSharedPins = "0.5.0"
 	// previousRelease can finish any run that the current release started, and has all of its modes.
-	previousRelease = "0.5.0"
+	previousRelease = "0.6.0"
 )
 
 // RollbackReleases returns the releases that Options.RollbackTo accepts, oldest first.
 func RollbackReleases() []string {
-	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, previousRelease}
+	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, previousRelease}
 }
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
@@ -55,7 +57,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 			labelledRuns = labelledRuns || run.Labels[crds.LabelEngine] != ""
 			if problem := run.problemIn(c.RollbackTo); problem != "" {
 				c.report.addFinding(Blocker, kind+" "+run.Namespace+"/"+run.Name, problem, "wait for these runs or cancel them, then run this check again")
-			} else if run.needsPins() {
+			} else if c.RollbackTo != previousRelease && run.needsPins() {
 				c.report.addFinding(Warning, kind+" "+run.Namespace+"/"+run.Name,
 					c.RollbackTo+" cannot read shared pins, so later tasks would fetch their remote definitions again",
 					"wait for these runs if their definitions come from a branch or tag that may change")
@@ -66,7 +68,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
-	if c.RollbackTo == previousRelease {
+	if c.RollbackTo == releaseWithoutSharedPins || c.RollbackTo == previousRelease {
 		return
 	}
 	// The Deployments show Millrace's mode. Failing to list them is a blocker only if a run has crds.LabelEngine, a sign that Millrace runs beside Tekton.
@@ -84,9 +86,11 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime == nil && r.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles:
+	case r.Status.CompletionTime != nil, release == previousRelease:
+		return ""
+	case r.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles:
 		return release + " does not support " + crds.AnnotationPrestart + ": " + crds.PrestartSharedFiles
-	case r.Status.CompletionTime != nil, release == previousRelease,
+	case release == releaseWithoutSharedPins,
 		release == releaseWithOlderLayers && !slices.Contains(r.annotationKeys(), crds.AnnotationWorkspaceInputs):
 		return ""
 	case release == releaseWithOlderLayers:

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
+)
+
+// storedRecords has the objects that release 0.6.0 stored on a real cluster during holdRecords of test/e2e. Do not edit the file.
+const storedRecords = "testdata/released/358f4840.json"
+
+// A restoredNamespace is the namespace of storedRecords in an installation.
+type restoredNamespace struct {
+	*installation
+
+	name string
+}
+
+// withStoredRecords starts the controller on the objects of storedRecords, a minute after the last was created.
+func withStoredRecords(t *testing.T, test func(restoredNamespace)) {
+	t.Helper()
+	var list unstructured.UnstructuredList
+	require.NoError(t, list.UnmarshalJSON([]byte(require.ReadFile(t, storedRecords))))
+	namespace := list.Items[0].GetNamespace()
+	installWith(t, apiserver.Config{}, func(i *installation) {
+		i.host.Registry = unreachable{}
+		i.create("namespaces", &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+		for _, object := range list.Items {
+			time.Sleep(time.Until(object.GetCreationTimestamp().Add(time.Minute)))
+			object.SetResourceVersion("")
+			i.server.Put(strings.ToLower(object.GetKind())+"s", object.Object)
+		}
+	}, func(i *installation) { test(restoredNamespace{i, namespace}) })
+}
+
+func (n restoredNamespace) key(name string) types.NamespacedName {
+	return types.NamespacedName{Namespace: n.name, Name: name}
+}
+
+// copyRun creates a PipelineRun like a stored one, and lets the controller start it.
+func (n restoredNamespace) copyRun(stored, name string) {
+	source, _ := n.server.Object(crds.ResourcePipelineRuns, n.key(stored))
+	n.create(crds.ResourcePipelineRuns, map[string]any{
+		"metadata": map[string]any{"namespace": n.name, "name": name, "annotations": source.GetAnnotations()}, "spec": source.Object["spec"],
+	})
+	time.Sleep(time.Minute)
+}
+
+// wantInPod checks that the spec of a pod contains a text.
+func (n restoredNamespace) wantInPod(name, text string) {
+	n.t.Helper()
+	pod, ok := n.server.Object("pods", n.key(name))
+	if !ok {
+		n.t.Fatalf("the pod %s was not created", name)
+	}
+	spec, err := json.Marshal(pod.Object["spec"])
+	require.NoError(n.t, err)
+	if text == "" || !strings.Contains(string(spec), text) {
+		n.t.Errorf("the pod %s lacks %q: %s", name, text, spec)
+	}
+}
+
+// The Tasks were edited after the run had pinned them.
+func TestReleasedSharedPinsAreUsed(t *testing.T) {
+	withStoredRecords(t, func(n restoredNamespace) {
+		_, err := n.actor.Patch("customruns", "status", n.key("pinned-gate"), `{"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
+		require.NoError(n.t, err)
+		time.Sleep(time.Minute)
+		n.wantInPod("pinned-one-pod", "one pinned")
+		n.wantInPod("pinned-two-pod", "two pinned")
+	})
+}
+
+func TestReleasedReuseRecordIsContinued(t *testing.T) {
+	withStoredRecords(t, func(n restoredNamespace) {
+		claim := n.server.Objects("persistentvolumeclaims")[0].GetName()
+		n.copyRun("tested", "retest")
+		n.wantInPod("retest-test-pod", `"claimName":"`+claim+`"`)
+		if _, ok := n.server.Object(crds.ResourceTaskRuns, n.key("retest-build")); ok {
+			n.t.Error("the task build ran again")
+		}
+	})
+}
+
+func TestReleasedCacheRecordIsRestored(t *testing.T) {
+	withStoredRecords(t, func(n restoredNamespace) {
+		record, _ := n.server.Object("resolutionrequests", n.key("millrace-caches"))
+		var entry struct{ Digest string }
+		for _, value := range apiserver.As[crds.ResolutionRequest](record).Status.Annotations {
+			require.NoError(n.t, json.Unmarshal([]byte(value), &entry))
+		}
+		n.copyRun("saves", "restores")
+		n.wantInPod("restores-a-pod", entry.Digest)
+	})
+}
