@@ -43,6 +43,8 @@ import (
 //	WORKLOAD=features         use the workload for the opt-in features
 //	WORKLOAD=prestart         use the workload for pipelines that create their pods early
 //	WORKLOAD=controls         use the workload for fail fast, parallelism limits, retry policies and quotas
+//	WORKLOAD=retests          use the workload for runs with a reuse key
+//	WORKLOAD=definitions      use the workload for runs that share remote definitions
 //	REGISTRY=1                pass the workload's workspaces through a registry
 //	REPLAYS=20 [SEEDS, FROM]  run each seed this many times and compare the hashes
 //	PLANS=all                 systematic plans: every crash, and a sample of the others chosen by FROM
@@ -236,6 +238,16 @@ func TestFailFastParallelismAndRetryControlsBreakNoInvariant(t *testing.T) {
 	simulateFirstSeeds(t, simulation.Controls, fewControlsSeeds)
 }
 
+func TestRetestsBreakNoInvariantUnderFaults(t *testing.T) {
+	onlyIf(t)
+	simulateFirstSeeds(t, simulation.Retests, fewSeedsOfOtherWorkloads)
+}
+
+func TestSharedDefinitionsBreakNoInvariantUnderFaults(t *testing.T) {
+	onlyIf(t)
+	simulateFirstSeeds(t, simulation.Definitions, fewSeedsOfOtherWorkloads)
+}
+
 func TestRegistryWorkspacesAndControlsBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	simulateAll(t, []simulation.Plan{
@@ -253,6 +265,9 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) {
 	}
 	checkCoverage(t, workload, total(simulateAll(t, plans)))
 }
+
+// fewSeedsOfOtherWorkloads is for the workloads without a coverage check. TestRegressionPlansBreakNoInvariant has the seeds of simulation.Features.
+const fewSeedsOfOtherWorkloads = 4
 
 // checkCoverage applies only after this many seeds have run. The first two constants are for the workloads simulation.Prestart and
 // simulation.Controls. The ResourceQuota cases of simulation.Controls need more seeds: fewQuotaSeeds.
