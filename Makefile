@@ -28,7 +28,7 @@ export CGO_ENABLED ?= 0
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
 # The releases whose Go API and recorded runs must keep working, and that the install test upgrades from.
-RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e
+RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.
@@ -40,10 +40,10 @@ CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \
 	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
-# make unit skips these tests. .ci/run runs the last three, and make test WHAT=all runs all of them.
+# make unit skips these tests. .ci/run runs the last three, and the long suites run all of them.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
 # make check and make test also skip these tests. make unit and .ci/run run them.
-SLOW := $(SLOWEST)|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|SmallAndStatic|DiffCompiles
+SLOW := $(SLOWEST)|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
 
 ##@ Start here
 
@@ -99,26 +99,12 @@ test: ## run the unit tests, then run pipelines on a temporary cluster; needs ro
 test-quick: ### test quick: test the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
 	@test/e2e/gate.sh
 
-verify: ### test all: add make lint and the slow suites: race detector, simulations, fuzzing, fault injection and the devcluster's self-test
-	FULL=1 $(MAKE) test
-	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachMutationIsCaught ./...
-	$(MAKE) parity-packaged
-	$(MAKE) sim-few
-	$(MAKE) sim-replay
-	$(MAKE) sim SEEDS=500
-	$(MAKE) sim-features SEEDS=500
-	$(MAKE) sim-retests SEEDS=300
-	$(MAKE) sim-definitions SEEDS=300
-	$(MAKE) sim-prestart SEEDS=500
-	$(MAKE) sim-controls SEEDS=500
-	$(MAKE) sim-registry SEEDS=125
-	$(MAKE) sim-plans
-	$(MAKE) sim-planted
-	$(MAKE) learn-mutants
-	$(MAKE) fuzz
-	$(MAKE) e2e-faults
-	$(MAKE) e2e-helm e2e-publish
-	$(MAKE) -C devcluster selftest
+test-long: ### test long: run the suites that are too slow for .ci/run; the same command resumes (SUITES='NAME…': only these; LIST=1)
+	@test/e2e/long.sh
+
+verify: ### test all: run the whole gate, as .ci/run does, and then the long suites
+	EXTRA=1 $(MAKE) test
+	$(MAKE) test-long
 
 ##@ Test without a cluster
 
@@ -194,6 +180,9 @@ unit-modules:
 
 unit-quick: ### unit quick: test the main module, without the race detector and the slow tests
 	$(GO) test -timeout 1h -skip '$(SLOW)' ./...
+
+unit-race-all: ### unit race: test all of the main module with the race detector, including the slowest tests
+	CGO_ENABLED=1 $(GO) test -race -timeout 2h -skip EachMutationIsCaught ./...
 
 unit-fips: ### unit fips: test the packages that use cryptography in Go's FIPS 140 modes on and only (or FIPS140=only)
 	for mode in $(or $(FIPS140),on only); do GODEBUG=fips140=$$mode $(GO) test -cpu 1 -timeout 1h -skip '$(SLOW)|DuringCertificateRotation' $(CRYPTOGRAPHIC); done
@@ -276,6 +265,10 @@ e2e-existing: ### e2e existing: run test/e2e on the devcluster in KUBECONFIG, wi
 e2e-fresh: ### e2e fresh: start a cluster, install this checkout and run the core tests (ONLY=pattern: these tests instead; KEEP=1)
 	@ONLY='$(value ONLY)' test/e2e/gate.sh e2e
 
+e2e-live-page: ### e2e live-page: test the controller's web page and the tour in Chromium; needs no cluster
+	@type -P chromium >/dev/null || devcluster/install.sh chromium fonts-dejavu-core
+	$(GO) test -count=1 -tags e2e ./hack/pictures
+
 e2e-faults: ### e2e faults: inject the faults that the simulation cannot, such as TLS errors and an etcd restore (SCENARIO=name, LIST=1)
 	@test/e2efaults/faults.sh
 
@@ -331,6 +324,12 @@ parity: ## compare results, logs and skipped tasks with Tekton's and with earlie
 parity-recorded: ### parity recorded: compare with the committed outcomes, or those in PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1, PROFILE=alpha)
 	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' \
 		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) | grep -v '^=== [RP]'
+
+parity-fresh: ### parity fresh: run all recorded inputs on the real pods of a temporary cluster (ONLY=pattern, KEEP=1)
+	@ONLY='$(value ONLY)' test/e2e/gate.sh outcomes
+
+parity-replay: ### parity replay: run the inputs that have recorded steps, without a cluster (ONLY=FILE)
+	PARITY_DIR='$(abspath $(PARITY_DIR))' $(GO) test -run '^TestReplayedInputs/$(value ONLY)' .
 
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh
@@ -398,6 +397,9 @@ pictures: build ### generate pictures: take the docs' screenshots of the live pa
 
 record-releases: ### generate outcomes: record what each release (or FROM=COMMIT) does with new parity inputs (ONLY=pattern: record these again)
 	@ONLY='$(ONLY)' test/parity/releases.sh record $(FROM_RELEASES)
+
+record-steps: ### generate steps: run the parity inputs on real pods, and record their steps for the replay (ONLY=pattern); needs root
+	@ONLY='$(value ONLY)' test/e2e/gate.sh steps
 
 image: ## build the image as an OCI layout, for amd64 and arm64 (or PLATFORM=linux/arm64; FIPS140=on or only)
 	$(GO) -C internal/image run . -out $(CURDIR)/$(BUILD)/image -version $(VERSION) -tag $(VERSION_TAG) \

@@ -1,5 +1,5 @@
-# Publishes a tagged release to this repository's container registry and release page, and its manual to GitHub Pages.
-# The logic is in hack/publish.sh.
+# Runs the gate on a tagged release. It then publishes the release to this repository's container registry and release page,
+# and its manual to GitHub Pages. The logic is in hack/publish.sh.
 name: Release
 
 on:
@@ -12,7 +12,13 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
 
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+    permissions:
+      contents: read
+
   publish:
+    needs: gate
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

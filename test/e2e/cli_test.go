@@ -15,10 +15,14 @@ import (
 	"testing"
 )
 
-// binDir is the directory of the millrace binary. All tests share one binary, because linking it takes seconds.
-var binDir string
+// binDir holds the Go programs that the tests run. The gate builds them before it starts a cluster, and names their directory in $PROGRAMS.
+var binDir = os.Getenv("PROGRAMS")
 
 func TestMain(m *testing.M) {
+	if binDir != "" {
+		m.Run()
+		return
+	}
 	var err error
 	if binDir, err = os.MkdirTemp("", "millrace-e2e"); err != nil {
 		log.Fatal(err)
@@ -29,17 +33,32 @@ func TestMain(m *testing.M) {
 	}
 }
 
-var buildProgram = sync.OnceValues(func() ([]byte, error) {
-	return exec.CommandContext(context.Background(), "go", "build", "-ldflags=-s -w", "-o", filepath.Join(binDir, "millrace"), "../..").CombinedOutput()
-})
+var building sync.Mutex
+
+// goProgram returns the path of the program with this import path. All tests share one binary, because linking it takes seconds.
+func goProgram(tb testing.TB, importPath string) string {
+	tb.Helper()
+	building.Lock()
+	defer building.Unlock()
+	path := filepath.Join(binDir, filepath.Base(importPath))
+	if _, err := os.Stat(path); err == nil {
+		return path
+	}
+	if os.Getenv("PROGRAMS") != "" {
+		tb.Fatalf("$PROGRAMS lacks %s; add it to the programs in test/e2e/gate.sh", importPath)
+	}
+	build := exec.CommandContext(tb.Context(), "go", "build", "-ldflags=-s -w", "-o", path, importPath)
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // some programs run in containers
+	if out, err := build.CombinedOutput(); err != nil {
+		tb.Fatalf("go build: %v: %s", err, out)
+	}
+	return path
+}
 
 // program returns the path of the millrace binary.
 func program(tb testing.TB) string {
 	tb.Helper()
-	if out, err := buildProgram(); err != nil {
-		tb.Fatalf("go build: %v: %s", err, out)
-	}
-	return filepath.Join(binDir, "millrace")
+	return goProgram(tb, "millrace")
 }
 
 // millrace runs the CLI and returns its stdout. The error includes its stderr.

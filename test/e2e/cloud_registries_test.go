@@ -72,8 +72,8 @@ func helperImage(t *testing.T) v1.Image {
 	}
 	root := t.TempDir()
 	build := exec.CommandContext(t.Context(), "sh", "-ec", `mkdir "$0/bin"; cp /bin/busybox "$0/bin/cp"; ln "$0/bin/cp" "$0/bin/echo"
-CGO_ENABLED=0 go build -o "$0/credential-helpers/docker-credential-cloud" ./testdata/credential-helper
-chmod -R a+rX "$0"; tar -C "$0" -c bin credential-helpers`, root)
+install -D "$1" "$0/credential-helpers/docker-credential-cloud"
+chmod -R a+rX "$0"; tar -C "$0" -c bin credential-helpers`, root, goProgram(t, "millrace/test/e2e/testdata/credential-helper"))
 	build.Stderr = os.Stderr
 	archive, err := build.Output()
 	check(err)

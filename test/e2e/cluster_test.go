@@ -22,6 +22,14 @@ import (
 	"millrace/test/util/testcluster"
 )
 
+// slow leaves a test to the long suites. The gate passes -short.
+func slow(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("is slow; run make test WHAT=long SUITES=e2e")
+	}
+}
+
 // A space is a namespace that belongs to one test.
 type space struct {
 	t  *testing.T

@@ -207,7 +207,7 @@ func uploadPack(ctx context.Context, conn net.Conn, config *ssh.ServerConfig, re
 func loadClientImages(t *testing.T) {
 	t.Helper()
 	build := exec.CommandContext(t.Context(), "sh", "-ec",
-		`CGO_ENABLED=0 go build -o "$0/bin/crane" github.com/google/go-containerregistry/cmd/crane; tar -C "$0" -c bin/crane`, t.TempDir())
+		`install -D "$1" "$0/bin/crane"; tar -C "$0" -c bin/crane`, t.TempDir(), goProgram(t, "github.com/google/go-containerregistry/cmd/crane"))
 	build.Stderr = os.Stderr
 	crane, err := build.Output()
 	noError(t, err)

@@ -3,5 +3,5 @@
 //
 //	KUBECONFIG=… AUDIT_LOG=… go test -tags e2e ./test/e2e
 //
-// Cases that need only a YAML file are in testdata, and make acceptance runs them.
+// Cases that need only a YAML file are in testdata, and package parity runs them.
 package e2e

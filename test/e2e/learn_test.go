@@ -12,6 +12,7 @@ import (
 
 // The test runs the solution to the "make learn" exercises in a namespace with a quota and Pod Security "restricted". The solution must clean up its objects.
 func TestCourseSolutionPassesOnARealCluster(t *testing.T) {
+	slow(t) // it compiles the solution
 	t.Parallel()
 	s, module := newSpace(t), filepath.Join(t.TempDir(), "my-informer")
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")

@@ -13,8 +13,8 @@ say() { printf '%s%2d:%02d%s  %s\n' "$dim" $(((SECONDS - t0) / 60)) $(((SECONDS 
 title() { printf '\n%s%s%s\n' "$bold" "$*" "$plain"; }
 die() { printf '%s%s%s\n' "$red" "$*" "$plain" >&2; exit 1; }
 
-# make_image builds .build/image for this machine. The gate builds it once for all its clusters, and sets IMAGE_IS_BUILT.
-make_image() { [ -n "${IMAGE_IS_BUILT:-}" ] || make image PLATFORM="linux/$(go env GOARCH)"; }
+# make_image builds .build/image for this machine.
+make_image() { make image PLATFORM="linux/$(go env GOARCH)"; }
 
 # kustomize_image IMAGE prints an entry for a kustomization's images list.
 # The tag follows the last colon, unless that colon introduces the registry's port.
@@ -66,4 +66,15 @@ unpack_registry() {
       dpkg -x docker-registry_*.deb docker-registry && rm docker-registry_*.deb)
   fi
   export DOCKER_REGISTRY=$PWD/.build/docker-registry/usr/bin/docker-registry
+}
+
+# trust_test_registry creates the CA in the file REGISTRY_CA, and makes the controller trust it. The controller reads its CAs when it starts.
+# The ConfigMap also gets what users paste: public roots and the key.
+trust_test_registry() {
+  if [ ! -s "$REGISTRY_CA" ]; then
+    openssl req -x509 -newkey rsa:2048 -noenc -days 3650 -subj /CN=test -keyout - -out - >"$REGISTRY_CA" 2>/dev/null
+  fi
+  kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f -
+  kubectl -n tekton-pipelines create configmap config-registry-cert --dry-run=client -o yaml \
+    --from-file=cert=<(cat /etc/ssl/certs/ca-certificates.crt "$REGISTRY_CA") | kubectl apply --server-side -f -
 }

@@ -12,6 +12,7 @@ import (
 // A server-side dry run of each overlay checks that the API server knows every field, and that the pods meet the
 // restricted Pod Security level.
 func TestOverlaysAreAppliedWithoutAWarning(t *testing.T) {
+	slow(t)
 	folders, err := filepath.Glob("../../manifests/overlays/*")
 	if err != nil || len(folders) < 3 {
 		t.Fatalf("found the overlays %q, want at least 3: %v", folders, err)

@@ -16,4 +16,4 @@ version=$(kubectl create configmap newest -o jsonpath='{.metadata.resourceVersio
 kubectl get --raw "/api/v1/limitranges?resourceVersionMatch=NotOlderThan&resourceVersion=$version" >/dev/null
 make_image
 install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000
-make parity
+make parity ALL=1

@@ -1,8 +1,7 @@
-# Runs the parts of the gate, and reports their times and failures at the end. Source this file after lib.sh.
-# A lane is a background process that runs parts one after another. A part that fails does not stop the others.
+# Runs checks one after another, and reports their times and failures at the end. A part that fails does not stop the later ones.
+# Source this file after lib.sh, with logs set to the directory for the parts' output.
 
-logs=.build/gate
-lanes=() # process group IDs
+left_out=()
 
 clear_parts() {
   rm -rf $logs
@@ -25,12 +24,10 @@ part() {
   ) >"$log" 2>&1 </dev/null 9>&- # a process that outlives the gate must not hold its lock
   status=$?
   set -e
-  {
-    flock 8 # keeps the output of two lanes apart
-    title "$name"
-    cat "$log"
-    echo "$status $from $((SECONDS - from)) $name" >&8
-  } 8>>$logs/results
+  title "$name"
+  cat "$log"
+  echo "$status $from $((SECONDS - from)) $name" >>$logs/results
+  [ "$status" = 0 ] || say "$red$name failed$plain"
 }
 
 failed_parts() { awk '$1 != 0' $logs/results | cut -d' ' -f4-; }
@@ -41,33 +38,11 @@ required_part() {
   ! failed_parts | grep -qxF "$1" || exit 1
 }
 
-# lane FUNCTION runs the function in the background, in a process group that stop_lanes can end.
-lane() {
-  set -m
-  "$1" </dev/null 9>&- &
-  lanes+=($!)
-  set +m
-}
+# leave_out TEXT names a check that this run lacks.
+leave_out() { left_out+=("$*"); }
 
-# await_lanes ends the gate with an error if a part has failed, or if a lane was killed.
-await_lanes() {
-  local status=0
-  while [ ${#lanes[@]} -gt 0 ]; do
-    wait "${lanes[0]}" || status=$?
-    lanes=("${lanes[@]:1}")
-  done
-  [ "$status" = 0 ] && [ -z "$(failed_parts)" ] || exit 1
-}
-
-# stop_lanes waits until each lane's scripts have removed their clusters.
-stop_lanes() {
-  local group
-  for group in "${lanes[@]}"; do kill -- "-$group" 2>/dev/null || true; done
-  for group in "${lanes[@]}"; do
-    wait "$group" || true
-    while kill -0 -- "-$group" 2>/dev/null; do sleep 0.2; done
-  done
-}
+# skipped_in NAME prints the Go tests that a part skipped.
+skipped_in() { sed -n 's/^ *--- SKIP: \([^ ]*\) .*/\1/p' "$(log_of "$1")" | xargs; }
 
 # failures_in LOG prints the first lines of each failed Go test. If there is none, it prints the lines before each
 # error of make, or else the end of the log.
@@ -82,17 +57,21 @@ failures_in() {
   ' "$1" "$1" | grep . || grep -B 20 '^make.*: \*\*\* ' "$1" || tail -n 30 "$1"
 }
 
-# report_parts STATUS prints each part's start and duration, and then every failure. STATUS is the gate's exit status.
+# report_parts STATUS prints every failure, what was left out, and each part's start and duration. STATUS is the script's exit status.
 report_parts() {
   local name
-  title "Part                          Start   Time"
-  sort -nk2 $logs/results | while read -r status from seconds name; do
-    printf '%-28s %5ds %5ds%s\n' "$name" "$from" "$seconds" "$([ "$status" = 0 ] || echo '  failed')"
-  done
   failed_parts | while read -r name; do
     title "${red}Failed: $name$plain (the whole output is in $(log_of "$name"))"
     failures_in "$(log_of "$name")"
   done
+  if [ ${#left_out[@]} -gt 0 ]; then
+    title "Left out"
+    for name in "${left_out[@]}"; do fold -sw 120 <<<"$name" | sed '1s/^/- /; 2,$s/^/  /'; done
+  fi
+  title "Part                          Start   Time"
+  while read -r status from seconds name; do
+    printf '%-28s %5ds %5ds%s\n' "$name" "$from" "$seconds" "$([ "$status" = 0 ] || echo '  failed')"
+  done <$logs/results
   case $1 in
     0) title "All parts passed in ${SECONDS}s." ;;
     129 | 130 | 143) title "Interrupted." ;;

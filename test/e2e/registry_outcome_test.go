@@ -38,6 +38,17 @@ func (s registrySpace) untilHangs(taskRun string) {
 	})
 }
 
+// timeOut makes a run's timeout expire now. A short timeout in the YAML could expire before the run's pod starts.
+// The webhook rejects this edit, except from the controller.
+func (s space) timeOut(run string) {
+	s.t.Helper()
+	patch := `{"spec": {"timeout": "1s"}}`
+	if strings.HasPrefix(run, "pipelinerun/") {
+		patch = `{"spec": {"timeouts": {"pipeline": "1s"}}}`
+	}
+	s.must("patch", run, "--type=merge", "--as="+controller, "-p", patch)
+}
+
 // withSecondStep adds a step with the given fields to task, which is YAML from fileTask.
 func withSecondStep(task, fields string) string {
 	return strings.TrimSuffix(task, "]}},") + ", {name: second, image: busybox, " + fields + "}]}},"
@@ -49,10 +60,10 @@ func (s registrySpace) stoppedAttemptsSaveTheirFiles(string) {
 	slowToStop := func(file string) string { return fmt.Sprintf("trap 'sleep 2; touch %s; exit 1' TERM", file) + hangs }
 	outOfMemory := strings.Replace(fileTask("oom", ignored, "touch oom; tail /dev/zero"), "image: busybox,",
 		"image: busybox, computeResources: {limits: {memory: 32Mi}},", 1)
-	run := s.pipelineRun("r", "", withSecondStep(fileTask("timeout", ignored+", timeout: 45s", slowToStop("timeout")), skipped)+
+	run := s.pipelineRun("r", "", withSecondStep(fileTask("timeout", ignored, slowToStop("timeout")), skipped)+
 		withSecondStep(fileTask("deleted", ignored, slowToStop("deleted")), skipped)+withSecondStep(outOfMemory, skipped)+
 		withSecondStep(fileTask("image", ignored, "touch image"), "imagePullPolicy: Never, command: [c]")+
-		`{name: nested, onError: continue, timeout: 45s, workspaces: [{name: w}], pipelineSpec: {workspaces: [{name: w}], tasks: [`+
+		`{name: nested, onError: continue, workspaces: [{name: w}], pipelineSpec: {workspaces: [{name: w}], tasks: [`+
 		fileTask("inner", "", "touch nested"+hangs)+`]}},`+
 		fileTask("check", "runAfter: [timeout, deleted, oom, image, nested]", "ls | xargs"), "")
 	run = strings.Replace(run, "busybox, imagePullPolicy: Never", "localhost/absent, imagePullPolicy: Never", 1)
@@ -60,6 +71,10 @@ func (s registrySpace) stoppedAttemptsSaveTheirFiles(string) {
 		_, err := s.try(run, "create", "-f", "-")
 		return err == nil
 	})
+	s.untilHangs("r-timeout")
+	s.timeOut("taskrun/r-timeout")
+	s.untilHangs("r-nested-inner")
+	s.timeOut("pipelinerun/r-nested")
 	s.untilHangs("r-deleted")
 	s.must("delete", "pod", "r-deleted-pod", "--wait=false")
 	s.completes("pipelinerun/r", "", "Succeeded", "Failed: 5 (Ignored: 5)")
@@ -129,8 +144,9 @@ func (s registrySpace) finallyRunsDespiteAConflict(string) {
 
 func (s registrySpace) retriedPushNamesItsCause(string) {
 	s.host = serveOnNode(s.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
-	s.create(s.pipelineRun("r", "", fileTask("a", "onError: continue, timeout: 45s", "touch file"), ""))
+	s.create(s.pipelineRun("r", "", fileTask("a", "onError: continue", "touch file"), ""))
 	s.untilMessage("taskrun/r-a", `"workspace-push" is retrying after an error: `)
+	s.timeOut("taskrun/r-a")
 	s.completes("pipelinerun/r", "", "Failed", `task "a": `, "503")
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed")
 }

@@ -52,8 +52,32 @@ func (s registrySpace) wantOut(taskRun, want string) {
 	s.wantField("taskrun/"+taskRun, ".status.results[0].value", strings.TrimSpace(want))
 }
 
+// This test runs on one node, so that the gate has registry workspaces and caches. It changes a setting that no other parallel test uses.
+func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
+	if os.Getenv("DOCKER_REGISTRY") == "" || os.Getenv("REGISTRY_CA") == "" {
+		t.Skip("needs the registry of make e2e WHAT=fresh")
+	}
+	t.Parallel()
+	cli, secure := program(t), startSecureRegistry(t)
+	newRegistrySpace(newSpace(t), secure).requireTLS() // otherwise Millrace warns that pods may use plain HTTP, and the pages show no warning
+	t.Run("Pages", func(t *testing.T) {
+		t.Parallel()
+		shell := newPageShell(t, cli, "REGISTRY="+secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary")
+		shell.follow("use/registry-workspaces.md")
+		shell.follow("use/caches.md")
+	})
+	for name, test := range map[string]func(registrySpace, string){
+		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newRegistrySpace(newSpace(t), secure), cli)
+		})
+	}
+}
+
 func TestWorkersPassFilesThroughARegistry(t *testing.T) {
-	if os.Getenv("DOCKER_REGISTRY") == "" {
+	if os.Getenv("NODE_FAULT") == "" {
 		t.Skip("needs the three kubelets and the registry of make e2e-lost-nodes")
 	}
 	cli := program(t)
@@ -78,14 +102,7 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 			newRegistrySpace(newSpace(t), plain).plainHTTPWorksWithWarnings()
 		})
 	})
-	t.Run("RequireTLS", func(t *testing.T) {
-		newRegistrySpace(newSpace(t), plain).settingRequiresTLS()
-		// The previous line configured Millrace to require TLS, so run the docs page now. Otherwise Millrace would warn that pods may use plain HTTP.
-		env := []string{"REGISTRY=" + secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary"}
-		shell := newPageShell(t, cli, env...)
-		shell.follow("use/registry-workspaces.md")
-		shell.follow("use/caches.md")
-	})
+	t.Run("RequireTLS", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).settingRequiresTLS() })
 	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {
 		s, node := newWorkerSpace(t)
@@ -199,14 +216,19 @@ func (s registrySpace) plainHTTPWorksWithWarnings() {
 	}
 }
 
-func (s registrySpace) settingRequiresTLS() {
+// requireTLS forbids plain HTTP for workspaces until the test ends.
+func (s registrySpace) requireTLS() {
 	s.configure("config-defaults", "workspace-plain-http=none")
 	run := s.pipelineRun("r", "", fileTask("a", "", "touch file"), "")
 	eventually(s.t, "the setting to apply", func() bool {
 		out, err := s.try(run, "create", "-f", "-", "--dry-run=server")
 		return err == nil && !strings.Contains(out, "plain HTTP")
 	})
-	s.create(run)
+}
+
+func (s registrySpace) settingRequiresTLS() {
+	s.requireTLS()
+	s.create(s.pipelineRun("r", "", fileTask("a", "", "touch file"), ""))
 	s.completes("pipelinerun/r", "", "Failed")
 	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
 }

@@ -109,7 +109,7 @@ func TestV1beta1ObjectsAreConvertedAndRun(t *testing.T) {
 func TestStartedRunRejectsSpecEditsButAllowsLabelEdits(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
-	s.create(strings.Replace(validRun, `script: "true"`, `script: "sleep 60"`, 1))
+	s.create(strings.Replace(validRun, `script: "true"`, `script: "sleep 3600"`, 1))
 	s.until("fine", "started", firstStepRuns)
 	if out, err := s.try("", "patch", "taskrun", "fine", "--type=merge", "-p", `{"spec":{"serviceAccountName":"robot"}}`); err == nil ||
 		!strings.Contains(out, "spec.serviceAccountName") {

@@ -15,14 +15,8 @@ if [ "${KEEP:-}" != 1 ]; then
 fi
 devcluster/up.sh
 eval "$(devcluster/env.sh)"
-# The controller reads the registry's CA when it starts. The ConfigMap also gets what users paste: public roots and the key.
 export REGISTRY_CA=$PWD/.build/registry-ca.pem
-if [ ! -s "$REGISTRY_CA" ]; then
-  openssl req -x509 -newkey rsa:2048 -noenc -days 3650 -subj /CN=test -keyout - -out - >"$REGISTRY_CA" 2>/dev/null
-fi
-kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f -
-kubectl -n tekton-pipelines create configmap config-registry-cert --dry-run=client -o yaml \
-  --from-file=cert=<(cat /etc/ssl/certs/ca-certificates.crt "$REGISTRY_CA") | kubectl apply --server-side -f -
+trust_test_registry
 OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
 unpack_registry
 NODE_FAULT=$PWD/devcluster/fault.sh go test -count=1 -timeout 1h -tags e2e -v ./test/e2e "$@"

@@ -1,0 +1,82 @@
+#!/usr/bin/env bash
+# make test WHAT=long: runs the suites that are too slow for .ci/run, and goes on after a failure.
+# It skips the suites that have passed on the same code, so the same command resumes an interrupted or failed run.
+#   SUITES='NAME…'   run only these, even if they have passed
+#   LIST=1           print the suites
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. test/e2e/lib.sh
+
+# suites prints each suite's name and its arguments for make. Those that need no cluster come first.
+suites() {
+  cat <<'LIST'
+site             site
+live-page        e2e WHAT=live-page
+fips             unit WHAT=fips
+race             unit WHAT=race
+course           learn WHAT=mutants
+fuzz             fuzz
+sim-few          sim WHAT=few
+sim-replay       sim WHAT=replay
+sim-random       sim WHAT=random SEEDS=500
+sim-features     sim WHAT=features SEEDS=500
+sim-retests      sim WHAT=retests SEEDS=300
+sim-definitions  sim WHAT=definitions SEEDS=300
+sim-prestart     sim WHAT=prestart SEEDS=500
+sim-controls     sim WHAT=controls SEEDS=500
+sim-registry     sim WHAT=registry SEEDS=125
+sim-plans        sim WHAT=plans
+mutations        sim WHAT=mutations
+publish          e2e WHAT=publish
+conformance      e2e WHAT=conformance
+e2e              e2e WHAT=fresh ONLY=. BINARIES=compiled
+real-pods        parity WHAT=fresh
+packaged         parity WHAT=packaged
+nodes            e2e WHAT=nodes
+lost-nodes       e2e WHAT=lost-nodes
+beside           e2e WHAT=beside
+faults           e2e WHAT=faults
+kill             e2e WHAT=kill
+soak             e2e WHAT=soak
+helm             e2e WHAT=helm
+install          e2e WHAT=install
+devcluster       -C devcluster selftest
+LIST
+}
+
+# code identifies the checkout's commit and uncommitted changes.
+code() { { git rev-parse HEAD && git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cat; } | sha256sum; }
+
+if [ -n "${LIST:-}" ]; then
+  suites
+  exit
+fi
+names=$(suites | cut -d' ' -f1)
+for name in ${SUITES:-}; do
+  grep -qxF -- "$name" <<<"$names" || die "there is no long suite $name; separate the names with spaces, and use these: $(xargs <<<"$names")"
+done
+unset KUBECONFIG NAME PORT KEEP # each suite starts and removes its own cluster
+
+logs=.build/long passed=.build/long-passed
+. test/e2e/parts.sh
+mkdir -p $passed
+exec 9>.build/long.lock
+flock -n 9 || die "the long suites are already running in this checkout; wait for them to finish"
+clear_parts
+trap 'report_parts $?' EXIT
+leave_out "suites that need another project's programs: make e2e WHAT=migration or pull-requests, and make parity WHAT=differential"
+
+version=$(code)
+earlier=()
+for name in ${SUITES:-$names}; do
+  if [ -z "${SUITES:-}" ] && [ "$(cat "$passed/$name" 2>/dev/null)" = "$version" ]; then
+    earlier+=("$name")
+    continue
+  fi
+  rm -f "$passed/$name"
+  read -ra arguments < <(suites | sed -n "s/^$name  *//p")
+  part "$name" make "${arguments[@]}"
+  failed_parts | grep -qxF "$name" || echo "$version" >"$passed/$name"
+done
+[ ${#earlier[@]} = 0 ] || leave_out "suites that have passed on this code (SUITES='NAME…' runs them again): ${earlier[*]}"
+[ -z "$(failed_parts)" ]
