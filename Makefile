@@ -40,10 +40,10 @@ CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \
 	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
-# make unit skips these tests. .ci/run runs the last three, and the long suites run all of them.
-SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
+# make unit and .ci/run skip these tests. The long suites run them.
+SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|ChecksNameEachMistake|ChaptersPassWithLater
 # make check and make test also skip these tests. make unit and .ci/run run them.
-SLOW := $(SLOWEST)|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
+SLOW := $(SLOWEST)|ShardsWriteOnly|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
 
 ##@ Start here
 
@@ -136,21 +136,24 @@ MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simula
 # No module could import these two programs. The make targets that ran them still work.
 MERGED_PROGRAMS := \,^- package millrace/test/(acceptance|latency/pipeline): removed$$,d
 
-apidiff: $(BUILD)/bin/apidiff $(RELEASE_COMMITS:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
+# A release's API never changes, so all checkouts share its description. The format depends on the versions of Go and apidiff.
+RELEASED_APIS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/millrace/api-$(firstword $(shell { $(GO) version; cat hack/tools/apidiff/go.sum; } 2>&1 | cksum))
+
+apidiff: $(BUILD)/bin/apidiff $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) ### lint api: check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
 	@cd crcache && ../$< -m -w ../$(BUILD)/api.crcache millrace/crcache
 	@for release in $(RELEASE_COMMITS); do for module in '' .crcache; do \
-		[ -e $(BUILD)/api-$$release$$module ] || continue; \
-		changes=$$($< -m -incompatible $(BUILD)/api-$$release$$module $(BUILD)/api$$module 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
+		[ -e $(RELEASED_APIS)/$$release$$module ] || continue; \
+		changes=$$($< -m -incompatible $(RELEASED_APIS)/$$release$$module $(BUILD)/api$$module 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
 		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
 	done; done
 
-$(BUILD)/api-%: $(BUILD)/bin/apidiff
+$(RELEASED_APIS)/%: | $(BUILD)/bin/apidiff
 	@git cat-file -e $* || { echo "apidiff needs commit $*; run git fetch --unshallow"; exit 1; }
-	mkdir -p $@.src && git archive $* | tar -x -C $@.src
-	[ ! -d $@.src/crcache ] || { cd $@.src/crcache && ../../bin/apidiff -m -w $(CURDIR)/$@.crcache millrace/crcache; }
-	cd $@.src && ../bin/apidiff -m -w $(CURDIR)/$@ millrace
-	rm -rf $@.src
+	mkdir -p $(@D) $(BUILD)/api-$*.src && git archive $* | tar -x -C $(BUILD)/api-$*.src
+	cd $(BUILD)/api-$*.src && [ ! -d crcache ] || { cd crcache && ../../bin/apidiff -m -w $@.crcache millrace/crcache; }
+	cd $(BUILD)/api-$*.src && ../bin/apidiff -m -w $@.new millrace
+	mv $@.new $@ && rm -rf $(BUILD)/api-$*.src
 
 rules: $(BUILD)/bin/promtool ### lint alerts: test the alerting rules with promtool
 	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION_TAG) >/dev/null

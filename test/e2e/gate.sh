@@ -102,8 +102,8 @@ cluster_with_millrace() {
 # play PACKAGE FLAG... runs the tests of test/PACKAGE in their directory, as go test does. The tests mostly wait for pods, so more of them
 # run at once than the machine has cores. Some send Ctrl-C, which a shell's background job would ignore.
 play() { (cd "test/$1" && exec env --default-signal=INT,HUP "$PROGRAMS/$1.test" -test.timeout 2h -test.v "${@:2}"); }
-e2e() { play e2e -test.parallel 10 "$@"; }
-parity() { play parity -test.parallel 16 "$@"; }
+e2e() { play e2e -test.parallel 8 "$@"; }
+parity() { play parity -test.parallel 20 "$@"; }
 
 # core_e2e runs the tests of pipelines and their main features. It leaves two to .ci/run: the kill -9 test is slow,
 # and the outage test removes the webhook's endpoints, which does not stop Kubernetes 1.34 from calling the webhook.
@@ -143,7 +143,6 @@ whole_gate() {
   required_part "packages" unit_packages
   part "unit tests" make unit-main
   part "race detector, other modules" in_parallel unit-race unit-modules
-  part "RBAC and shard simulations" in_parallel rbac sim-shards
   all_e2e=yes
   cluster_with_millrace compiled
   part "admission cases" admission_cases
@@ -152,6 +151,7 @@ whole_gate() {
   part "end-to-end tests" e2e -test.short
   [ -z "${ABSENT_SAMPLES:-}" ] || leave_out "samples that are absent: $ABSENT_SAMPLES"
   [ -n "${HELM:-}" ] || type -P helm >/dev/null || leave_out "the tests of the Helm chart, which need helm or micromamba"
+  leave_out "slow unit tests: $(sed -n 's/^SLOWEST := //p' Makefile | tr '|' ' ')"
   leave_out "end-to-end tests that are slow or need other nodes or programs: $(skipped_in "end-to-end tests")"
   leave_out "the long suites of make test WHAT=long: $(LIST=1 test/e2e/long.sh | cut -d' ' -f1 | xargs)"
 }

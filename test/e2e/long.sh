@@ -17,6 +17,7 @@ race             unit WHAT=race
 course           learn WHAT=mutants
 fuzz             fuzz
 sim-few          sim WHAT=few
+sim-shards       sim WHAT=shards
 sim-replay       sim WHAT=replay
 sim-random       sim WHAT=random SEEDS=500
 sim-features     sim WHAT=features SEEDS=500

@@ -39,6 +39,7 @@ func TestInvalidRunsFailWithTheSameReasonsAsInTekton(t *testing.T) {
 }
 
 func TestRunFailsIfQuotaRequiresLimitsThatItsPodLacks(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")

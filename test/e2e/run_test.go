@@ -100,6 +100,7 @@ func TestARunSurvivesKill9OfTheController(t *testing.T) {
 
 // The controller is killed just after a TaskRun is created, when it may or may not have created the pod.
 func TestControllerKill9AfterTaskRunCreationYieldsOnePod(t *testing.T) {
+	slow(t)
 	s := newSpace(t)
 	for i, name := range []string{"a", "b", "c", "d"} {
 		s.create(strings.ReplaceAll(threeSteps, "name: three", "name: "+name))
