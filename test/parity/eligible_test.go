@@ -4,10 +4,11 @@ package parity
 
 import (
 	"fmt"
-	"path"
-	"reflect"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
+	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,26 +16,17 @@ import (
 	"millrace/crds"
 )
 
-// The replay does not run the entrypoint, a kubelet or a real API server. So an input is replayed only if it uses nothing but what these lists have.
-var (
-	replayedKinds = []string{
-		crds.APIVersion + " Task", crds.APIVersion + " TaskRun", crds.APIVersion + " Pipeline", crds.APIVersion + " PipelineRun",
-		crds.Group + "/v1beta1 StepAction",
-	}
-	// Nearly every step has these flags of the entrypoint, so the inputs that stay on real pods test them.
-	replayedFlags = []string{
-		"-step", "-steps", "-wait_file", "-wait_file_content", "-lock", "-script", "-entrypoint", "-results", "-max_message", "-overflow_up_to", "-workspace",
-	}
-)
-
-// kubeletFolders have inputs whose scripts examine their container or provoke the entrypoint, which their pods do not show.
-var kubeletFolders = []string{"test/parity/pod", "test/parity/mounts", "test/parity/containers", "test/parity/audit-tasks", statedInputs}
+// replayedKinds are the kinds that the simulated API server stores as a real one does.
+var replayedKinds = []string{
+	crds.APIVersion + " Task", crds.APIVersion + " TaskRun", crds.APIVersion + " Pipeline", crds.APIVersion + " PipelineRun",
+	crds.Group + "/v1beta1 StepAction", "v1 ConfigMap", "v1 Secret", "v1 ServiceAccount", "v1 LimitRange",
+}
 
 // inputNeedsCluster returns why an input cannot be replayed, or "".
 func inputNeedsCluster(in *input) string {
 	switch {
-	case slices.Contains(kubeletFolders, path.Dir(in.name)):
-		return "its folder tests the pod"
+	case in.stated:
+		return "it states its own outcome"
 	case in.alpha:
 		return "it needs alpha feature flags"
 	case isLax(in.text):
@@ -52,48 +44,44 @@ func inputNeedsCluster(in *input) string {
 	return ""
 }
 
-// podNeedsKubelet returns why a pod cannot be replayed, or "".
+// podNeedsKubelet returns why a pod cannot be replayed, or "". A recording is valid only if the pod, the input's other objects
+// and the entrypoint decide what the steps do.
 func podNeedsKubelet(pod *corev1.Pod) string {
-	switch {
-	case len(pod.Spec.InitContainers) > 0:
-		return "a pod has an init container"
-	case pod.Spec.SecurityContext != nil && !reflect.ValueOf(*pod.Spec.SecurityContext).IsZero():
-		return "a pod has a securityContext"
-	case len(pod.Status.ContainerStatuses) == 0:
+	if len(pod.Status.ContainerStatuses) == 0 {
 		return "a pod did not start"
 	}
-	for _, volume := range pod.Spec.Volumes {
-		if volume.EmptyDir == nil && !strings.HasPrefix(volume.Name, "tekton-internal-") && !strings.HasPrefix(volume.Name, "kube-api-access-") {
-			return "a pod has a volume other than emptyDir"
+	for _, v := range pod.Spec.Volumes {
+		if v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil {
+			return "a pod has a volume that other pods could change"
 		}
 	}
 	for _, status := range pod.Status.ContainerStatuses {
+		if !strings.HasPrefix(status.Name, "step-") {
+			return "a pod has a sidecar"
+		}
 		if ended := status.State.Terminated; status.State.Waiting != nil || ended != nil && ended.Reason != "Completed" && ended.Reason != "Error" {
 			return "a container did not start, or was killed"
 		}
 	}
-	for _, c := range pod.Spec.Containers {
-		if why := containerNeedsKubelet(c); why != "" {
-			return why
-		}
+	if slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil }) {
+		return "a pod has a sidecar"
 	}
 	return ""
 }
 
-func containerNeedsKubelet(c corev1.Container) string {
-	switch {
-	case !strings.HasPrefix(c.Name, "step-"):
-		return "a pod has a sidecar"
-	case c.SecurityContext != nil:
-		return "a step has a securityContext"
+// entrypointDigest identifies the source of the programs that run in a step's container.
+func entrypointDigest(t *testing.T) string {
+	t.Helper()
+	const files = `{{if and .Module .Module.Main}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
+	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", files, "./entrypoint", "./entrypoint/cel", "./entrypoint/mask")
+	list.Dir, list.Stderr = fromRoot("."), t.Output()
+	out, err := list.Output()
+	check(t, err)
+	var source []byte
+	for file := range strings.Lines(string(out)) {
+		text, err := os.ReadFile(strings.TrimSuffix(file, "\n"))
+		check(t, err)
+		source = append(source, text...)
 	}
-	for _, arg := range c.Args {
-		if arg == "--" {
-			break
-		}
-		if strings.HasPrefix(arg, "-") && !slices.Contains(replayedFlags, arg) {
-			return "a step has the entrypoint's flag " + arg
-		}
-	}
-	return ""
+	return digestOf(source)
 }

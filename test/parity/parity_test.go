@@ -26,11 +26,16 @@ var (
 func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	client := newClient(t)
 	requireWebhooks(t, client)
-	recordings := loadSteps(t, fromRoot(stepsFile))
+	recordings, entrypoint := loadSteps(t, fromRoot(stepsFile)), entrypointDigest(t)
 	var replayed, ordinary, alpha []*input
+	outdated := 0
 	for _, in := range selectedInputs(t) {
+		recording := recordings[in.digest]
+		if recording != nil && recording.Entrypoint != entrypoint {
+			outdated++
+		}
 		switch {
-		case recordings[in.digest] != nil && (*skipReplayed || in.fakeClock):
+		case recording != nil && (in.fakeClock || *skipReplayed && recording.Entrypoint == entrypoint):
 			replayed = append(replayed, in)
 		case in.alpha:
 			alpha = append(alpha, in)
@@ -39,6 +44,9 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 		}
 	}
 	t.Logf("%d inputs run on the cluster, and %d are left to the replay", len(ordinary)+len(alpha), len(replayed))
+	if outdated > 0 {
+		t.Logf("the entrypoint has changed since %d inputs were recorded; to leave them to the replay again, run make generate WHAT=steps", outdated)
+	}
 	t.Run("replayed", func(t *testing.T) { checkAdmitted(t, client, replayed) })
 	runAll := func(p differential.Profile, inputs []*input) func(*testing.T) {
 		return func(t *testing.T) {

@@ -30,14 +30,14 @@ func TestRecordSteps(t *testing.T) {
 	client := newClient(t)
 	requireWebhooks(t, client)
 	var mu sync.Mutex
-	recordings := map[string]*stepRecording{}
+	recordings, entrypoint := map[string]*stepRecording{}, entrypointDigest(t)
 	t.Cleanup(func() { saveSteps(t, *newSteps, recordings) }) // runs after the parallel subtests
 	for _, in := range selectedInputs(t) {
 		t.Run(in.name, func(t *testing.T) {
 			if !in.fakeClock {
 				t.Parallel()
 			}
-			recording := &stepRecording{Name: in.name}
+			recording := &stepRecording{Name: in.name, Entrypoint: entrypoint}
 			if why := inputNeedsCluster(in); why != "" {
 				t.Log("stays on real pods:", why)
 			} else {

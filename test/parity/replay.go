@@ -187,8 +187,10 @@ func (r *replay) log(pod, container string) string {
 func (r *replay) create(in *input) (created []createdRun, err error) {
 	err = eachObject(inNamespace(in.text, replayNamespace), func(object *unstructured.Unstructured) error {
 		object.SetNamespace(replayNamespace)
-		if err := admit(object, func() { completeName(object, len(created)) }); err != nil {
-			return err
+		if object.GroupVersionKind().Group == crds.Group {
+			if err := admit(object, func() { completeName(object, len(created)) }); err != nil {
+				return err
+			}
 		}
 		if isRunKind(object.GetKind()) {
 			created = append(created, createdRun{fmt.Sprint("run", len(created)), object.GetKind(), object.GetName()})

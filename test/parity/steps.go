@@ -27,8 +27,10 @@ const (
 
 // A stepRecording has what an input's steps did on a real kubelet, in a run that had the expected outcome.
 type stepRecording struct {
-	Name string                  `json:"name"`
-	Pods map[string]*recordedPod `json:"pods"`
+	Name string `json:"name"`
+	// Entrypoint identifies the entrypoint's source. With another entrypoint, the steps could do something else.
+	Entrypoint string                  `json:"entrypoint"`
+	Pods       map[string]*recordedPod `json:"pods"`
 }
 
 type recordedPod struct {
