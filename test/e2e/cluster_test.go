@@ -180,7 +180,7 @@ const patience = 5 * time.Minute
 // start kubectl, so the pause between two checks grows to a second.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	pauses := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 1.4, Steps: 7}.DelayFunc()
+	pauses := pollPauses()
 	for end := time.After(patience); !is(); {
 		select {
 		case <-time.After(pauses()):
@@ -188,6 +188,11 @@ func eventually(t *testing.T, what string, is func() bool) {
 			t.Fatalf("timed out after %s waiting for %s", patience, what)
 		}
 	}
+}
+
+// pollPauses grows from 0.1 s to 1 s, because quick polling by parallel tests takes CPU time from the pods that they wait for.
+func pollPauses() wait.DelayFunc {
+	return wait.Backoff{Duration: 100 * time.Millisecond, Factor: 1.4, Steps: 7}.DelayFunc()
 }
 
 // get returns a TaskRun, which must exist.
@@ -211,14 +216,14 @@ func (s space) untilRun(resource, name, what string, wanted func(run) bool) (las
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	err := testcluster.Poll(ctx, resource+"/"+name+" to be "+what, func() (done bool, err error) {
+	err := pollPauses().Until(ctx, true, true, func(context.Context) (done bool, err error) {
 		if last, err = s.getRun(resource, name); apierrors.IsNotFound(err) {
 			return false, nil
 		}
 		return err == nil && wanted(last), err
 	})
 	if err != nil {
-		s.t.Fatalf("%v; its last status was %s", err, last)
+		s.t.Fatalf("waiting for %s/%s to be %s: %v; its last status was %s", resource, name, what, err, last)
 	}
 	return last
 }

@@ -13,6 +13,7 @@ import (
 )
 
 func TestLocalRunLifecycle(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	cli := program(t)
 	for name, test := range map[string]func(space, string){

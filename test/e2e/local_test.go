@@ -15,6 +15,7 @@ import (
 )
 
 func TestLocalAccess(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	cli := program(t)
 	for name, test := range map[string]func(space, string){

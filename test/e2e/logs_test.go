@@ -88,6 +88,7 @@ func TestLogsCommandPrintsLogsAndExitStatusOfSelectedRun(t *testing.T) {
 }
 
 func TestLogsCommandFollowsRunsThatRetryOrFailFastOrLimitParallelism(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newLogsSession(t)
 	s.must("create", "-f", "local/logs-controls.yaml")

@@ -112,6 +112,7 @@ func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 
 // The manual lists this among the risks of prestart.
 func TestOnlyAnOrdinaryPodGetsTheVariablesOfANewService(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	const next = `
@@ -155,6 +156,7 @@ func TestPrestartedPodIsDeletedIfItsTaskNeverRuns(t *testing.T) {
 }
 
 func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "two", "--hard=pods=2")
@@ -171,6 +173,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 
 // The first task builds its files only once the other tasks' pods exist. Those must neither disturb it nor miss a change.
 func TestPrestartedStepsSeeTheSameFiles(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	const run = `---

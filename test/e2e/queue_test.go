@@ -66,6 +66,7 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, pol
 
 // The step ignores SIGTERM, so it runs for the pod's grace period after the cancellation.
 func TestCancelledRunHoldsConcurrencySlotUntilItsStepExits(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -143,6 +144,7 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
 }
 
 func TestDeadlockBetweenConcurrencyGroupsIsReported(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	for _, groups := range [][2]string{{"db", "web"}, {"web", "db"}} {

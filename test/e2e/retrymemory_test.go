@@ -11,6 +11,7 @@ import (
 
 // The kernel really kills the step "hungry", which needs 200 MiB. The step "small" shows that other steps keep their memory.
 func TestRetryRaisesTheMemoryOfAKilledStep(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	const limited = "computeResources: {requests: {memory: 32Mi}, limits: {memory: 64Mi}},"
 	for name, test := range map[string]struct {

@@ -13,6 +13,7 @@ import (
 
 // The first run waits until a save cancels it. The second run tests the saved file, and its download starts no third run.
 func TestWatchTestsEachSavedVersion(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	s := newSpace(t)
 	dir, command := s.project(program(t), sourceTask("echo got $(cat a) | tee report; if grep -q slow a; then sleep 3600; fi"), "echo slow >a")
