@@ -40,10 +40,14 @@ CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \
 	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
-# make unit and .ci/run skip these tests. The long suites run them.
-SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|ChecksNameEachMistake|ChaptersPassWithLater
+# make unit and .ci/run skip these tests. make unit WHAT=full runs all but the first, which is make sim WHAT=mutations.
+SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|OneLargeMatrixAfterAnother
+SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram
 # make check and make test also skip these tests. make unit and .ci/run run them.
 SLOW := $(SLOWEST)|ShardsWriteOnly|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
+# With -short, random tests draw fewer cases. Many tests wait, so more packages run at once than the machine has cores.
+SAMPLE := -short
+UNIT = test $(SAMPLE) -timeout 1h -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 ##@ Start here
 
@@ -168,21 +172,24 @@ unit: ## run the unit tests and a few simulations
 unit-all: unit-main unit-race unit-modules ### unit all: test every module, with the race detector on the concurrent packages
 
 unit-main:
-	$(GO) test -timeout 1h -skip '$(SLOWEST)' $$($(GO) list ./... | grep -vE '^millrace/($(CONCURRENT))$$')
+	$(GO) $(UNIT) -skip '$(SLOWEST)' $$($(GO) list ./... | grep -vE '^millrace/($(CONCURRENT))$$')
 
 unit-race:
-	CGO_ENABLED=1 $(GO) test -race -timeout 1h $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
+	CGO_ENABLED=1 $(GO) $(UNIT) -race $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
 
 unit-modules:
-	$(GO) -C hack/tools/crdgen test -timeout 1h ./...
-	$(GO) -C hack/tools/manifests test -timeout 1h ./...
-	$(GO) -C internal/image test -timeout 1h ./...
-	$(GO) -C bench test -timeout 1h ./...
-	cd crcache && CGO_ENABLED=1 $(GO) test -race -timeout 1h ./...
+	$(GO) -C hack/tools/crdgen $(UNIT) ./...
+	$(GO) -C hack/tools/manifests $(UNIT) ./...
+	$(GO) -C internal/image $(UNIT) ./...
+	$(GO) -C bench $(UNIT) ./...
+	cd crcache && CGO_ENABLED=1 $(GO) $(UNIT) -race ./...
 	$(MAKE) -C devcluster test
 
 unit-quick: ### unit quick: test the main module, without the race detector and the slow tests
-	$(GO) test -timeout 1h -skip '$(SLOW)' ./...
+	$(GO) $(UNIT) -skip '$(SLOW)' ./...
+
+unit-full: ### unit full: test every module with all random cases and the slowest tests
+	$(MAKE) --keep-going unit-all SAMPLE= SLOWEST=EachMutationIsCaught
 
 unit-race-all: ### unit race: test all of the main module with the race detector, including the slowest tests
 	CGO_ENABLED=1 $(GO) test -race -timeout 2h -skip EachMutationIsCaught ./...

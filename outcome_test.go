@@ -38,7 +38,12 @@ import (
 func TestRegistryRunEndsAsOnASharedVolume(t *testing.T) {
 	onlyIf(t)
 	silenceKlog(t)
-	users, outcomes, count := []int{os.Geteuid()}, map[string]int{}, fromEnvironment("PIPELINES", race.Pick(60, 5))
+	count := race.Pick(60, 5)
+	if testing.Short() {
+		count = min(count, 20)
+	}
+	count = fromEnvironment("PIPELINES", count)
+	users, outcomes := []int{os.Geteuid()}, map[string]int{}
 	if os.Geteuid() == 0 {
 		users = append(users, 1000, 2000)
 	}

@@ -58,8 +58,11 @@ const (
 )
 
 // These are the default test sizes. fewSeeds is the number of simulations with random faults. The determinism test runs fewReplayed
-// seeds, and runs each of them fewReplays times. fewPlans is the number of single-fault simulations for each workload and each kind of fault.
-var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
+// seeds, and runs each of them fewReplays times.
+var fewSeeds, fewReplayed, fewReplays = race.Pick(2, 1), 1, 2
+
+// smallSample reports whether the tests leave out their most expensive simulations.
+func smallSample() bool { return testing.Short() || race.Enabled }
 
 func TestMain(m *testing.M) {
 	// Keep only apimachinery's logging error handler. Its rate-limiting handler remembers the real start time, and would sleep for decades
@@ -316,6 +319,8 @@ func TestSelectedFaultPlanBreaksNoInvariant(t *testing.T) {
 
 func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
+	const fewSeedsOfFeatures = 3 // each takes several times as long as any other plan
+	features, clean := 0, map[string]*simulation.Result{}
 	for _, text := range []string{
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
@@ -381,7 +386,12 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := simulateAndCompare(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
+		if p.Workload == simulation.Features {
+			if features++; features > fewSeedsOfFeatures && testing.Short() {
+				continue
+			}
+		}
+		if r := simulateAndCompare(t, p, clean); len(r.Violations) > 0 {
 			t.Error(shrinkAndExplain(t, r))
 		}
 	}
@@ -393,7 +403,7 @@ func TestSimulationIsDeterministic(t *testing.T) {
 	if os.Getenv(replaysEnv) == "" && os.Getenv(seedsEnv) != "" {
 		t.Skip("SEEDS is set without REPLAYS")
 	}
-	if os.Getenv(seedsEnv) == "" && !race.Enabled {
+	if os.Getenv(seedsEnv) == "" && !smallSample() {
 		some = append(some, randomPlan(207911)) // with this seed, an outage fails several requests at the same instant
 	}
 	var all []simulation.Plan
@@ -454,14 +464,15 @@ func plans(t *testing.T) (all []simulation.Plan) {
 		if len(r.Violations) > 0 {
 			t.Error(shrinkAndExplain(t, r))
 		}
-		most := fromEnvironment(plansEnv, fewPlans)
+		most := fromEnvironment(plansEnv, 1)
 		limits := simulation.Limits{Crash: most, StaleRestart: most, MissedEvent: most}
 		switch {
 		case os.Getenv(plansEnv) == "all":
 			limits = simulation.Limits{Crash: math.MaxInt, StaleRestart: 50, MissedEvent: 80}
 		case os.Getenv(plansEnv) == "every":
 			limits = simulation.Limits{Crash: math.MaxInt, StaleRestart: math.MaxInt, MissedEvent: math.MaxInt}
-		case most == 0:
+		case most == 0, os.Getenv(plansEnv) == "" && smallSample(): // one plan, whose kind rotates
+			limits = simulation.Limits{}
 			*[]*int{&limits.Crash, &limits.StaleRestart, &limits.MissedEvent}[(i+firstSeed())%3] = 1
 		}
 		all = slices.Concat(all, simulation.Systematic(r, limits))
@@ -550,7 +561,7 @@ func revision() string {
 func TestFaultScenariosBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	for _, w := range simulation.Scenarios() {
-		if w.Name == simulation.FloodScenario && race.Enabled {
+		if w.Name == simulation.FloodScenario && smallSample() {
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {

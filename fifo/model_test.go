@@ -243,7 +243,11 @@ func (s *stream) checkFreshness(resourceVersion string) error {
 
 // Guarantee 6: after processing a FIFO entry, the consumer has received every change up to that entry's resourceVersion.
 func TestStoreEventuallyMatchesServerAfterRandomEventsAndRelists(t *testing.T) {
-	for seed := range uint64(150) {
+	seeds := uint64(150)
+	if testing.Short() {
+		seeds = 50
+	}
+	for seed := range seeds {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &stream{
 				server:   &server{Rand: rand.New(rand.NewPCG(seed, 4)), t: t, now: map[string]*wire.Object{}},

@@ -233,6 +233,7 @@ func TestReadsAreConsistentDuringWrites(t *testing.T) {
 					t.Error(err)
 				}
 				x.Stats()
+				runtime.Gosched() // otherwise the writer waits for a whole time slice whenever it yields
 				if n == 10 {
 					indexer.AddIndex(x, fmt.Sprint("late", i), indexer.OwnerUID)
 				}

@@ -201,7 +201,11 @@ func (m *model) same(what string, got, want []types.NamespacedName) {
 
 // Guarantee 2: replaying the change notifications reproduces the cache contents.
 func TestReplayingNotificationsReproducesCacheAfterRandomOperations(t *testing.T) {
-	for seed := range uint64(60) {
+	seeds := uint64(60)
+	if testing.Short() {
+		seeds = 20
+	}
+	for seed := range seeds {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			m := newModel(t, seed)
 			m.disconnectAndRelist()

@@ -189,12 +189,15 @@ func rotateUnderLoad(t *testing.T) {
 		defer mu.Unlock()
 		return len(authorities) > 2 // Three distinct CAs mean two rotations.
 	}
-	asked := 0
+	asked, pause := 0, 20*time.Millisecond
+	if testing.Short() || race.Enabled { // each request costs a TLS handshake
+		pause *= 5
+	}
 	var clients sync.WaitGroup
 	for n := range 4 {
 		clients.Go(func() {
 			for i := n; !rotated() && time.Since(began) < 3*time.Minute; i++ {
-				time.Sleep(time.Duration(race.Pick(20, 100)) * time.Millisecond) // the race detector makes each TLS handshake much slower
+				time.Sleep(pause)
 				serving, authority, err := servers[i%2].admit(replicas[i/2%2])
 				mu.Lock()
 				asked++

@@ -592,8 +592,12 @@ var weights = []int{0, 0, 0, 1, 1, 2, 3, 3, 4, 4, 4, 5, 6, 7, 7, 7, 7, 7, 8, 8, 
 // This test compares the queue with a reference model on random call sequences. It covers guarantees 1 to 12 and
 // 15 to 17 of doc.go.
 func TestQueueMatchesReferenceImplementationOnRandomCalls(t *testing.T) {
-	const runs, steps = 150, 300
-	for seed := range uint64(runs) {
+	const steps = 300
+	seeds := uint64(150)
+	if testing.Short() {
+		seeds = 50
+	}
+	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			m := newModel(t)

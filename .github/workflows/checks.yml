@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, unit, sim WHAT=rbac, sim WHAT=shards, site]
+        target: [lint, unit, sim WHAT=rbac, site]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -124,7 +124,11 @@ func randomText(r *rand.Rand, alphabet string, length int) string {
 func TestNoSecretSurvivesAndOtherOutputIsUnchanged(t *testing.T) {
 	// Small alphabets make values that overlap, repeat and start with each other.
 	alphabets := []string{"ab", "ab\n", "abcdefghijklmnopqrstuvwxyzABCDEF0123456789", "a/+= &%?:@'\"\\<$\t\r\n\x00é😀"}
-	for seed := range uint64(300) {
+	seeds := uint64(300)
+	if testing.Short() {
+		seeds = 75
+	}
+	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 1))
 		alphabet := alphabets[r.IntN(len(alphabets))]
 		values := make([]string, 1+r.IntN(4))

@@ -12,6 +12,7 @@ suites() {
   cat <<'LIST'
 site             site
 live-page        e2e WHAT=live-page
+unit             unit WHAT=full
 fips             unit WHAT=fips
 race             unit WHAT=race
 course           learn WHAT=mutants

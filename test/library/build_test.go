@@ -30,9 +30,9 @@ func publishRepository(t *testing.T) *publishedRepository {
 	require.NoError(t, err)
 	r, dir := &publishedRepository{root: root, env: os.Environ()}, t.TempDir()
 	// The commit's module goes into a temporary module cache. Dependencies come from the usual cache, or else the usual proxy.
-	proxies := "file://" + filepath.Join(r.run(t, root, "go", "env", "GOMODCACHE"), "cache", "download") + "," + r.run(t, root, "go", "env", "GOPROXY")
+	linkModules(t, r.run(t, root, "go", "env", "GOMODCACHE"), filepath.Join(dir, "modules"))
 	r.env = append(r.env,
-		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOPROXY="+proxies, "GOPRIVATE=example.com", "GONOPROXY=example.com", "GOSUMDB=off",
+		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOPRIVATE=example.com", "GONOPROXY=example.com", "GOSUMDB=off",
 		"GOFLAGS=-mod=mod -modcacherw -trimpath -buildvcs=false", "GOWORK=off", "GOTOOLCHAIN=local", "CGO_ENABLED=0",
 		"PATH="+filepath.Join(r.run(t, root, "go", "env", "GOROOT"), "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
 		"GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_ALLOW_PROTOCOL=file:https", "GIT_CONFIG_COUNT=2",
@@ -51,6 +51,21 @@ func publishRepository(t *testing.T) *publishedRepository {
 	git("commit", "--quiet", "--message", "Publish")
 	r.commit = git("rev-parse", "HEAD")
 	return r
+}
+
+// linkModules gives a new module cache the hosts' folders of another, so that Go does not unpack every dependency again.
+func linkModules(t *testing.T, from, to string) {
+	t.Helper()
+	for _, folder := range []string{".", "cache/download"} {
+		hosts, err := os.ReadDir(filepath.Join(from, folder))
+		require.NoError(t, err)
+		require.NoError(t, os.MkdirAll(filepath.Join(to, folder), 0o755))
+		for _, host := range hosts {
+			if name := host.Name(); strings.Contains(name, ".") && name != "example.com" {
+				require.NoError(t, os.Symlink(filepath.Join(from, folder, name), filepath.Join(to, folder, name)))
+			}
+		}
+	}
 }
 
 func (r *publishedRepository) run(t *testing.T, dir, program string, args ...string) string {

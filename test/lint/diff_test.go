@@ -54,9 +54,10 @@ func TestDocumentedAddResourceDiffCompiles(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "overlay.json"), overlay, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	vet := exec.CommandContext(t.Context(), "go", "vet", "-overlay", filepath.Join(dir, "overlay.json"), ".") // type-checks without the cost of linking
-	vet.Dir = root
-	if out, err := vet.CombinedOutput(); err != nil {
-		t.Fatalf("go vet: %v\n%s", err, out)
+	// Unlike go build, this does not link.
+	compile := exec.CommandContext(t.Context(), "go", "list", "-export", "-overlay", filepath.Join(dir, "overlay.json"), ".")
+	compile.Dir = root
+	if out, err := compile.CombinedOutput(); err != nil {
+		t.Fatalf("compiling failed: %v\n%s", err, out)
 	}
 }

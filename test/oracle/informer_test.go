@@ -213,10 +213,15 @@ func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *
 func checkSeeds(t *testing.T, seeds uint64, generate func(seed uint64) script, compare func(*informerPair) string) {
 	t.Helper()
 	r := newCoverage()
+	if testing.Short() {
+		seeds /= 4
+	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { checkScript(t, generate(seed), compare, r) })
 	}
-	r.requireAllResponses(t)
+	if !testing.Short() {
+		r.requireAllResponses(t)
+	}
 }
 
 func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {

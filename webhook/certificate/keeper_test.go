@@ -101,7 +101,11 @@ var must = require.NoError
 // This test simulates 90 days with stale caches, restarts, network partitions, clock skew, and a Secret
 // that is deleted or corrupted. API servers must accept the certificate of every ready replica throughout.
 func TestPublishedBundleAlwaysVerifiesServingCert(t *testing.T) {
-	for seed := range uint64(3) {
+	seeds := uint64(3)
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate90Days(t, seed) })
 	}
 }

@@ -36,11 +36,15 @@ type randomTask struct {
 func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 	t.Parallel()
 	const shards = 16 // the number of goroutines; it is high because each Pull sleeps in awaitNextTick
+	count := *pipelines
+	if testing.Short() {
+		count /= 5
+	}
 	results := make(chan [2]int, shards)
 	for shard := range shards {
 		go func() {
 			var counts [2]int
-			for seed := shard; seed < *pipelines; seed += shards {
+			for seed := shard; seed < count; seed += shards {
 				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 					dir := dirInMemory
 					if seed%10 == 0 { // also test on a disk, where inode reuse and append detection differ from tmpfs
@@ -58,7 +62,7 @@ func TestTasksSeeWhatASharedVolumeWouldHold(t *testing.T) {
 		counts := <-results
 		joins, conflicts = joins+counts[0], conflicts+counts[1]
 	}
-	if t.Logf("%d joins succeeded and %d conflicted", joins, conflicts); min(joins, conflicts) < *pipelines/20 {
+	if t.Logf("%d joins succeeded and %d conflicted", joins, conflicts); min(joins, conflicts) < count/20 {
 		t.Error("the generator draws too few of one kind")
 	}
 }
