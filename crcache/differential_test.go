@@ -32,6 +32,7 @@ import (
 
 	"millrace/crcache"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/race"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
@@ -41,10 +42,18 @@ var (
 	seedCount = flag.Uint64("seeds", 24, "the number of seeds of the differential test")
 )
 
+// endOfSeeds returns the seed after the last one. With -short, each view gets one seed, or only two views do under the race detector.
+func endOfSeeds() uint64 {
+	if testing.Short() {
+		return *firstSeed + uint64(race.Pick(len(views()), 2))
+	}
+	return *firstSeed + *seedCount
+}
+
 // The stock cache and the byte cache watch one server, with random options, writes and faults.
 // Their reads must always be equal, and so must their events, unless a fault made the two relist at different times.
 func TestCacheBehavesLikeTheStockCache(t *testing.T) {
-	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+	for seed := *firstSeed; seed < endOfSeeds(); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d := newDifferential(t, seed)

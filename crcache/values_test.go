@@ -31,7 +31,7 @@ import (
 // Guarantee 6: each seed generates a type and its objects, and reads them under one transform, also in the other forms.
 func TestValuesEqualTheStockCachesForGeneratedTypes(t *testing.T) {
 	others := slices.Concat(views()[:5], []view{customView[fieldMap](), customView[struct{}](), {"widgets", &selfLabeled{}, &listOf[selfLabeled]{}}})
-	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+	for seed := *firstSeed; seed < endOfSeeds(); seed++ {
 		for n, v := range append([]view{customView[generated]()}, others...) {
 			t.Run(fmt.Sprint(seed, "/", n), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { compareValues(t, seed, v) })
