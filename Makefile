@@ -42,7 +42,8 @@ CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskru
 	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
 # make unit and .ci/run skip these tests. make unit WHAT=full runs all but the first, which is make sim WHAT=mutations.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|OneLargeMatrixAfterAnother
-SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram
+SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram|GenerateIsDeterministic|ImageDigestIsReproducible
+SLOWEST := $(SLOWEST)|BothSidesRead|ReplayRejectsMerged|AboutAsLargeAs|SameSeedGeneratesTheSameObjects|RunsHaveUniqueKeys
 # make check and make test also skip these tests. make unit and .ci/run run them.
 SLOW := $(SLOWEST)|ShardsWriteOnly|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
 # With -short, random tests draw fewer cases. Many tests wait, so more packages run at once than the machine has cores.
@@ -169,7 +170,7 @@ lint-workflows: $(BUILD)/bin/actionlint ### lint workflows: validate the GitHub 
 unit: ## run the unit tests and a few simulations
 	$(VARIANT)
 
-unit-all: unit-main unit-race unit-modules ### unit all: test every module except bench, with the race detector on the concurrent packages
+unit-all: unit-main unit-race unit-modules ### unit all: test every module, with the race detector on the concurrent packages
 
 unit-main:
 	$(GO) $(UNIT) -skip '$(SLOWEST)' $$($(GO) list ./... | grep -vE '^millrace/($(CONCURRENT))$$')
@@ -178,9 +179,10 @@ unit-race:
 	CGO_ENABLED=1 $(GO) $(UNIT) -race $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
 
 unit-modules:
-	$(GO) -C hack/tools/crdgen $(UNIT) ./...
+	$(GO) -C hack/tools/crdgen $(UNIT) -skip '$(SLOWEST)' ./...
 	$(GO) -C hack/tools/manifests $(UNIT) ./...
-	$(GO) -C internal/image $(UNIT) ./...
+	$(GO) -C internal/image $(UNIT) -skip '$(SLOWEST)' ./...
+	$(GO) -C bench $(UNIT) -skip '$(SLOWEST)' ./...
 	$(GO) -C crcache $(UNIT) ./...
 	cd crcache && CGO_ENABLED=1 $(GO) $(UNIT) -race ./...
 	$(MAKE) -C devcluster test
@@ -190,7 +192,6 @@ unit-quick: ### unit quick: test the main module, without the race detector and 
 
 unit-full: ### unit full: test every module with all random cases and the slowest tests
 	$(MAKE) --keep-going unit-all SAMPLE= SLOWEST=EachMutationIsCaught
-	$(GO) -C bench test -timeout 1h ./...
 
 unit-race-all: ### unit race: test all of the main module with the race detector, including the slowest tests
 	CGO_ENABLED=1 $(GO) test -race -timeout 2h -skip EachMutationIsCaught ./...

@@ -138,8 +138,7 @@ quick_gate() {
 
 # The unit tests include those of make lint WHAT=docs and WHAT=interfaces, and the replay of recorded inputs.
 whole_gate() {
-  part "lint" in_parallel lint-go lint-modules lint-workflows rules
-  part "Go API" in_parallel apidiff
+  part "lint, Go API" in_parallel lint-go apidiff rules lint-modules lint-workflows
   required_part "packages" unit_packages
   part "unit tests" make unit-main
   part "race detector, other modules" in_parallel unit-race unit-modules
@@ -151,7 +150,7 @@ whole_gate() {
   part "end-to-end tests" e2e -test.short
   [ -z "${ABSENT_SAMPLES:-}" ] || leave_out "samples that are absent: $ABSENT_SAMPLES"
   [ -n "${HELM:-}" ] || type -P helm >/dev/null || leave_out "the tests of the Helm chart, which need helm or micromamba"
-  leave_out "the random cases that go test -short omits, the tests of bench/, and slow unit tests: $(sed -n 's/^SLOWEST := \(\$(SLOWEST)\)\?//p' Makefile | tr '|' ' ' | xargs)"
+  leave_out "the random cases that go test -short omits, and slow unit tests: $(sed -n 's/^SLOWEST := \(\$(SLOWEST)\)\?//p' Makefile | tr '|' ' ' | xargs)"
   leave_out "end-to-end tests that are slow or need other nodes or programs: $(skipped_in "end-to-end tests")"
   leave_out "the long suites of make test WHAT=long: $(LIST=1 test/e2e/long.sh | cut -d' ' -f1 | xargs)"
 }
