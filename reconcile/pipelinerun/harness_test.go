@@ -45,6 +45,7 @@ type settings struct {
 	DeletedManifest   string          // a digest that the workspace registry no longer has
 	OnlyWarn          bool            // accept a remote definition even if its signature does not match TrustedKey
 	WithoutPins       bool            // behave like an earlier release, which did not store (pin) resolved definitions in ResolutionRequests
+	SharedPins        bool            // share pins between runs, as the controller does
 }
 
 // runKey is the key of the run that runOfTasks returns.
@@ -115,6 +116,9 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 	}
 	if !h.settings.WithoutPins {
 		parts.Pins = client
+	}
+	if h.settings.SharedPins {
+		parts.Resolution.SharedPins = resolution.NewSharedPins(client)
 	}
 	config := h.settings.Config
 	config.DefaultTimeout = h.settings.DefaultTimeout.Duration
