@@ -31,6 +31,9 @@ export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=o
 RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
+# Make would ignore these misspellings, and run other tests than you asked for.
+$(foreach name,what only suites suite SUITE,$(if $(filter command,$(origin $(name))),$(error there is no variable $(name); use WHAT, ONLY or SUITES)))
+
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
 
@@ -102,13 +105,14 @@ test: ## run the unit tests, then run pipelines on a temporary cluster; needs ro
 	$(VARIANT)
 
 test-quick: ### test quick: test the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
+	$(if $(SUITES)$(filter command,$(origin LIST)),$(error SUITES and LIST need WHAT=long))
 	@test/e2e/gate.sh
 
 test-long: ### test long: run the suites that are too slow for .ci/run; the same command resumes (SUITES='NAME…': only these; LIST=1)
 	@test/e2e/long.sh
 
 verify: ### test all: run the whole gate, as .ci/run does, and then the long suites
-	EXTRA=1 $(MAKE) test
+	EXTRA=1 $(MAKE) test SUITES=
 	$(MAKE) test-long
 
 ##@ Test without a cluster
@@ -337,11 +341,11 @@ parity-recorded: ### parity recorded: compare with the committed outcomes, or th
 	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' \
 		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) | grep -v '^=== [RP]'
 
-parity-fresh: ### parity fresh: run all recorded inputs on the real pods of a temporary cluster (ONLY=pattern, KEEP=1)
+parity-fresh: ### parity fresh: run the inputs on the real pods of a temporary cluster (ONLY=pattern, KEEP=1)
 	@ONLY='$(value ONLY)' test/e2e/gate.sh outcomes
 
-parity-replay: ### parity replay: run the inputs that have recorded steps, without a cluster (ONLY=FILE)
-	PARITY_DIR='$(abspath $(PARITY_DIR))' $(GO) test -run '^TestReplayedInputs/$(value ONLY)' .
+parity-replay: ### parity replay: run the inputs that have recorded steps, without a cluster (ONLY=pattern)
+	PARITY_DIR='$(abspath $(PARITY_DIR))' PARITY_ONLY='$(value ONLY)' $(GO) test -run '^TestReplayedInputs' .
 
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
 	@test/e2e/packaged.sh

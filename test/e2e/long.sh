@@ -2,7 +2,7 @@
 # make test WHAT=long: runs the suites that are too slow for .ci/run, and goes on after a failure.
 # It skips the suites that have passed on the same code, so the same command resumes an interrupted or failed run.
 #   SUITES='NAME…'   run only these, even if they have passed
-#   LIST=1           print the suites
+#   LIST=1           print the suites instead
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
@@ -49,14 +49,14 @@ LIST
 # code identifies the checkout's commit and uncommitted changes.
 code() { { git rev-parse HEAD && git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cat; } | sha256sum; }
 
-if [ -n "${LIST:-}" ]; then
-  suites
-  exit
-fi
 names=$(suites | cut -d' ' -f1)
 for name in ${SUITES:-}; do
   grep -qxF -- "$name" <<<"$names" || die "there is no long suite $name; separate the names with spaces, and use these: $(xargs <<<"$names")"
 done
+if [ -n "${LIST:-}" ]; then
+  for name in ${SUITES:-$names}; do suites | grep "^$name "; done
+  exit
+fi
 unset KUBECONFIG NAME PORT KEEP # each suite starts and removes its own cluster
 
 logs=.build/long passed=.build/long-passed
@@ -68,6 +68,7 @@ clear_parts
 trap 'report_parts $?' EXIT
 leave_out "suites that need another project's programs: make e2e WHAT=migration or pull-requests, and make parity WHAT=differential"
 
+say "suites: $(xargs <<<"${SUITES:-$names}")"
 version=$(code)
 earlier=()
 for name in ${SUITES:-$names}; do

@@ -154,7 +154,7 @@ func (in *input) problems(got map[string]any) (problems []string) {
 	for file, values := range in.expected {
 		for key, want := range values {
 			if diff := cmp.Diff(want, got[key]); diff != "" {
-				problems = append(problems, fmt.Sprintf("%s: %s (-recorded +got):\n%s", file, key, diff))
+				problems = append(problems, fmt.Sprintf("%s: %s (-expected.json +got):\n%s", file, key, diff))
 			}
 		}
 	}

@@ -42,8 +42,8 @@ var uid = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 // clock. The controller must create the pods that were recorded, and the runs must have their expected outcomes. The function
 // controller runs the controller until its context is cancelled.
 //
-// The environment variable PARITY_DIR adds folders of inputs. NEW_STEPS names a file of new recordings: Replay then tries
-// these instead, and saves those that give the expected outcomes.
+// The environment variable PARITY_DIR adds folders of inputs, and PARITY_ONLY selects files with a regular expression. NEW_STEPS names
+// a file of new recordings: Replay then tries these instead, and saves those that give the expected outcomes.
 func Replay(t *testing.T, controller func(context.Context, *rest.Config) error) {
 	t.Helper()
 	inputs, recordings := loadInputs(t, strings.Fields(os.Getenv("PARITY_DIR")), true), loadSteps(t, fromRoot(stepsFile))
@@ -51,14 +51,18 @@ func Replay(t *testing.T, controller func(context.Context, *rest.Config) error) 
 		updateSteps(t, controller, inputs, recordings, loadSteps(t, path))
 		return
 	}
+	only, err := regexp.Compile(os.Getenv("PARITY_ONLY"))
+	check(t, err)
+	inputs = slices.DeleteFunc(inputs, func(in *input) bool {
+		return recordings[in.digest] == nil || !slices.ContainsFunc(slices.Collect(maps.Keys(in.expected)), only.MatchString)
+	})
+	if len(inputs) == 0 {
+		t.Fatalf("no input with recorded steps matches %q; make parity WHAT=fresh runs the inputs that have none", only)
+	}
 	for _, in := range inputs {
-		recording := recordings[in.digest]
-		if recording == nil {
-			continue
-		}
 		t.Run(in.name, func(t *testing.T) {
 			t.Parallel()
-			for _, problem := range replayInput(t, controller, in, recording) {
+			for _, problem := range replayInput(t, controller, in, recordings[in.digest]) {
 				t.Error(problem)
 			}
 		})
