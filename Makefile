@@ -31,8 +31,13 @@ export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=o
 RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
-# Make would ignore these misspellings, and run other tests than you asked for.
-$(foreach name,what only suites suite SUITE,$(if $(filter command,$(origin $(name))),$(error there is no variable $(name); use WHAT, ONLY or SUITES)))
+# Make ignores a misspelled variable, and runs other tests than you asked for. A known name is in capitals, and occurs in the source.
+# An unknown name is not an error, because it may be meant for Go or another program.
+GIVEN = $(foreach name,$(.VARIABLES),$(if $(filter command,$(origin $(name))),$(name)))
+KNOWN = $(shell [[ '$(1)' != *[[:lower:]]* ]] && grep -rlwF -m1 --include=Makefile --include='*.sh' --include='*.go' --exclude-dir='.?*' '$(1)' .)
+ifeq ($(MAKELEVEL),0)
+$(foreach name,$(GIVEN),$(if $(call KNOWN,$(name)),,$(warning warning: no target uses the variable $(name); check its spelling)))
+endif
 
 # VARIANT runs the rule that WHAT selects. It clears WHAT, because nested calls of make would inherit it.
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
@@ -105,7 +110,7 @@ test: ## run the unit tests, then run pipelines on a temporary cluster; needs ro
 	$(VARIANT)
 
 test-quick: ### test quick: test the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
-	$(if $(SUITES)$(filter command,$(origin LIST)),$(error SUITES and LIST need WHAT=long))
+	$(if $(SUITES),$(error SUITES needs WHAT=long))
 	@test/e2e/gate.sh
 
 test-long: ### test long: run the suites that are too slow for .ci/run; the same command resumes (SUITES='NAME…': only these; LIST=1)

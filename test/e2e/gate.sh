@@ -152,7 +152,7 @@ whole_gate() {
   [ -n "${HELM:-}" ] || type -P helm >/dev/null || leave_out "the tests of the Helm chart, which need helm or micromamba"
   leave_out "the random cases that go test -short omits, and slow unit tests: $(sed -n 's/^SLOWEST := \(\$(SLOWEST)\)\?//p' Makefile | tr '|' ' ' | xargs)"
   leave_out "end-to-end tests that are slow or need other nodes or programs: $(skipped_in "end-to-end tests")"
-  leave_out "the long suites of make test WHAT=long: $(LIST=1 SUITES= test/e2e/long.sh | cut -d' ' -f1 | xargs)"
+  leave_out "the long suites of make test WHAT=long: $(LIST=1 SUITES= ONLY= test/e2e/long.sh | cut -d' ' -f1 | xargs)"
 }
 
 record_steps() {

@@ -49,6 +49,7 @@ LIST
 # code identifies the checkout's commit and uncommitted changes.
 code() { { git rev-parse HEAD && git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cat; } | sha256sum; }
 
+[ -z "${ONLY:-}" ] || die "ONLY does not apply to the long suites; use SUITES='NAME…'"
 names=$(suites | cut -d' ' -f1)
 for name in ${SUITES:-}; do
   grep -qxF -- "$name" <<<"$names" || die "there is no long suite $name; separate the names with spaces, and use these: $(xargs <<<"$names")"
