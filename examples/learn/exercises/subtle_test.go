@@ -6,14 +6,15 @@ const dataRace = "your program has a data race"
 // provokedBy names the check that provokes a variant's race between goroutines. Only that check runs, because an earlier one can meet the race
 // by chance, and then fails with another message.
 var provokedBy = map[string]string{
-	"3 signals before it queues":                 "loses_no_delta",
-	"3 empties the queue in two steps":           "loses_no_delta",
-	"4 waits in an if":                           "random_run",
-	"4 marks the key in a second step":           "random_run",
-	"4 wakes a worker only for the first key":    "random_run",
-	"4 shuts down without the lock":              "random_run",
-	"5 calls Done before it records the outcome": "random_run",
-	"5 waits for reconciles instead of workers":  "any_moment",
+	"3 signals before it queues":                  "loses_no_delta",
+	"3 empties the queue in two steps":            "loses_no_delta",
+	"3 forgets an object on its way to the cache": "leaving_the_queue",
+	"4 waits in an if":                            "random_run",
+	"4 marks the key in a second step":            "random_run",
+	"4 wakes a worker only for the first key":     "random_run",
+	"4 shuts down without the lock":               "random_run",
+	"5 calls Done before it records the outcome":  "random_run",
+	"5 waits for reconciles instead of workers":   "any_moment",
 }
 
 // subtleVariants are mistakes that work in most runs, and that need a particular timing, fault or input to show.
@@ -49,6 +50,9 @@ var subtleVariants = []variant{
 	{3, "signals before it queues", "f.mu.Lock()\n\tdefer f.mu.Unlock()\n\tf.pending = append(f.pending, d)",
 		"defer func() { f.mu.Lock(); defer f.mu.Unlock(); f.pending = append(f.pending, d) }()", "finds the queue empty"},
 	{3, "empties the queue in two steps", "deltas := f.pending", "deltas := f.pending; f.mu.Unlock(); f.mu.Lock()", "was lost"},
+	{3, "forgets an object on its way to the cache", "old := i.Cache.Apply(d)",
+		"known := i.fifo.known; leaving := known.Get(Key(d.Object)) == d.Object; if leaving { known.Apply(Delta{Object: d.Object, Deleted: true}) }; " +
+			"old := i.Cache.Apply(d); if leaving { known.Apply(d) }", "has left the queue but is not yet in the cache"},
 	{3, "merges a deletion away", "f.pending = append(f.pending, d)",
 		"f.pending = append(slices.DeleteFunc(f.pending, func(o Delta) bool { " +
 			"return o.Object != nil && d.Object != nil && Key(o.Object) == Key(d.Object) }), d)",

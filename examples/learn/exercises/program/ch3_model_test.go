@@ -248,6 +248,29 @@ func closeEvents(s *scenario) {
 	}
 }
 
+// listWhileQueueEmpties answers a list microseconds after the handler continues, so that one arrives at each point between the queue and the cache.
+// The list lacks the last object in the queue.
+func listWhileQueueEmpties(s *scenario) {
+	defer lab.Shuffle(1)()
+	random := rand.New(rand.NewPCG(1, 0))
+	for range 300 {
+		m := s.newInformerModel()
+		m.list(func() {})
+		m.block()
+		for _, name := range []string{"web", "job"} {
+			m.change(name, false)
+			m.wait(2 * polling)
+		}
+		m.list(func() {
+			m.change("job", true)
+			m.unblock()
+			time.Sleep(microseconds(random))
+		})
+		m.verify()
+		s.stop(m.running, "Informer.Run")
+	}
+}
+
 // longBacklog blocks the handler for a long time, during a large first list and many events.
 func longBacklog(s *scenario) {
 	const pods, updates = 1200, 12_000

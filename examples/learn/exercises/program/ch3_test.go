@@ -212,6 +212,7 @@ func TestChapter3(t *testing.T) {
 	})
 
 	check(t, "loses no delta that arrives while it takes others", closeEvents)
+	check(t, "finds the deletion of an object that is leaving the queue", listWhileQueueEmpties)
 	check(t, "keeps watching while the handler is blocked", longBacklog)
 	check(t, "queues only transformed objects", queueOnlyTransformedObjects)
 	checkRandom(t, randomEvents)
