@@ -111,6 +111,7 @@ test: ## run the unit tests, then run pipelines on a temporary cluster; needs ro
 
 test-quick: ### test quick: test the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
 	$(if $(SUITES),$(error SUITES needs WHAT=long))
+	$(if $(ONLY),$(error make test has no ONLY; see "Run one test" in CONTRIBUTING.md))
 	@test/e2e/gate.sh
 
 test-long: ### test long: run the suites that are too slow for .ci/run; the same command resumes (SUITES='NAME…': only these; LIST=1)
