@@ -138,10 +138,14 @@ func kubectl(stdin string, args ...string) (string, error) {
 	return new(testcluster.Cluster).Kubectl(ctx, stdin, args...)
 }
 
-// waitForRollout waits for the rollout of the controller's Deployment. The argument install is the Deployment's namespace.
+// waitForRollout waits until only the current pods of the controller's Deployment exist. The argument install is the Deployment's namespace.
 func (s space) waitForRollout(install string) {
 	s.t.Helper()
 	s.kubectl("-n", install, "rollout", "status", "deployment/millrace-controller", "--timeout="+patience.String())
+	// kubectl does not wait for terminating pods, and one of them may still be the leader.
+	eventually(s.t, "the previous controller to exit", func() bool {
+		return s.kubectl("-n", install, "get", "pods", "-l", "app.kubernetes.io/name=millrace", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}") == ""
+	})
 }
 
 // A run holds the fields of a TaskRun or PipelineRun that the tests check.
