@@ -17,7 +17,6 @@ import (
 	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/internal/base/cachespec"
-	"millrace/internal/base/pac"
 	"millrace/internal/base/pure"
 	"millrace/internal/buildcache"
 	"millrace/reconcile/call"
@@ -82,30 +81,6 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 }
 
 var errNoCacheClient = errors.New("the controller's Client does not implement CacheClient")
-
-// cacheScope returns the scope of the run's top-level PipelineRun, or else its own.
-func (r *Reconciler) cacheScope(ctx context.Context, run metav1.Object) (buildcache.Scope, error) {
-	unknown := buildcache.Scope{Kind: buildcache.Unknown}
-	client, ok := r.deps.Client.(CacheClient)
-	if !ok {
-		return unknown, errNoCacheClient
-	}
-	const maxAncestors = 16
-	for range maxAncestors {
-		owner := metav1.GetControllerOf(run)
-		if owner == nil || owner.Kind != crds.KindPipelineRun {
-			return buildcache.ScopeOf(run), nil
-		}
-		parent, err := client.GetPipelineRunMetadata(ctx, types.NamespacedName{Namespace: run.GetNamespace(), Name: owner.Name})
-		if err != nil || parent.UID != owner.UID {
-			return unknown, err
-		}
-		if run = parent; parent.Labels[pac.Repository] != "" { // a nested run lacks this label, and a pull request's YAML can name any owner
-			return buildcache.ScopeOf(run), nil
-		}
-	}
-	return unknown, nil
-}
 
 // readCacheRecord returns an empty record if there is none, and with an error.
 func (r *Reconciler) readCacheRecord(ctx context.Context, namespace string) (*crds.ResolutionRequest, error) {
