@@ -97,6 +97,10 @@ func (s stepRunner) stopLogFilter(f *logFilter, exit stepExit) stepExit {
 			results = append(results, messageEntry{Key: file.name, Value: string(content)})
 		}
 	}
+	if message, _ := readRegularFile(s.terminationPath, maxCommandMessageBytes); exit.commandRan { // a command can write results there too
+		written, _ := s.filterDeclaredResults(message)
+		results = append(results, written...)
+	}
 	_, err := f.results.Write(encodeJSON(results))
 	finished := errors.Join(err, f.results.Close()) == nil && f.reportsProgress()
 	if err := errors.Join(syscall.Dup3(f.log[0], 1, 0), syscall.Dup3(f.log[1], 2, 0)); err != nil || !finished {

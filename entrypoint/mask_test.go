@@ -252,3 +252,15 @@ func TestMaskingAddsOnlyItsVariableToTheCommandsProcess(t *testing.T) {
 	}
 	equal(t, "the process with masking", describe(true), describe(false))
 }
+
+func TestResultWithALineOfASecretFileGivesAWarning(t *testing.T) {
+	const login, warning = "https://git:hunter2-token@git.example.com", "entrypoint: warning: result url contains a secret; " +
+		"results are not masked, so anyone who can read the run can read it\n"
+	p := newMaskedPod(t, 1)
+	p.project("secret", "credentials", login+"\n")
+	p.masked(`head -1 $POD/secret/credentials | xargs printf %s >$POD/results/url`, nil, "-results", "url").wantExit(0).wantMessage("1/url", login).wantLog("", warning)
+
+	p = newMaskedPod(t, 1)
+	p.masked(`printf '[{"key":"url","value":"%s","type":1}]' $TOKEN >$POD/message`, token, "-results", "url", "-termination_path", p.path("message")).
+		wantExit(0).wantLog("", warning)
+}

@@ -131,9 +131,8 @@ func finish(outputs []*output, buffer []byte, known *secrets) error {
 		}
 	}
 	for _, result := range results {
-		for range known.matcher().matches([]byte(result.Value)) {
+		if known.matcher().occursIn([]byte(result.Value)) {
 			logf("warning: result %s contains a secret; results are not masked, so anyone who can read the run can read it", result.Key)
-			break
 		}
 	}
 	return nil

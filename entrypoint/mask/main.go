@@ -3,12 +3,14 @@
 //
 //	command ──stdout, stderr──▶ mask filter ──▶ the container's log
 //
-// The entrypoint starts the first form. A step runs the second, to register a value:
+// The entrypoint starts the first form. A step runs the second, to register a value. The container that saves build caches
+// runs the third, to look for the secrets of all steps in a directory; see serveScans.
 //
 //	mask filter [-last] [-public PATH=COPY]... [PATH]...
 //	mask < VALUE
+//	mask scan -state DIRECTORY [-public PATH=COPY]... [PATH]...
 //
-// The first form gets its arguments in the variables MILLRACE_MASK_ARG_0, MILLRACE_MASK_ARG_1 and so on,
+// The first and the third form get their arguments in the variables MILLRACE_MASK_ARG_0, MILLRACE_MASK_ARG_1 and so on,
 // so that a step's `pkill -f` cannot match them.
 //
 // # Protocol
@@ -66,6 +68,8 @@ func run(args []string) error {
 	}
 	if args = argsFromEnvironment(); len(args) > 0 && args[0] == "filter" {
 		return runFilter(stateDir, args[1:])
+	} else if len(args) > 0 && args[0] == "scan" {
+		return runScan(args[1:])
 	}
 	return register(stateDir, os.Stdin, os.Stdout)
 }
@@ -89,6 +93,43 @@ func runFilter(stateDir string, args []string) error {
 	}
 	flags := flag.NewFlagSet("filter", flag.ContinueOnError)
 	last := flags.Bool("last", false, "this is the pod's last step")
+	volumes, err := parseVolumes(flags, args)
+	if err != nil {
+		return err
+	}
+	known := newSecrets(stateDir)
+	known.volumes = volumes
+	if err := known.load(os.Environ(), *last); err != nil {
+		return err
+	}
+	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
+		return err
+	}
+	if err := filterOutput(known); err != nil {
+		return err
+	}
+	_, err = unix.Write(progressFD, []byte{0})
+	return err
+}
+
+func runScan(args []string) error {
+	flags := flag.NewFlagSet("scan", flag.ContinueOnError)
+	stateDir := flags.String("state", "", "the `directory` with the registered values")
+	volumes, err := parseVolumes(flags, args)
+	if err != nil {
+		return err
+	}
+	for _, v := range volumes {
+		v.foreign = true
+	}
+	known := newSecrets(*stateDir)
+	known.volumes, known.quiet = volumes, true
+	known.addVariables(os.Environ())
+	return serveScans(known, os.Stdin, os.Stdout)
+}
+
+// parseVolumes parses the arguments with the flag -public added, and returns a volume for each PATH.
+func parseVolumes(flags *flag.FlagSet, args []string) (volumes []*volume, _ error) {
 	publicCopies := map[string]string{}
 	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
 		i := strings.LastIndexByte(value, '=')
@@ -99,23 +140,12 @@ func runFilter(stateDir string, args []string) error {
 		return nil
 	})
 	if err := flags.Parse(args); err != nil {
-		return err
+		return nil, err
 	}
-	known := newSecrets(stateDir)
 	for _, path := range flags.Args() {
-		known.volumes = append(known.volumes, &volume{path: path, publicCopy: publicCopies[path]})
+		volumes = append(volumes, &volume{path: path, publicCopy: publicCopies[path]})
 	}
-	if err := known.load(os.Environ(), *last); err != nil {
-		return err
-	}
-	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
-		return err
-	}
-	if err := filterOutput(known); err != nil {
-		return err
-	}
-	_, err := unix.Write(progressFD, []byte{0})
-	return err
+	return volumes, nil
 }
 
 // logf writes to the step's log, with the entrypoint's prefix.

@@ -142,3 +142,10 @@ func (m *matcher) unfinished(text []byte) int {
 	}
 	return len(text)
 }
+
+func (m *matcher) occursIn(text []byte) bool {
+	for range m.matches(text) {
+		return true
+	}
+	return false
+}

@@ -30,6 +30,7 @@ type secrets struct {
 	current *matcher
 	leftOut []string // the names of the values that are not masked
 	logged  int      // how many of leftOut are in the log
+	quiet   bool     // do not log leftOut
 }
 
 func newSecrets(stateDir string) *secrets {
@@ -59,13 +60,7 @@ func (s *secrets) load(environ []string, last bool) error {
 	for _, value := range inherited.Values {
 		s.addAny("", string(value))
 	}
-	for _, variable := range environ {
-		if numbered, ok := strings.CutPrefix(variable, variablePrefix); ok {
-			_, original, _ := strings.Cut(numbered, "_")
-			name, value, _ := strings.Cut(original, "=")
-			s.add("$"+name, value)
-		}
-	}
+	s.addVariables(environ)
 	err = s.refresh() // pass the secrets on even after an error; with a breakpoint, the next step can still run
 	if last {
 		return errors.Join(err, writeShared(file, os.O_TRUNC, nil))
@@ -76,6 +71,16 @@ func (s *secrets) load(environ []string, last bool) error {
 	}
 	content, encodeErr := json.Marshal(next)
 	return errors.Join(err, encodeErr, writeShared(file, os.O_TRUNC, content))
+}
+
+func (s *secrets) addVariables(environ []string) {
+	for _, variable := range environ {
+		if numbered, ok := strings.CutPrefix(variable, variablePrefix); ok {
+			_, original, _ := strings.Cut(numbered, "_")
+			name, value, _ := strings.Cut(original, "=")
+			s.add("$"+name, value)
+		}
+	}
 }
 
 // add records a value and the credentials inside it. If one cannot be masked and name is set, the log will say so.
@@ -113,7 +118,7 @@ func (s *secrets) refresh() error {
 		err = errors.Join(err, v.readIfChanged(s.add))
 	}
 	err = errors.Join(err, s.registered.readNew(func(value string) { s.add("", value) }))
-	if names := s.leftOut[s.logged:]; len(names) > 0 {
+	if names := s.leftOut[s.logged:]; len(names) > 0 && !s.quiet {
 		slices.Sort(names)
 		logf("not masked, because the value is too short or too common: %s", strings.Join(names, ", "))
 		s.logged = len(s.leftOut)

@@ -18,6 +18,7 @@ const dataLink = "..data"
 type volume struct {
 	path       string
 	publicCopy string // if set, holds the files of a projected volume that do not come from a Secret
+	foreign    bool   // the steps run in other containers, so they may be able to read what this process cannot
 
 	root    string // the file or directory to read
 	version fileVersion
@@ -86,6 +87,8 @@ func (v *volume) explain(err error) error {
 	switch {
 	case err == nil, errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENOTDIR):
 		return nil
+	case v.foreign:
+		return err
 	case !errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("cannot mask the secrets in %s: %w", v.path, err)
 	}
