@@ -1,7 +1,7 @@
 package main
 
 import (
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -15,40 +15,33 @@ import (
 	"golang.org/x/sys/unix"
 
 	"millrace/internal/base/cachespec"
-	"millrace/internal/files/layers"
 )
 
 // prepareCacheDir creates a cache's empty directory, except in a workspace, where steps may test whether it exists.
 // It fails if restoring the cache there could change what the task does.
-func prepareCacheDir(job cachespec.Job) error {
+func (t transfer) prepareCacheDir(ctx context.Context, job cachespec.Job) error {
 	dir := filepath.Join(job.Volume, job.Path)
 	if err := checkNoSymlink(job); err != nil {
 		return err
 	}
+	defer awaitTurn(ctx, job).stop()
+	if t.retry && job.Shared && isHalfFilled(dir) {
+		if err := discard(dir, true); err != nil {
+			return err
+		}
+	}
 	switch {
 	case job.InWorkspace && job.Path != "." && !hasFiles(job.Volume):
-		return errors.New("the workspace is empty, and a clone needs it so; use the cache in later tasks, or outside the workspace")
+		return errors.New("the workspace is empty; bind it to an emptyDir and cache all of it, or use the cache only after the clone")
 	case hasFiles(dir):
 		return errOccupied
 	case job.InWorkspace && unix.Access(filepath.Dir(dir), unix.F_OK) != nil:
 		return fmt.Errorf("the workspace has no directory %s yet; name a directory whose parent exists before the task starts", filepath.Dir(job.Path))
 	case job.InWorkspace:
-		return cmp.Or(checkNeighborTimes(job.Volume), checkNeighborTimes(filepath.Join(job.Volume, filepath.Dir(job.Path))))
+		return nil
 	default:
 		return os.MkdirAll(dir, 0o777) // any user's step can write to it, as to an emptyDir
 	}
-}
-
-// checkNeighborTimes rejects sources that look older than restored files, because make would skip them. A reproducible archive
-// gives every file such a time, so subdirectories are not read.
-func checkNeighborTimes(dir string) error {
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && !info.IsDir() && info.ModTime().Before(layers.RestoredTime("")) {
-			return fmt.Errorf("%s is dated %d, so make would miss its changes; touch the sources in an earlier task", entry.Name(), info.ModTime().Year())
-		}
-	}
-	return nil
 }
 
 func hasFiles(dir string) bool {
@@ -114,9 +107,15 @@ type sharing struct {
 	err    error
 }
 
-func startSharing(job cachespec.Job) *sharing {
-	s := &sharing{offset: int64(crc32.ChecksumIEEE([]byte(job.Path)))}
-	if s.volume, s.err = os.Open(job.Volume); s.err == nil {
+var errParallelTask = errors.New("a parallel task uses the same directory; move the cache out of the workspace")
+
+func startSharing(job cachespec.Job) *sharing { return lockByte(job.Volume, lockOffset(job)) }
+
+func lockOffset(job cachespec.Job) int64 { return int64(crc32.ChecksumIEEE([]byte(job.Path))) }
+
+func lockByte(volume string, offset int64) *sharing {
+	s := &sharing{offset: offset}
+	if s.volume, s.err = os.Open(volume); s.err == nil {
 		s.err = unix.FcntlFlock(s.volume.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_RDLCK, Start: s.offset, Len: 1})
 	}
 	return s
@@ -130,7 +129,7 @@ func (s *sharing) checkAlone() error {
 	if err := unix.FcntlFlock(s.volume.Fd(), unix.F_OFD_GETLK, &lock); err != nil || lock.Type == unix.F_UNLCK {
 		return err
 	}
-	return errors.New("a parallel task uses the same directory; move the cache out of the workspace")
+	return errParallelTask
 }
 
 func (s *sharing) stop() { _ = s.volume.Close() }

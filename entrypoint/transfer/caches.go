@@ -7,11 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -25,7 +26,8 @@ import (
 type restored struct {
 	State  layers.CacheState `json:"state"`
 	Report cachespec.Report  `json:"report"`
-	Usable bool              `json:"usable"` // the directory holds only what was restored
+	Room   layers.Space      `json:"room"`
+	Usable bool              `json:"usable"` // the directory holds only what was restored, and may replace the stored cache
 }
 
 func (r restored) write(c layers.Cache) {
@@ -41,18 +43,21 @@ func readRestored(c layers.Cache, job cachespec.Job) (restored, error) {
 	return r, err
 }
 
-var errOccupied = errors.New("the directory already has files")
+var (
+	errOccupied = errors.New("the directory already has files")
+	errFilled   = errors.New("it has filled a volume; raise the limit, and run millrace cache clear")
+)
 
 func (t transfer) cache(job cachespec.Job) layers.Cache {
 	return layers.Cache{
 		Dir: filepath.Join(job.Volume, job.Path), Index: filepath.Join(t.dir, "state", job.Name+".index"),
-		Platform: strings.TrimSpace(runtime.GOARCH + " " + job.Users), Group: t.group,
+		Platform: job.PlatformOn(runtime.GOARCH), Group: t.group, Room: t.rooms[job.Name],
 	}
 }
 
 // forEachCache handles two caches at a time, and returns their reports as JSON.
 func (t transfer) forEachCache(ctx context.Context, do func(context.Context, cachespec.Job) (cachespec.Report, error)) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, cachespec.TimeLimit)
+	ctx, cancel := context.WithTimeout(ctx, t.timeLimit)
 	defer cancel()
 	reports := make([]cachespec.Report, len(t.caches))
 	var group errgroup.Group
@@ -71,7 +76,7 @@ func (t transfer) forEachCache(ctx context.Context, do func(context.Context, cac
 func (t transfer) noteOutcome(report *cachespec.Report, start time.Time, problem string, err error) {
 	report.Seconds = (time.Duration(report.Seconds*float64(time.Second)) + time.Since(start)).Round(100 * time.Millisecond).Seconds()
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("it took more than %s", cachespec.TimeLimit)
+		err = fmt.Errorf("it took more than %s, a quarter of the task's timeout", t.timeLimit)
 	}
 	if err != nil {
 		log.Printf("warning: cache %q: %s: %v", report.Name, problem, err)
@@ -81,55 +86,71 @@ func (t transfer) noteOutcome(report *cachespec.Report, start time.Time, problem
 
 // restoreCache fails only if it cannot remove a partial copy. Any other problem is a warning.
 func (t transfer) restoreCache(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
-	start, c, result := time.Now(), t.cache(job), restored{Report: cachespec.Report{Name: job.Name}}
-	final := c.Dir
-	if job.Path != "." { // other tasks and a retry may see the volume, so the files must appear all at once
-		c.Dir = filepath.Join(filepath.Dir(final), ".millrace-"+job.Name+"-"+t.author)
+	start, c, stored := time.Now(), t.cache(job), job.StoredFor(runtime.GOARCH)
+	result := restored{Report: cachespec.Report{Name: job.Name, Arch: runtime.GOARCH}, Room: c.Room}
+	err := t.prepareCacheDir(ctx, job)
+	ours := err == nil
+	if err = cmp.Or(err, t.oldSources); err == nil && stored.Filled {
+		err = errFilled
 	}
-	err := cmp.Or(prepareCacheDir(job), t.checkSourceTimes())
-	if result.Usable = err == nil; result.Usable && job.Digest != "" {
-		if result.State, err = t.restoreThrough(ctx, job.Digest, c, final); err != nil {
-			result.State, result.Usable = layers.CacheState{}, !errors.Is(err, errOccupied)
-			if err := discard(c.Dir, c.Dir != final); err != nil {
-				return result.Report, fmt.Errorf("remove the partial cache %q: %w", job.Name, err)
-			}
+	problem := "not restored"
+	if result.Usable = err == nil; result.Usable && stored.Digest != "" {
+		var discardErr error
+		if result.State, err, discardErr = t.fill(ctx, job, stored.Digest); discardErr != nil {
+			return result.Report, fmt.Errorf("remove the partial cache %q: %w", job.Name, discardErr)
+		}
+		if ours = !errors.Is(err, errOccupied); !ours {
+			result.Usable = false
+		} else if err != nil && (ctx.Err() != nil || errors.As(err, new(layers.UnavailableError))) {
+			result.Usable, problem = false, "not restored or saved" // what one task builds from nothing may be much less than the stored cache
 		}
 	}
-	if result.Usable {
-		giveToUser(final, job)
+	if ours {
+		giveToUser(c.Dir, job)
 	}
-	result.Report.Hit, result.Report.RestoredBytes = result.State.Digest != "", result.State.Transferred
-	t.noteOutcome(&result.Report, start, "not restored", err)
+	t.noteRestore(&result, start, problem, err)
 	result.write(c)
 	return result.Report, nil
 }
 
-// restoreThrough fills c.Dir, and renames it to final.
-func (t transfer) restoreThrough(ctx context.Context, digest string, c layers.Cache, final string) (state layers.CacheState, err error) {
-	if err := errors.Join(discard(c.Dir, false), os.MkdirAll(c.Dir, 0o777)); err != nil { // a killed attempt may have left files
-		return state, err
+func (t transfer) noteRestore(r *restored, start time.Time, problem string, err error) {
+	r.Report.Hit, r.Report.RestoredBytes, r.Report.Percent = r.State.Digest != "", r.State.Transferred, percentOfFreeSpace(r.State.Used, r.Room)
+	t.noteOutcome(&r.Report, start, problem, err)
+}
+
+// fill restores a manifest, or leaves the directory as it was. It downloads a damaged cache twice, in case the network damaged it.
+func (t transfer) fill(ctx context.Context, job cachespec.Job, digest string) (state layers.CacheState, err, discardErr error) {
+	c := t.cache(job)
+	if job.Shared {
+		c.MaxStagedBytes = cmp.Or(job.Limit, math.MaxInt64) / 2
 	}
-	if state, err = t.repository.Impatient().RestoreCache(ctx, digest, c); err == nil && c.Dir != final {
-		if err = unix.Rename(c.Dir, final); errors.Is(err, os.ErrExist) {
-			err = errOccupied
+	for range 2 {
+		f := filling{job: job}
+		c.BeforeExtract = func() error { return f.start(ctx) }
+		state, err = t.repository.Impatient().RestoreCache(ctx, digest, c)
+		if discardErr = f.finish(err == nil); discardErr != nil || !errors.Is(err, layers.ErrDamaged) {
+			break
 		}
 	}
-	return state, err
+	return state, err, discardErr
 }
 
 // saveCaches waits for the steps, and saves the caches if all steps have succeeded.
 func (t transfer) saveCaches(ctx context.Context) (string, error) {
+	scanner := startSecretScanner(ctx, t.maskCommand)
+	defer scanner.stop()
 	sharers := map[string]*sharing{}
 	for _, job := range t.caches {
 		sharers[job.Name] = startSharing(job)
 		defer sharers[job.Name].stop()
 	}
-	awaitSteps(ctx, t.postFiles)
+	full := t.awaitStepsAndFindFullVolumes(ctx)
 	failed := slices.ContainsFunc(t.postFiles, func(file string) bool { return unix.Access(file, unix.F_OK) != nil })
 	oldSources := t.checkSourceTimes()
 	return t.forEachCache(ctx, func(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
 		start, c := time.Now(), t.cache(job)
 		before, err := readRestored(c, job)
+		before.Report.Full = failed && slices.Contains(full, job.Name)
 		if before.Usable && oldSources != nil { // the steps have unpacked them
 			problem := "not saved"
 			if before.Report.Hit {
@@ -142,6 +163,7 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 			return before.Report, nil
 		}
 		var saved layers.CacheState
+		c.Room, c.BeforeUpload = before.Room, func() error { return scanner.check(ctx, c.Dir) }
 		if err = cmp.Or(err, checkSavable(job), sharers[job.Name].checkAlone()); err == nil {
 			saved, err = t.repository.Impatient().SaveCache(ctx, before.State, c)
 		}
@@ -152,4 +174,23 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 		t.noteOutcome(&report, start, "not saved", err)
 		return report, nil
 	})
+}
+
+// awaitStepsAndFindFullVolumes returns the names of the caches that may have caused their volumes to fill up.
+func (t transfer) awaitStepsAndFindFullVolumes(ctx context.Context) []string {
+	names, done := make([]string, len(t.caches)), make(chan struct{})
+	var watchers sync.WaitGroup
+	for i, job := range t.caches {
+		if r, _ := readRestored(t.cache(job), job); r.Report.Percent > 0 { // the save reports an error
+			watchers.Go(func() {
+				if becomesFull(job.Volume, r.Room, done) {
+					names[i] = job.Name
+				}
+			})
+		}
+	}
+	awaitSteps(ctx, t.postFiles)
+	close(done)
+	watchers.Wait()
+	return names
 }

@@ -28,11 +28,12 @@ import (
 type cachePod struct {
 	dir, repository string
 	job             cachespec.Job
+	flags           []string
 }
 
 func newCachePod(t *testing.T, repository, digest string) *cachePod {
 	t.Helper()
-	p := &cachePod{t.TempDir(), repository, cachespec.Job{Name: "c", Volume: t.TempDir(), Path: "sub/cache", Digest: digest}}
+	p := &cachePod{t.TempDir(), repository, cachespec.Job{Name: "c", Volume: t.TempDir(), Path: "sub/cache", Digest: digest}, nil}
 	check(os.Mkdir(p.dir+"/state", 0o755))
 	check(os.WriteFile(p.dir+"/out", nil, 0o600))
 	return p
@@ -45,7 +46,7 @@ func (p *cachePod) do(t *testing.T, args ...string) cachespec.Report {
 	jobs := must(json.Marshal([]cachespec.Job{p.job}))
 	var reports []cachespec.Report
 	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out", "-source", p.job.Volume}
-	message := must(run(t.Context(), slices.Concat(flags, args)))
+	message := must(run(t.Context(), slices.Concat(flags, p.flags, args)))
 	check(json.Unmarshal([]byte(message), &reports))
 	return reports[0]
 }
@@ -127,6 +128,7 @@ func TestTaskGetsAWholeGoodStateOfItsOwnOrTheDefaultBranch(t *testing.T) {
 		scope := scopes[random.IntN(len(scopes))]
 		use := buildcache.Choose(record, scope, repository, "c", now)
 		p := newCachePod(t, repository, use.Digest)
+		p.job.Shared = i%2 == 0
 		fault.Store(random.Int32N(20))
 		want := good[scope.Name]
 		if want == nil {
@@ -190,7 +192,7 @@ func TestMakeRebuildsASourceThatIsOlderThanTheSavedOutput(t *testing.T) {
 }
 
 func TestSourcesFromAReproducibleArchiveGetNoCache(t *testing.T) {
-	const warning = ": Makefile is dated 1970, so make would miss changes; unpack with tar -m, or touch the sources"
+	const warning = ": Makefile is dated 1970, so a build could miss changes; unpack with tar -m, or touch the sources"
 	unpack := func(source string) string {
 		return "mkdir -p ../src; cd ../src; printf " + source + " >in; echo '../cache/out: in; cp in $@' >Makefile; touch -d @0 *"
 	}

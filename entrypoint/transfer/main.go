@@ -40,6 +40,11 @@ type transfer struct {
 	workspaces     []string // NAME=DIGEST,DIGEST
 	caches         []cachespec.Job
 	sources        []string
+	maskCommand    []string
+	timeLimit      time.Duration
+	retry          bool
+	rooms          map[string]layers.Space // by cache; set while restoring
+	oldSources     error                   // the result of checkSourceTimes; set while restoring
 	group          *layers.FSGroup
 	exclude        string
 	allowConflicts bool
@@ -94,6 +99,12 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		t.sources = append(t.sources, value)
 		return nil
 	})
+	flags.Func("mask", "a `word` of the command that checks a cache for secrets; may be repeated", func(value string) error {
+		t.maskCommand = append(t.maskCommand, value)
+		return nil
+	})
+	flags.DurationVar(&t.timeLimit, "time_limit", cachespec.TimeLimit(0), "how long restoring or saving all caches may take")
+	flags.BoolVar(&t.retry, "retry", false, "an earlier attempt may have left a partly restored cache")
 	flags.StringVar(&t.lateValues, "await", "", "the `file` in which a prestarted pod gets its digests")
 	flags.BoolVar(&t.early, "early", false, "restore the caches before that file has content")
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"runtime"
 	"time"
 
 	"millrace/internal/base/cachespec"
@@ -34,8 +35,9 @@ func (t transfer) awaitDigests(ctx context.Context) error {
 	if json.Unmarshal(raw, &elements) == nil && len(elements) > 0 {
 		if late := elements[len(elements)-1]; len(late.Workspaces) >= len(t.workspaces) && len(late.Caches) >= len(t.caches) {
 			copy(t.workspaces, late.Workspaces)
-			for i := range t.caches {
-				t.caches[i].Digest = late.Caches[i].Digest
+			for i, stored := range late.Caches[:len(t.caches)] {
+				job := &t.caches[i]
+				job.Digest, job.Platform, job.Filled, job.Others = stored.Digest, stored.Platform, stored.Filled, stored.Others
 			}
 			return nil
 		}
@@ -45,30 +47,32 @@ func (t transfer) awaitDigests(ctx context.Context) error {
 
 // restoreCaches restores every cache. With -early, it does so before adoption, and afterwards adds what earlier tasks have saved since.
 func (t transfer) restoreCaches(ctx context.Context) (string, error) {
-	restore := t.restoreCache
 	if t.early {
-		if _, err := t.forEachCache(ctx, restore); err != nil {
+		t.rooms, t.oldSources = measureRooms(t.caches), t.checkSourceTimes()
+		if _, err := t.forEachCache(ctx, t.restoreCache); err != nil {
 			return "", err
 		}
-		restore = t.updateCache
 	}
 	if err := t.awaitDigests(ctx); err != nil {
 		return "", err
 	}
-	return t.forEachCache(ctx, restore)
+	if t.oldSources = t.checkSourceTimes(); t.early {
+		return t.forEachCache(ctx, t.updateCache)
+	}
+	t.rooms = measureRooms(t.caches)
+	return t.forEachCache(ctx, t.restoreCache)
 }
 
-// updateCache brings a directory that only this pod uses from its restored state to job.Digest.
+// updateCache brings a directory that only this pod uses from its restored state to the job's.
 func (t transfer) updateCache(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
-	start, c := time.Now(), t.cache(job)
+	start, c, digest := time.Now(), t.cache(job), job.StoredFor(runtime.GOARCH).Digest
 	result, err := readRestored(c, job)
-	if err == nil && result.Report.Hit && job.Digest != "" && t.checkSourceTimes() == nil {
-		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, job.Digest, c); err == nil {
-			result.Report.RestoredBytes = result.State.Transferred
+	if err == nil && result.Report.Hit && digest != "" && t.oldSources == nil {
+		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, digest, c); err == nil {
 			if published, err := os.Stat(t.lateValues); err == nil { // only the time after adoption has delayed the task
 				result.Report.Seconds = min(result.Report.Seconds, max(0, start.Sub(published.ModTime()).Seconds()))
 			}
-			t.noteOutcome(&result.Report, start, "", nil)
+			t.noteRestore(&result, start, "", nil)
 			result.write(c)
 			return result.Report, nil
 		}

@@ -21,6 +21,7 @@ func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository
 		connection.PlainHTTP, err = plainhttp.Parse(value)
 		return err
 	})
+	flags.DurationVar(&connection.MaxSilence, "max_silence", 0, "give up on a server that is silent for this long")
 	logins := addCredentialFlags(flags)
 	return func() (_ *layers.Repository, err error) {
 		if logins.repository, err = name.NewRepository(path.Clean(*repositoryName)); err != nil { // Clean removes extra slashes, which would break the URLs

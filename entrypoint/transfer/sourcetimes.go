@@ -4,52 +4,44 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"millrace/internal/files/layers"
 )
 
-// make skips a changed source that is not newer than its restored output. No restored time avoids that for a source that is
-// dated 1970, so a task with such sources gets no cache. They come from reproducible archives, in which the makefile is as old.
+// A tool such as make or cargo skips a changed source that is not newer than its restored output. No restored time avoids that
+// for a source that is dated 1970, as in a reproducible archive, so a task with such files gets no cache.
 
-const maxMakefileDepth = 3
+// maxCheckedSources limits the time that a large volume takes. The files nearest to its root are checked first.
+const maxCheckedSources = 20_000
 
-var makefileName = regexp.MustCompile(`^((GNUm|M|m)akefile(\.in|\.am)?|CMakeLists\.txt|meson\.build|build\.ninja)$`)
-
-// checkSourceTimes fails if a workspace has a makefile that is older than restored files.
+// checkSourceTimes fails if a workspace has a file that is older than restored files. It skips the directories in which
+// tools unpack packages, with any dates: the caches, hidden directories and node_modules.
 func (t transfer) checkSourceTimes() error {
 	var caches []os.FileInfo
+	dirs := slices.Clone(t.sources)
 	for _, job := range t.caches {
 		if info, err := os.Stat(t.cache(job).Dir); err == nil {
 			caches = append(caches, info)
 		}
-	}
-	for _, dir := range t.sources {
-		if old := findOldMakefile(dir, caches, maxMakefileDepth); old != nil {
-			return fmt.Errorf("%s is dated %d, so make would miss changes; unpack with tar -m, or touch the sources", old.Name(), old.ModTime().UTC().Year())
+		if job.InWorkspace && !slices.ContainsFunc(dirs, func(dir string) bool { return isSameFile(dir, job.Volume) }) {
+			dirs = append(dirs, job.Volume)
 		}
 	}
-	return nil
-}
-
-func findOldMakefile(dir string, skipped []os.FileInfo, depth int) os.FileInfo {
-	if info, err := os.Stat(dir); err != nil || slices.ContainsFunc(skipped, func(s os.FileInfo) bool { return os.SameFile(s, info) }) {
-		return nil
-	}
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		switch name := entry.Name(); {
-		case entry.IsDir() && depth > 0 && name[0] != '.' && name != "node_modules":
-			if old := findOldMakefile(filepath.Join(dir, name), skipped, depth-1); old != nil {
-				return old
-			}
-		case makefileName.MatchString(name):
-			// A file with exactly the restored time is from another task's cache.
-			if info, err := entry.Info(); err == nil && info.ModTime().Before(layers.RestoredTime("")) {
-				return info
+	for checked := 0; len(dirs) > 0 && checked < maxCheckedSources; dirs = dirs[1:] {
+		if info, err := os.Stat(dirs[0]); err != nil || slices.ContainsFunc(caches, func(c os.FileInfo) bool { return os.SameFile(c, info) }) {
+			continue
+		}
+		entries, _ := os.ReadDir(dirs[0])
+		for _, entry := range entries[:min(len(entries), maxCheckedSources-checked)] {
+			if name := entry.Name(); entry.IsDir() && name[0] != '.' && name != "node_modules" {
+				dirs = append(dirs, filepath.Join(dirs[0], name))
+			} else if info, err := entry.Info(); err == nil && info.Mode().IsRegular() && info.ModTime().Before(layers.RestoredTime("")) {
+				// A file with exactly the restored time is from another task's cache.
+				return fmt.Errorf("%s is dated %d, so a build could miss changes; unpack with tar -m, or touch the sources", name, info.ModTime().UTC().Year())
 			}
 		}
+		checked += len(entries)
 	}
 	return nil
 }

@@ -36,14 +36,17 @@ const (
 	// Several tasks may fill a cache, so its normal size is the size after fillPeriod. It may grow to twice that, plus growthAllowance.
 	fillPeriod      = time.Hour
 	growthAllowance = 256 << 20
+	// maxFailures tasks may fail with a large cache before it starts empty. A step can fill a volume too briefly to be seen.
+	maxFailures = 2
 )
 
-// An Entry is the last good state of a cache in one scope.
+// An Entry is the last good state of a cache in one scope, repository and platform.
 type Entry struct {
 	Name       string    `json:"name"`
 	Scope      Scope     `json:"scope"`
 	Repository string    `json:"repository"`
-	Cleared    string    `json:"cleared,omitempty"` // the annotation's value when the task started
+	Platform   string    `json:"platform,omitempty"` // empty in an entry of release 0.6, which any platform tries
+	Cleared    string    `json:"cleared,omitempty"`  // the annotation's value when the task started
 	Digest     string    `json:"digest,omitempty"`
 	Size       int64     `json:"size,omitempty"`
 	NormalSize int64     `json:"normalSize,omitempty"`
@@ -52,25 +55,49 @@ type Entry struct {
 	// ColdTask found the cache empty, and its steps then took ColdSeconds.
 	ColdTask    string  `json:"coldTask,omitempty"`
 	ColdSeconds float64 `json:"coldSeconds,omitempty"`
+	// Failures counts the tasks that failed with these files in a small volume. Filled marks an entry without files: they
+	// have filled a volume, so tasks do without the cache until the entry expires or is cleared.
+	Failures int  `json:"failures,omitempty"`
+	Filled   bool `json:"filled,omitempty"`
+	// Others is set only in Use.Base. It holds the entries of other platforms, in the order of preference.
+	Others []Entry `json:"others,omitempty"`
 }
 
 func (e Entry) key() string {
-	return strings.Join([]string{e.Name, e.Scope.Project, string(e.Scope.Kind), e.Scope.Name}, " ")
+	return strings.Join([]string{e.Name, e.Scope.Project, string(e.Scope.Kind), e.Scope.Name, e.Repository, e.Platform}, " ")
 }
 
-// Entries returns the record's entries that tasks can restore, sorted by name.
+// replaces reports whether storing e makes old obsolete. An entry without a platform is obsolete once a task has continued it.
+func (e Entry) replaces(old Entry) bool {
+	if old.Platform == "" && old.Started.Equal(e.Started) {
+		old.Platform = e.Platform
+	}
+	return old.key() == e.key()
+}
+
+// Entries returns the record's entries that have not expired, sorted by name.
 func Entries(record *crds.ResolutionRequest, now time.Time) (entries []Entry) {
-	for _, key := range slices.Sorted(maps.Keys(record.Status.Annotations)) {
-		var e Entry
-		if json.Unmarshal([]byte(record.Status.Annotations[key]), &e) == nil && e.Cleared == record.Annotations[ClearedPrefix+e.Name] &&
-			now.Sub(e.Started) < MaxAge && e.Size <= 2*e.NormalSize+growthAllowance {
-			entries = append(entries, e)
-		}
+	valid := validEntries(record, now)
+	for _, key := range slices.Sorted(maps.Keys(valid)) {
+		entries = append(entries, valid[key])
 	}
 	return entries
 }
 
-// A Use is one cache of one pod. The pod's arguments hold it, because they are immutable. Adoption can replace only Base and Digest.
+// validEntries returns the entries by their stored keys. Release 0.6 left the repository and the platform out of a key.
+func validEntries(record *crds.ResolutionRequest, now time.Time) map[string]Entry {
+	valid := map[string]Entry{}
+	for key, value := range record.Status.Annotations {
+		var e Entry
+		if json.Unmarshal([]byte(value), &e) == nil && e.Cleared == record.Annotations[ClearedPrefix+e.Name] &&
+			now.Sub(e.Started) < MaxAge && e.Size <= 2*e.NormalSize+growthAllowance {
+			valid[key] = e
+		}
+	}
+	return valid
+}
+
+// A Use is one cache of one pod. The pod's arguments hold it, because they are immutable. Adoption can change only what WithBase sets.
 type Use struct {
 	cachespec.Job
 
@@ -80,19 +107,61 @@ type Use struct {
 
 // Choose returns how a task in scope uses the named cache.
 func Choose(record *crds.ResolutionRequest, scope Scope, repository, name string, now time.Time) Use {
-	base, best := Entry{Name: name, Repository: repository, Cleared: record.Annotations[ClearedPrefix+name]}, 0
-	for _, e := range Entries(record, now) {
-		if rank := scope.preference(e.Scope); e.Name == name && e.Repository == repository && rank > best {
-			base, best = e, rank
+	found := slices.DeleteFunc(Entries(record, now), func(e Entry) bool {
+		return e.Name != name || e.Repository != repository || scope.preference(e.Scope) <= 0
+	})
+	slices.SortStableFunc(found, func(a, b Entry) int { // in one scope, an entry without a platform comes last
+		return cmp.Or(scope.preference(b.Scope)-scope.preference(a.Scope), strings.Compare(b.Platform, a.Platform))
+	})
+	base := Entry{Name: name, Repository: repository, Cleared: record.Annotations[ClearedPrefix+name]}
+	if len(found) > 0 {
+		base = found[0]
+		for _, e := range found[1:] {
+			if same := func(other Entry) bool { return other.Platform == e.Platform }; !same(base) && !slices.ContainsFunc(base.Others, same) {
+				base.Others = append(base.Others, e)
+			}
 		}
 	}
-	return Use{Job: cachespec.Job{Name: name, Digest: base.Digest, ReadOnly: scope.Kind == Unknown}, Base: base, Scope: scope}
+	return Use{Job: cachespec.Job{Name: name, ReadOnly: scope.Kind == Unknown}, Scope: scope}.WithBase(base)
+}
+
+// WithBase returns a use that restores base, or one of its Others.
+func (u Use) WithBase(base Entry) Use {
+	u.Base, u.Digest, u.Platform, u.Filled, u.Others = base, base.Digest, base.Platform, base.Filled, nil
+	for _, e := range base.Others {
+		u.Others = append(u.Others, cachespec.Stored{Digest: e.Digest, Platform: e.Platform, Filled: e.Filled})
+	}
+	return u
+}
+
+// Found returns the entry that the task found on its node, with the platform that the report names. It chooses as Job.StoredFor does.
+func (u Use) Found(report cachespec.Report) Entry {
+	entries, platform := append([]Entry{u.Base}, u.Base.Others...), ""
+	if report.Arch != "" { // a pod of release 0.6 reports none
+		platform = u.PlatformOn(report.Arch)
+	}
+	e := Entry{Name: u.Base.Name, Repository: u.Base.Repository, Cleared: u.Base.Cleared}
+	if i := slices.IndexFunc(entries, func(e Entry) bool { return e.Platform == "" || e.Platform == platform }); i >= 0 {
+		e = entries[i]
+	}
+	e.Platform, e.Others = platform, nil
+	return e
+}
+
+// Failed returns the entry for a task that failed after it had restored a cache that may have filled its volume.
+func (u Use) Failed(report cachespec.Report, now time.Time) Entry {
+	e := u.Found(report)
+	e.Scope, e.Filled = u.Scope, report.Full
+	if e.Failures++; e.Filled || e.Failures >= maxFailures {
+		e.Digest, e.Size, e.Saved = "", 0, now.UTC().Truncate(time.Second)
+	}
+	return e
 }
 
 // Saved returns the entry for what a task has saved. Its steps took stepSeconds.
 func (u Use) Saved(report cachespec.Report, task string, stepSeconds float64, now time.Time) Entry {
-	e := u.Base
-	e.Scope, e.Digest, e.Size, e.Saved = u.Scope, report.Digest, report.Size, now.UTC().Truncate(time.Second)
+	e := u.Found(report)
+	e.Scope, e.Digest, e.Size, e.Failures, e.Saved = u.Scope, report.Digest, report.Size, 0, now.UTC().Truncate(time.Second)
 	if !report.Hit {
 		e.Started, e.ColdTask, e.ColdSeconds = e.Saved, task, stepSeconds
 	}
@@ -109,12 +178,15 @@ func Changes(record *crds.ResolutionRequest, saved []Entry, now time.Time) (map[
 	for key := range record.Status.Annotations {
 		changes[key] = nil
 	}
-	kept := Entries(record, now)
-	slices.SortStableFunc(kept, func(a, b Entry) int {
-		return cmp.Or(b.Scope.importance()-a.Scope.importance(), b.Saved.Compare(a.Saved))
+	valid := validEntries(record, now)
+	maps.DeleteFunc(valid, func(_ string, old Entry) bool {
+		return slices.ContainsFunc(saved, func(e Entry) bool { return e.replaces(old) })
 	})
-	for _, e := range kept[:min(len(kept), maxEntries-cachespec.MaxCaches)] {
-		delete(changes, e.key())
+	kept := slices.SortedFunc(maps.Keys(valid), func(a, b string) int {
+		return cmp.Or(valid[b].Scope.importance()-valid[a].Scope.importance(), valid[b].Saved.Compare(valid[a].Saved), strings.Compare(a, b))
+	})
+	for _, key := range kept[:min(len(kept), maxEntries-cachespec.MaxCaches)] {
+		delete(changes, key)
 	}
 	for _, e := range saved {
 		raw, err := json.Marshal(e)

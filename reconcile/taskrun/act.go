@@ -248,6 +248,8 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 		case o.Pod != nil, o.Waiting != nil:
 		case o.MayFallBack && status.UsesImageVolume(pod) && plan.MayRejectImageVolume(err):
 			o.ImageVolume, o.imageVolumeErr = false, err
+		case !call.WebhookAway(err) && plan.MayRejectCaches(pod, err):
+			o.dropCaches(err)
 		default:
 			o.CreateErr = err
 		}

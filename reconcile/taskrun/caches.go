@@ -23,6 +23,7 @@ import (
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/pod"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 // CacheClient is an optional extension of Client for crds.AnnotationCache. If the Client lacks it, no task gets a cache.
@@ -70,7 +71,7 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 	if problem = cmp.Or(problem, err); problem != nil && call.InDoubt(problem) && !errors.Is(problem, errNoCacheClient) {
 		return fmt.Errorf("find the caches: %w", problem)
 	}
-	if repository == "" {
+	if problem = cmp.Or(problem, status.RestoreOOM(o.Run.Status)); repository == "" {
 		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
 	}
 	for _, c := range listed {
@@ -78,6 +79,18 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Problem: problem})
 	}
 	return nil
+}
+
+// dropCaches makes the next plan try a pod without caches. A later reconcile tries them again.
+func (o *observation) dropCaches(rejection error) {
+	problem := fmt.Errorf("the API server rejects the pod with the containers %s and %s; set their resources in default-container-resource-requirements, "+
+		"or change the quota or policy: %.400s", layout.RestoreContainer, layout.SaveContainer, rejection)
+	for i, c := range o.Caches {
+		o.Caches[i].Problem = cmp.Or(c.Problem, problem)
+	}
+	if o.imageVolumeErr != nil { // the pod was rejected without the image volume too, so that is not shown to be a cause
+		o.ImageVolume, o.imageVolumeErr = true, nil
+	}
 }
 
 var errNoCacheClient = errors.New("the controller's Client does not implement CacheClient")

@@ -130,8 +130,8 @@ func New(config Config, parts Parts) *Reconciler {
 }
 
 // maxPlansPerReconcile limits how often one reconcile calls the planner. It plans again after each
-// new response: six plans cover the image lookups, two creates, a pod read and the final write.
-const maxPlansPerReconcile = 6
+// new response: eight plans cover the image lookups, four creates, a pod read and the final write.
+const maxPlansPerReconcile = 8
 
 // Reconcile advances one run as far as possible. It is safe for concurrent use with different keys.
 // An error means that an API call failed and the key should be retried; an invalid run is reported

@@ -23,4 +23,30 @@ func (s registrySpace) cachesKeepTheLastGoodState(cli string) {
 	}
 	s.expectParts(s.cliOutput(cli, 0, "describe", "pull"),
 		"Cache in of write: hit from branch main of app", "Cache out of read: hit from pull request 1 (main) of app")
+	s.cachesYieldToSecretsAndLimits(cli)
+}
+
+// A cache with an earlier step's secret is not saved, and a pod that fits only without its caches runs without them.
+func (s registrySpace) cachesYieldToSecretsAndLimits(cli string) {
+	run := func(name string) string {
+		s.create(`
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata:
+  name: ` + name + `
+  annotations: {millrace.dev/cache-repository: ` + s.host + `/` + s.ns + `, millrace.dev/cache: "leak=/leak, fine=/fine", millrace.dev/mask-secrets: "true"}
+spec:
+  taskSpec:
+    steps:
+    - {image: busybox, script: "mkdir -p /leak; echo $TOKEN >/leak/file", envFrom: [{secretRef: {name: token}}]}
+    - {image: busybox, script: "mkdir -p /fine; touch /fine/file"}
+`)
+		s.completes("taskrun/"+name, "", "Succeeded")
+		return s.cliOutput(cli, 0, "describe", name)
+	}
+	s.must("create", "secret", "generic", "token", "--from-literal=TOKEN=made-up-value")
+	s.expectParts(run("masked"), "Cache fine of masked: miss, saved", "Cache leak of masked: not saved: a secret of the task is in file")
+	s.create(`{apiVersion: v1, kind: LimitRange, metadata: {name: two-containers},
+  spec: {limits: [{type: Container, default: {memory: 128Mi}}, {type: Pod, max: {memory: 256Mi}}]}}`)
+	s.expectParts(run("limited"), "Cache fine of limited: not used: the API server rejects the pod")
 }

@@ -3,25 +3,59 @@
 package cachespec
 
 import (
+	"cmp"
 	"strings"
 	"time"
 )
 
 // The limits of one task.
 const (
-	MaxCaches = 6               // their reports must fit in a termination message
-	TimeLimit = 3 * time.Minute // for restoring all caches, and again for saving them
+	MaxCaches  = 6                // their reports must fit in a termination message
+	MaxSilence = 15 * time.Second // of the registry
 )
+
+// TimeLimit returns how long a task with this timeout may take to restore its caches, and again to save them.
+func TimeLimit(timeout time.Duration) time.Duration { return cmp.Or(timeout, time.Hour) / 4 }
 
 // A Job tells the transfer program to restore and save one cache.
 type Job struct {
-	Name        string `json:"name"`
-	Volume      string `json:"volume"`           // where the transfer's containers mount the volume
-	Path        string `json:"path"`             // the directory, relative to Volume
-	Digest      string `json:"digest,omitempty"` // the manifest to restore
-	Users       string `json:"users,omitempty"`  // the steps' runAsUser values
+	Name   string `json:"name"`
+	Volume string `json:"volume"` // where the transfer's containers mount the volume
+	Path   string `json:"path"`   // the directory, relative to Volume
+
+	// The first three fields are those of the preferred Stored. Only the node knows the pod's platform, so Others has alternatives.
+	Digest   string   `json:"digest,omitempty"`
+	Platform string   `json:"platform,omitempty"`
+	Filled   bool     `json:"filled,omitempty"`
+	Others   []Stored `json:"others,omitempty"`
+
+	Users       string `json:"users,omitempty"` // the steps' runAsUser values
 	InWorkspace bool   `json:"inWorkspace,omitempty"`
+	Shared      bool   `json:"shared,omitempty"` // other pods may mount the volume
 	ReadOnly    bool   `json:"readOnly,omitempty"`
+	// Limit is the cache's part of a size limit that the file system does not show, in bytes. For a shared volume, it is a part
+	// of the pod's ephemeral storage, and applies to the downloaded layers. Zero means no limit.
+	Limit int64 `json:"limit,omitempty"`
+}
+
+// Stored describes what a cache holds for one platform.
+type Stored struct {
+	Digest   string `json:"digest,omitempty"`   // the manifest to restore
+	Platform string `json:"platform,omitempty"` // empty if it is unknown
+	Filled   bool   `json:"filled,omitempty"`   // the cache has filled a volume, so it is neither restored nor saved
+}
+
+// PlatformOn returns the platform of the task on a node with this CPU architecture. Each platform has its own files.
+func (j Job) PlatformOn(arch string) string { return strings.TrimSpace(arch + " " + j.Users) }
+
+// StoredFor returns what the task finds on a node with this CPU architecture.
+func (j Job) StoredFor(arch string) Stored {
+	for _, s := range append([]Stored{{j.Digest, j.Platform, j.Filled}}, j.Others...) {
+		if s.Platform == "" || s.Platform == j.PlatformOn(arch) {
+			return s
+		}
+	}
+	return Stored{}
 }
 
 // A Report says what happened to one cache of a task.
@@ -34,6 +68,9 @@ type Report struct {
 	Seconds       float64 `json:"seconds,omitempty"`
 	Size          int64   `json:"size,omitempty"` // of the saved files
 	Digest        string  `json:"digest,omitempty"`
+	Arch          string  `json:"arch,omitempty"`    // the node's CPU architecture
+	Percent       int     `json:"percent,omitempty"` // how much of the volume's free space the restored files took
+	Full          bool    `json:"full,omitempty"`    // the volume was nearly full while the steps ran, and they failed
 	Warning       string  `json:"warning,omitempty"`
 }
 

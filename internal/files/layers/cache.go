@@ -32,6 +32,8 @@ const (
 	maxCacheBytes  = 10 << 30
 	// annotationPlatform, on a cache's layer, holds Cache.Platform.
 	annotationPlatform = "dev.millrace.platform"
+	// annotationSpace holds the bytes and files that a layer adds, so that a cache without room is not downloaded. Release 0.6 did not set it.
+	annotationSpace = "dev.millrace.space"
 )
 
 // A Cache is a directory that is kept between runs.
@@ -40,6 +42,13 @@ type Cache struct {
 	Index    string   // a file outside Dir, in which RestoreCache lists the files for SaveCache
 	Platform string   // the CPU architecture and the users; files from another platform are not restored
 	Group    *FSGroup // nil if the pod has none
+	Room     Space    // the most that the files may take
+
+	// MaxStagedBytes is for a directory that other pods can see. If the layers are no larger, RestoreCache downloads and verifies
+	// them beside Index before it changes Dir.
+	MaxStagedBytes int64
+	// BeforeExtract, if set, is called before RestoreCache changes Dir. BeforeUpload is called after SaveCache has read the changes.
+	BeforeExtract, BeforeUpload func() error
 }
 
 // A CacheState describes a manifest of a cache. The zero value is an empty cache.
@@ -48,6 +57,8 @@ type CacheState struct {
 	Layers []v1.Descriptor `json:"layers"`
 	// Size counts the bytes of the files. After a restore, it includes those that a later layer has replaced.
 	Size int64 `json:"size"`
+	// Used is the space that a restore has taken. Like Size, it includes replaced files.
+	Used Space `json:"used"`
 	// Transferred counts the compressed bytes that were downloaded or uploaded.
 	Transferred int64 `json:"transferred"`
 }
@@ -59,7 +70,7 @@ type indexEntry struct {
 	Sum  uint64
 }
 
-// RestoreCache fills an empty directory. It extracts each layer during its download, before the digest is verified.
+// RestoreCache fills an empty directory. It may extract a layer during its download, before the digest is verified.
 // After an error, the caller must therefore discard the directory's contents.
 func (r *Repository) RestoreCache(ctx context.Context, digest string, c Cache) (CacheState, error) {
 	return r.UpdateCache(ctx, CacheState{}, digest, c)
@@ -70,73 +81,120 @@ func (r *Repository) UpdateCache(ctx context.Context, base CacheState, digest st
 	if digest == base.Digest {
 		return base, nil
 	}
-	manifest, err := r.getManifest(ctx, digest)
-	if isMissing(err) {
-		return none, errors.New("the registry no longer has it")
-	} else if err != nil {
+	manifest, err := r.getCacheManifest(ctx, digest)
+	if err != nil {
 		return none, err
 	}
 	have := min(len(base.Layers), len(manifest.Layers))
 	if !slices.EqualFunc(base.Layers, manifest.Layers[:have], func(a, b v1.Descriptor) bool { return a.Digest == b.Digest }) {
 		return none, errors.New("the cache was replaced")
 	}
-	files, err := archive.NewExtractor(c.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: func(*tar.Header) error { return nil }})
+	added, addedBytes, needed := manifest.Layers[have:], int64(0), base.Used
+	for _, layer := range added {
+		if other := layer.Annotations[annotationPlatform]; other != c.Platform {
+			return none, fmt.Errorf("it was saved on %q, and this is %q", other, c.Platform)
+		}
+		var space Space
+		_, _ = fmt.Sscan(layer.Annotations[annotationSpace], &space.Bytes, &space.Files) // the extraction counts too
+		addedBytes, needed = addedBytes+layer.Size, needed.Plus(space)
+	}
+	if needed.Exceeds(c.Room) {
+		return none, ErrNoRoom
+	}
+	state := base
+	state.Digest, state.Layers, state.Transferred = digest, manifest.Layers, base.Transferred+addedBytes
+	if addedBytes > c.MaxStagedBytes {
+		err = extractCache(c, &state, added, func(layer v1.Descriptor, use func(io.Reader) error) error { return r.fetchLayer(ctx, layer, use) })
+	} else {
+		err = r.extractStaged(ctx, c, &state, added)
+	}
 	if err != nil {
 		return none, err
 	}
-	defer files.Close()
-	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: base.Size}
-	if have > 0 {
-		if err := e.readIndex(c); err != nil {
-			return none, err
-		}
-	}
-	state := CacheState{Digest: digest, Layers: manifest.Layers, Transferred: base.Transferred}
-	for _, layer := range manifest.Layers[have:] {
-		if other := layer.Annotations[annotationPlatform]; other != c.Platform {
-			return none, fmt.Errorf("it was saved on %q, and this is %q; use one name for each", other, c.Platform)
-		}
-		if err := cmp.Or(r.streamLayer(ctx, layer, e.add), e.Wait()); err != nil {
-			return none, fmt.Errorf("cannot download and extract a layer: %w", err)
-		}
-		state.Transferred += layer.Size
-	}
-	if err := e.Finish(); err != nil {
-		return none, err
-	}
-	state.Size = e.size
-	return state, e.writeIndex(c)
+	return state, nil
 }
 
-func (r *Repository) streamLayer(ctx context.Context, descriptor v1.Descriptor, visit func(*tar.Header, io.Reader) error) error {
-	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
+// extractStaged downloads all layers to one file before it extracts them.
+func (r *Repository) extractStaged(ctx context.Context, c Cache, state *CacheState, added []v1.Descriptor) error {
+	return Workspace{TempDir: filepath.Dir(c.Index)}.withTempFile(func(file *os.File) error {
+		for _, layer := range added {
+			if err := r.fetchLayer(ctx, layer, func(blob io.Reader) error { _, err := io.Copy(file, blob); return err }); err != nil {
+				return err
+			}
+		}
+		var end int64
+		return extractCache(c, state, added, func(layer v1.Descriptor, use func(io.Reader) error) error {
+			end += layer.Size
+			return use(interruptibleReader{io.NewSectionReader(file, end-layer.Size, layer.Size), ctx.Err})
+		})
+	})
+}
+
+// An interruptibleReader fails once interrupted returns an error.
+type interruptibleReader struct {
+	source      io.Reader
+	interrupted func() error
+}
+
+func (r interruptibleReader) Read(p []byte) (int, error) {
+	if err := r.interrupted(); err != nil {
+		return 0, err
+	}
+	return r.source.Read(p)
+}
+
+// extractCache applies the last layers of state, which open reads, and adds their files to the sizes in state.
+func extractCache(c Cache, state *CacheState, added []v1.Descriptor, open func(v1.Descriptor, func(io.Reader) error) error) error {
+	if c.BeforeExtract != nil {
+		if err := c.BeforeExtract(); err != nil {
+			return err
+		}
+	}
+	files, err := archive.NewExtractor(c.Dir, archive.Policy{Overwrite: true, AllAttributes: true, OwnerDenied: func(*tar.Header) error { return nil }})
 	if err != nil {
 		return err
 	}
-	blob, err := layer.Compressed() // verifies the digest when it reaches EOF
-	if err != nil {
+	defer files.Close()
+	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: state.Size, room: c.Room}
+	if len(added) < len(state.Layers) {
+		if err := e.readIndex(c); err != nil {
+			return err
+		}
+	}
+	e.used = state.Used
+	for _, layer := range added {
+		if err := cmp.Or(open(layer, e.addLayer), e.Wait()); err != nil {
+			return err
+		}
+	}
+	if err := e.Finish(); err != nil {
 		return err
 	}
-	defer blob.Close()
-	stream, err := archive.NewReader(bufio.NewReaderSize(blob, archive.BufferSize), archive.Options{Parallel: true})
-	if err != nil {
-		return err
-	}
-	if err = stream.Each(visit); err == nil {
-		err = stream.Verify()
-	}
-	if stream.Close(); err == nil {
-		_, err = io.Copy(io.Discard, blob) // zstd takes some read errors for the end of the stream
-	}
-	return err
+	state.Size, state.Used = e.size, e.used
+	return e.writeIndex(c)
 }
 
 type cacheExtractor struct {
 	*archive.Extractor
 
-	group *FSGroup
-	sums  map[uint64]uint64 // the hash of each file's content, by the hash of its name
-	size  int64
+	group      *FSGroup
+	sums       map[uint64]uint64 // the hash of each file's content, by the hash of its name
+	size       int64
+	used, room Space
+}
+
+func (e *cacheExtractor) addLayer(blob io.Reader) error {
+	stream, err := archive.NewReader(bufio.NewReaderSize(blob, archive.BufferSize), archive.Options{Parallel: true})
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	if err := stream.Each(e.add); errors.Is(err, ErrNoRoom) {
+		return ErrNoRoom // without a file's name
+	} else if err != nil {
+		return err
+	}
+	return stream.Verify()
 }
 
 // goCacheEntry matches a file of Go's build cache. Go finds it by content, and deletes it if it looks old.
@@ -160,6 +218,9 @@ func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
 	}
 	if e.size += header.Size; header.Size > maxCacheBytes || e.size > 3*maxCacheBytes {
 		return errors.New("the layers exceed the size limit")
+	}
+	if e.used = e.used.Plus(SpaceOf(header.Size)); e.used.Exceeds(e.room) {
+		return ErrNoRoom
 	}
 	header.ModTime = RestoredTime(header.Name)
 	if e.group != nil { // as if a step had created the file

@@ -3,8 +3,11 @@ package layers
 import (
 	"archive/tar"
 	"bufio"
+	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -24,16 +27,21 @@ import (
 )
 
 // SaveCache uploads the changes since base was restored. The result has no digest if nothing has changed, or the directory is
-// empty. If the layers would be too many, or mostly replaced files, it uploads all files as one layer instead.
+// empty. If the layers would be too many, too large to restore, or mostly replaced files, it uploads all files as one layer instead.
 func (r *Repository) SaveCache(ctx context.Context, base CacheState, c Cache) (saved CacheState, _ error) {
 	err := Workspace{TempDir: filepath.Dir(c.Index)}.withTempFile(func(file *os.File) error {
 		p, descriptor, err := packCache(ctx, c, base.Digest != "", file)
 		if err != nil || p.changes == 0 || p.files == 0 {
 			return err
 		}
-		if len(base.Layers) >= maxCacheLayers || base.Size+p.written > 2*p.size {
+		if len(base.Layers) >= maxCacheLayers || base.Size+p.written > 2*p.size || base.Used.Plus(p.added).Exceeds(c.Room) {
 			base = CacheState{}
 			if p, descriptor, err = packCache(ctx, c, false, file); err != nil {
+				return err
+			}
+		}
+		if c.BeforeUpload != nil {
+			if err := c.BeforeUpload(); err != nil {
 				return err
 			}
 		}
@@ -42,8 +50,12 @@ func (r *Repository) SaveCache(ctx context.Context, base CacheState, c Cache) (s
 			return err
 		}
 		saved = CacheState{Layers: append(slices.Clip(base.Layers), descriptor), Size: p.size, Transferred: descriptor.Size}
-		saved.Digest, err = r.upload(ctx, time.Now(), saved.Layers, layer)
-		return err
+		ctx, cancel := context.WithTimeoutCause(ctx, timeFor(descriptor.Size), errTooSlow)
+		defer cancel()
+		if saved.Digest, err = r.upload(ctx, time.Now(), saved.Layers, layer); err != nil {
+			return cmp.Or(context.Cause(ctx), err)
+		}
+		return nil
 	})
 	return saved, err
 }
@@ -58,10 +70,12 @@ type cachePacker struct {
 
 	files, changes int
 	size, written  int64
+	used, added    Space // of all files, and of those in the layer
+	room           Space
 }
 
 func packCache(ctx context.Context, c Cache, onlyChanges bool, file *os.File) (p *cachePacker, none v1.Descriptor, err error) {
-	p = &cachePacker{buffer: make([]byte, archive.BufferSize)}
+	p = &cachePacker{buffer: make([]byte, archive.BufferSize), room: c.Room}
 	if onlyChanges {
 		index, err := os.Open(c.Index)
 		if err != nil {
@@ -85,9 +99,22 @@ func packCache(ctx context.Context, c Cache, onlyChanges bool, file *os.File) (p
 		}
 		return p.deleteWhile(func(string) bool { return true })
 	})
+	if err == nil {
+		_, err = io.MultiWriter(out, hash).Write(uniqueFrame())
+	}
 	size, seekErr := out.Seek(0, io.SeekCurrent)
-	annotations := map[string]string{annotationDiffID: digestOf(diffID).String(), annotationPlatform: c.Platform}
+	annotations := map[string]string{
+		annotationDiffID: digestOf(diffID).String(), annotationPlatform: c.Platform, annotationSpace: fmt.Sprint(p.added.Bytes, p.added.Files),
+	}
 	return p, v1.Descriptor{MediaType: layerType, Size: size, Digest: digestOf(hash), Annotations: annotations}, errors.Join(err, seekErr, file.Truncate(size))
+}
+
+// uniqueFrame returns a zstd frame that readers skip. It gives each layer its own digest. A registry never replaces a blob
+// that it has, so the same files saved again would otherwise refer to a layer that was damaged there.
+func uniqueFrame() []byte {
+	const skippableFrame = 0x184d2a50
+	text := rand.Text()
+	return append(binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint32(nil, skippableFrame), uint32(len(text))), text...)
 }
 
 func (p *cachePacker) advance() error {
@@ -114,8 +141,12 @@ func walksBefore(a, b string) bool {
 }
 
 func (p *cachePacker) add(name string, is stat) error {
+	space := SpaceOf(0)
 	if p.files++; is.isRegular() {
-		p.size += is.Size
+		p.size, space = p.size+is.Size, SpaceOf(is.Size)
+	}
+	if p.used = p.used.Plus(space); p.used.Exceeds(p.room) {
+		return ErrNoRoom
 	}
 	if p.files > maxFiles || p.size > maxCacheBytes {
 		return fmt.Errorf("it has more than %d GiB or %d files; cache a smaller directory", maxCacheBytes>>30, maxFiles)
@@ -128,7 +159,7 @@ func (p *cachePacker) add(name string, is stat) error {
 			return err
 		}
 	}
-	p.changes++
+	p.changes, p.added = p.changes+1, p.added.Plus(space)
 	header := &tar.Header{Name: name, Typeflag: tar.TypeDir, Mode: int64(is.Mode &^ unix.S_IFMT), Uid: int(is.UID), Gid: int(is.GID)}
 	if is.isRegular() {
 		header.Typeflag, header.Size = tar.TypeReg, is.Size

@@ -35,11 +35,13 @@ type Connection struct {
 	// Certificates holds the CAs, as PEM, that are trusted in addition to the system's.
 	Certificates string
 	PlainHTTP    plainhttp.Policy
+	// MaxSilence, if set, shortens the time for which a server may be silent. After that, the client does not contact that server again.
+	MaxSilence time.Duration
 }
 
 // Open returns a client for a repository. logf receives warnings, and each error that is retried.
 func (c Connection) Open(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) (*Repository, error) {
-	next := newTransport((&net.Dialer{Timeout: 30 * time.Second}).DialContext)
+	next := newTransport(new(net.Dialer).DialContext, c.MaxSilence)
 	if c.Certificates != "" {
 		roots, err := x509.SystemCertPool()
 		if err != nil {

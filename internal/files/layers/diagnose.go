@@ -90,11 +90,14 @@ func diagnose(err error, op operation, repository name.Repository) error {
 	var permanent bool
 	response, hasResponse := errors.AsType[*transport.Error](err)
 	connection, hasConnection := errors.AsType[connectionError](err)
+	silence, isSilent := errors.AsType[silenceError](err)
 	switch refused, isRefused := errors.AsType[refusal](err); {
 	case errors.As(err, new(permanentError)):
 		return err
 	case isRefused:
 		message, permanent = string(refused), true
+	case isSilent && !hasResponse:
+		message, permanent = silence.Error(), true
 	case hasResponse && (!hasConnection || !isRejection(response.StatusCode)):
 		message, permanent = diagnoseResponse(response, op, repository)
 	case hasConnection:

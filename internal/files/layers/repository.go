@@ -31,6 +31,7 @@ type Repository struct {
 	opts     []remote.Option
 	logf     func(format string, args ...any)
 	attempts int
+	maxDelay time.Duration
 }
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
@@ -38,12 +39,12 @@ func NewRepository(repository name.Repository, logf func(format string, args ...
 	// Turn off go-containerregistry's retries: they do not cover a broken download, and its client caches a failed login.
 	// Instead, Repository.retry starts over with a new client.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
-	return &Repository{name: repository, opts: opts, logf: logf, attempts: attempts}
+	return &Repository{name: repository, opts: opts, logf: logf, attempts: attempts, maxDelay: maxRetryAfter}
 }
 
-// Impatient returns a separate client that retries a request only once, for files that a task can do without.
+// Impatient returns a separate client that retries a request only once, and soon, for files that a task can do without.
 func (r *Repository) Impatient() *Repository {
-	return &Repository{name: r.name, opts: r.opts, logf: r.logf, attempts: 2}
+	return &Repository{name: r.name, opts: r.opts, logf: r.logf, attempts: 2, maxDelay: 10 * time.Second}
 }
 
 func (r *Repository) getManifest(ctx context.Context, digest string) (manifest *v1.Manifest, _ error) {
@@ -142,7 +143,7 @@ func (r *Repository) retryOperation(ctx context.Context, op operation, try func(
 		}
 		delay := backoff
 		if requested, ok := errors.AsType[retryAfterError](err); ok {
-			delay = max(backoff, min(requested.delay, maxRetryAfter))
+			delay = max(backoff, min(requested.delay, r.maxDelay))
 		}
 		r.logf("retrying in %s: %s", delay, oneLine(err.Error()))
 		select {

@@ -37,7 +37,7 @@ func TestRequestFailsOnlyIfItStalls(t *testing.T) {
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodPut, "http://localhost", body)
 			must(t, err)
 			start := time.Now()
-			answer, err := newTransport(func(context.Context, string, string) (net.Conn, error) { return client, nil }).RoundTrip(request)
+			answer, err := newTransport(func(context.Context, string, string) (net.Conn, error) { return client, nil }, 0).RoundTrip(request)
 			if err == nil {
 				defer answer.Body.Close()
 				_, err = io.ReadAll(answer.Body)

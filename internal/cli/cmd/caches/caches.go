@@ -2,6 +2,7 @@
 package caches
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -67,11 +68,16 @@ func list(streams command.Streams, namespace string, entries []buildcache.Entry)
 		streams.Println("Namespace", namespace, "has no caches")
 		return nil
 	}
-	lines := []string{"NAME\tSCOPE\tSIZE\tSAVED\tEXPIRES"}
+	lines := []string{"NAME\tSCOPE\tSIZE\tSAVED\tEXPIRES\tPLATFORM\tREPOSITORY"}
 	for _, e := range entries {
+		size := terminal.ByteSize(e.Size)
+		if e.Filled {
+			size = "off (filled a volume)"
+		}
 		lines = append(lines, strings.Join([]string{
-			command.TableCell(e.Name), command.TableCell(e.Scope.String()), terminal.ByteSize(e.Size),
+			command.TableCell(e.Name), command.TableCell(e.Scope.String()), size,
 			e.Saved.Format(time.RFC3339), e.Started.Add(buildcache.MaxAge).Format(time.DateOnly),
+			command.TableCell(cmp.Or(e.Platform, "-")), command.TableCell(e.Repository),
 		}, "\t"))
 	}
 	return command.WriteColumns(streams.Out, lines)

@@ -33,7 +33,7 @@ func CacheUses(pod *corev1.Pod) (uses []buildcache.Use) {
 	if waited && json.Unmarshal([]byte(pod.Annotations[crds.AnnotationLateValues]), &late) == nil &&
 		len(late) > 0 && len(late[len(late)-1].Caches) == len(uses) {
 		for i, base := range late[len(late)-1].Caches {
-			uses[i].Digest, uses[i].Base = base.Digest, base
+			uses[i] = uses[i].WithBase(base)
 		}
 	}
 	return uses

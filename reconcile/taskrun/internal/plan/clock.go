@@ -18,6 +18,7 @@ type runClock struct {
 	run                *crds.TaskRun
 	now                time.Time
 	timeout            time.Duration // the timeout of one attempt; zero means no timeout
+	extension          time.Duration // see timeoutExtension
 	pendingReportDelay time.Duration
 }
 
@@ -35,6 +36,8 @@ func attemptTimeout(run *crds.TaskRun, c Config) time.Duration {
 func (c runClock) startTime() *metav1.Time {
 	return pure.StartTime(c.now, c.run.CreationTimestamp)
 }
+
+func (c runClock) deadline(start *metav1.Time) time.Time { return start.Add(c.timeout + c.extension) }
 
 // podCreationTime returns the pod's creation time, corrected for clock skew so that the run does
 // not time out early. The result is not in the future, and otherwise not before the run's last
@@ -68,7 +71,7 @@ func (c runClock) timedOut(pod *corev1.Pod) bool {
 	if !c.run.HasStarted() {
 		return false
 	}
-	deadline := c.run.Status.StartTime.Add(c.timeout)
+	deadline := c.deadline(c.run.Status.StartTime)
 	if c.now.Before(deadline) {
 		return false
 	}
@@ -98,7 +101,7 @@ func (c runClock) untilTimeout(runStatus crds.TaskRunStatus) time.Duration {
 	if c.timeout == 0 || runStatus.StartTime == nil {
 		return 0
 	}
-	return max(time.Millisecond, runStatus.StartTime.Add(c.timeout).Sub(c.now))
+	return max(time.Millisecond, c.deadline(runStatus.StartTime).Sub(c.now))
 }
 
 // retryDelay returns the backoff after a transient failure. It grows with the time already waited.

@@ -63,6 +63,7 @@ func NeedsRead(p Plan) bool {
 // New returns the plan for a run. It is a pure function and does not modify its arguments.
 func New(o Observation, now time.Time, c Config) Plan {
 	pl := planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
+	pl.clock.extension = timeoutExtension(&o, pl.clock)
 	run := o.Run
 	takeover, takesOver := planTakeover(&pl)
 	switch {

@@ -21,6 +21,11 @@ func (pl planner) updateStatusFromPod() Plan {
 	}
 	runStatus := pl.statusForPod()
 	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
+	if withoutCaches, ok := status.WithRestoreOOM(pl.Run.Status, pod); ok && notStarted && pod.DeletionTimestamp == nil {
+		p := pl.patchStatus("the pod cannot restore its caches", withoutCaches)
+		p.Actions, p.Requeue = append(p.Actions, deleteIfUnchanged(pod)), time.Second
+		return p
+	}
 	switch {
 	case pod.DeletionTimestamp != nil && notStarted:
 		p := Plan{Why: "the pod is being deleted"}
@@ -125,7 +130,7 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
 	}
 	p := pl.completeAttempt(runStatus, condition, stop)
-	if len(saved) > 0 && condition.Status == corev1.ConditionTrue { // before the status write, which starts the next task
+	if len(saved) > 0 && (condition.Status == corev1.ConditionTrue || status.PodFailed(pl.Pod)) { // before the status write, which starts the next task
 		p.Actions = append([]Action{RecordCaches{saved}}, p.Actions...)
 	}
 	return p

@@ -72,6 +72,7 @@ func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs 
 	if len(p.uses) == 0 {
 		return nil, nil
 	}
+	b.limitCaches(p, inputs)
 	return b.cacheContainers(p, inputs)
 }
 
@@ -96,12 +97,19 @@ func (b podBuilder) cacheContainers(p cachePlacer, inputs resolvedPodInputs) (re
 	first, access := b.transferBase(inputs), b.registryAccess()
 	first.WorkingDir, first.Command = "/", []string{"/transfer"}
 	first.Args = append([]string{layout.CachesFlag, escapeDollars(string(encodeJSON(p.uses)))}, access.Args(p.uses[0].Base.Repository)...)
+	first.Args = append(first.Args, "-max_silence", cachespec.MaxSilence.String(), "-time_limit", cachespec.TimeLimit(b.Timeout).String())
 	first.VolumeMounts = slices.Concat([]corev1.VolumeMount{{Name: transferVolume, MountPath: transfer.Dir + "/state"}}, access.CredentialMounts, p.mounts)
 	p.mountSources(&first)
 	last := *first.DeepCopy()
-	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "-author", b.Run.Name, "restore")
+	if layout.Attempt(b.Run) > 0 {
+		first.Args = append(first.Args, "-retry")
+	}
+	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "restore")
 	for _, step := range b.runVolumeMounts() {
 		last.Args, last.VolumeMounts = append(last.Args, "-wait_file", step.MountPath+"/out"), append(last.VolumeMounts, step)
+	}
+	if b.masksSecrets() && slices.ContainsFunc(p.uses, func(use buildcache.Use) bool { return !use.ReadOnly }) {
+		addSecretScan(p.spec, p.steps, &last)
 	}
 	last.Name, last.Args = layout.SaveContainer, append(last.Args, "save")
 	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
@@ -144,9 +152,10 @@ func (p *cachePlacer) place(use buildcache.Use, dir string) error {
 	case mount.ReadOnly, mount.SubPathExpr != "", isAlwaysReadOnly(mount.Name, p.spec.Volumes):
 		return fmt.Errorf("the volume at %s is read-only or has a subPathExpr", mount.MountPath)
 	case use.Path == "." && volume.EmptyDir == nil:
-		return fmt.Errorf("%s is a whole volume; name a directory in it, or make it an emptyDir", dir)
+		return fmt.Errorf("%s is a whole volume; bind it to an emptyDir, or name a directory beside the files of an earlier task", dir)
 	}
 	use.Volume, use.Users, use.ReadOnly = transfer.Dir+"/"+id, p.users(), use.ReadOnly || hasSecret
+	use.Shared = p.volume(mount.Name).EmptyDir == nil
 	use.InWorkspace = slices.ContainsFunc(p.workspaces.Volumes(), func(v corev1.Volume) bool { return v.Name == mount.Name })
 	p.uses, p.dirs = append(p.uses, use), append(p.dirs, dir)
 	p.mounts = append(p.mounts, corev1.VolumeMount{Name: mount.Name, SubPath: mount.SubPath, MountPath: use.Volume})

@@ -60,7 +60,7 @@ func copyCacheStates(wanted, waiting *corev1.Pod) {
 		return
 	}
 	for i := range uses {
-		uses[i].Digest, uses[i].Base = predicted[i].Digest, predicted[i].Base
+		uses[i] = uses[i].WithBase(predicted[i].Base)
 	}
 	for _, name := range []string{layout.RestoreContainer, layout.SaveContainer} {
 		findContainer(wanted, name).Args[1] = escapeDollars(string(encodeJSON(uses)))

@@ -2,6 +2,7 @@ package pod
 
 import (
 	"path"
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -19,6 +20,7 @@ const (
 	maskStateDir           = "/tekton/mask"
 	maskStateVolume        = layout.VolumePrefix + "mask"
 	publicFilesDir         = "/tekton/mask-public"
+	stepSecretsDir         = "/tekton/mask-steps"
 	secretCopyPrefix       = "MILLRACE_SECRET_"
 	accountTokenPath       = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a credential
 )
@@ -34,7 +36,7 @@ func (b podBuilder) masksSecrets() bool {
 	return set && value != "false" || !set && b.Config.MaskSecrets
 }
 
-// addMasking makes every step mask the secrets that its container is given. It gives no container a secret that it did not have.
+// addMasking makes every step mask the secrets that its container is given. It gives no step a secret that it did not have.
 func (b podBuilder) addMasking(pod *corev1.PodSpec) {
 	if !b.masksSecrets() {
 		return
@@ -56,6 +58,39 @@ func (b podBuilder) addMasking(pod *corev1.PodSpec) {
 		c.Args = prependFlags(c.Args, flags...)
 		c.VolumeMounts = append(slices.Clip(c.VolumeMounts), corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir})
 	}
+}
+
+// addSecretScan lets the container that saves caches look for the secrets of all steps. That container runs none of the task's code.
+func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.Container) {
+	var all corev1.Container
+	for _, step := range steps {
+		all.Env, all.EnvFrom = appendNew(all.Env, step.Env...), appendNew(all.EnvFrom, step.EnvFrom...)
+		for _, m := range step.VolumeMounts {
+			if slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == m.Name && holdsSecrets(v) }) {
+				all.VolumeMounts = appendNew(all.VolumeMounts, corev1.VolumeMount{Name: m.Name, SubPath: m.SubPath, ReadOnly: true})
+			}
+		}
+	}
+	for i := range all.VolumeMounts {
+		all.VolumeMounts[i].MountPath = path.Join(stepSecretsDir, strconv.Itoa(i))
+	}
+	originals, originalSources := len(all.Env), len(all.EnvFrom)
+	copySecretVariables(&all)
+	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
+	for _, word := range slices.Concat(command, secretPathArgs(pod, &all), []string{accountTokenPath}) {
+		save.Args = append(save.Args, "-mask", word)
+	}
+	save.Env, save.EnvFrom = append(save.Env, all.Env[originals:]...), append(save.EnvFrom, all.EnvFrom[originalSources:]...)
+	save.VolumeMounts = slices.Concat(save.VolumeMounts, all.VolumeMounts, []corev1.VolumeMount{{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true}})
+}
+
+func appendNew[T any](list []T, elements ...T) []T {
+	for _, element := range elements {
+		if !slices.ContainsFunc(list, func(other T) bool { return reflect.DeepEqual(other, element) }) {
+			list = append(list, element)
+		}
+	}
+	return list
 }
 
 // copySecretVariables repeats each variable that comes from a Secret under a name with secretCopyPrefix. Nothing else shows

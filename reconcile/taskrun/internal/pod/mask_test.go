@@ -66,3 +66,40 @@ func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 	require.Equal(t, describe(pod.Spec.Containers[1]), []string{"filter", "-last", accountTokenPath})
 	require.Equal(t, pod.Spec.InitContainers[0].Command[4:], []string{"/mask", "/tekton/bin/mask"})
 }
+
+func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
+	run := &crds.TaskRun{}
+	fixture.Check(yaml.UnmarshalStrict([]byte(`{metadata: {name: r}, spec: {taskSpec: {
+  volumes: [{name: key, secret: {secretName: key}}, {name: plain, configMap: {name: plain}}],
+  stepTemplate: {envFrom: [{configMapRef: {name: plain}}, {secretRef: {name: all}}]},
+  steps: [
+    {image: i, command: [c], env: [{name: A, value: a}, {name: B, valueFrom: {secretKeyRef: {name: one, key: k}}}]},
+    {image: i, command: [c], volumeMounts: [{name: key, mountPath: /key, subPath: file}, {name: plain, mountPath: /plain}]}]}}}`), run))
+	describe := func(masked bool) (parts []string) {
+		cache := Cache{Dir: "/c"}
+		cache.Name = "c"
+		c := findContainer(fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Caches: []Cache{cache}, Config: Config{MaskSecrets: masked}})).Pod, "cache-save")
+		for i, arg := range c.Args {
+			if arg == "-mask" {
+				parts = append(parts, c.Args[i+1])
+			}
+		}
+		for _, variable := range c.Env {
+			parts = append(parts, variable.Name)
+		}
+		for _, source := range c.EnvFrom {
+			parts = append(parts, source.Prefix+"*")
+		}
+		for _, m := range c.VolumeMounts {
+			if strings.HasPrefix(m.MountPath, maskStateDir) {
+				parts = append(parts, m.Name+"/"+m.SubPath+" at "+m.MountPath)
+			}
+		}
+		return parts
+	}
+	require.Equal(t, describe(false), []string(nil))
+	require.Equal(t, describe(true), []string{
+		"/mask", "scan", "-state=/tekton/mask", "/tekton/mask-steps/0", accountTokenPath, "MILLRACE_SECRET_1_B", "MILLRACE_SECRET_2_*",
+		"key/file at /tekton/mask-steps/0", "tekton-internal-mask/ at /tekton/mask",
+	})
+}
