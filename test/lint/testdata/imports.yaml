@@ -207,7 +207,7 @@ internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/pac,
+internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/pac,
   internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
@@ -300,6 +300,7 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
+test/cachetools: [internal/base/cachespec, internal/files/layers, test/util/require]
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/fixture, test/util/remotes,
   test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
