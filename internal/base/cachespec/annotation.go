@@ -5,9 +5,11 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -55,11 +57,12 @@ func (c Cache) NameFor(params map[string]string) string {
 	return strings.TrimLeft(fmt.Sprintf("%.30s-%.4x", nonWord.ReplaceAllString(text, "-"), sha256.Sum256([]byte(text))), "-")
 }
 
-// Parse reads lines of the form "[TASK, ...:] NAME=DIRECTORY, ...".
+// Parse reads lines of the form "[TASK, ...:] NAME=DIRECTORY, ...". It returns the valid entries even with an error, which names the others.
 func Parse(text string) (caches []Cache, _ error) {
 	if len(text) > 4096 {
 		return nil, errors.New("use at most 4096 bytes")
 	}
+	invalid := map[string][]string{} // by advice, which would not fit in a pod's annotation if each entry repeated it
 	for line := range strings.Lines(comment.ReplaceAllString(text, "$1")) {
 		var tasks []string
 		if match := taskList.FindStringSubmatch(line); match != nil {
@@ -69,18 +72,30 @@ func Parse(text string) (caches []Cache, _ error) {
 			if entry = strings.TrimSpace(entry); entry == "" {
 				continue
 			}
-			left, right, found := strings.Cut(entry, "=")
-			c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
-			if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
-				return nil, fmt.Errorf("%q: use NAME=DIRECTORY with a short name in lower case, such as npm=/root/.npm, separated by commas or lines", entry)
+			if c, err := parseEntry(entry, tasks); err != nil {
+				invalid[err.Error()] = append(invalid[err.Error()], strconv.Quote(entry))
+			} else {
+				caches = append(caches, c)
 			}
-			if err := CheckDir(variable.ReplaceAllString(c.Dir, "/x")); err != nil {
-				return nil, fmt.Errorf("%q: %w", entry, err)
-			}
-			caches = append(caches, c)
 		}
 	}
-	return caches, nil
+	if len(invalid) == 0 {
+		return caches, nil
+	}
+	var problems []string
+	for _, advice := range slices.Sorted(maps.Keys(invalid)) {
+		problems = append(problems, strings.Join(invalid[advice], ", ")+": "+advice)
+	}
+	return caches, errors.New(strings.Join(problems, "; "))
+}
+
+func parseEntry(entry string, tasks []string) (Cache, error) {
+	left, right, found := strings.Cut(entry, "=")
+	c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
+	if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
+		return c, errors.New("use NAME=DIRECTORY with a short name in lower case, such as npm=/root/.npm, separated by commas or lines")
+	}
+	return c, CheckDir(variable.ReplaceAllString(c.Dir, "/x"))
 }
 
 // CheckDir returns an error if a directory, without variables, cannot be a cache.

@@ -24,6 +24,25 @@ func TestAnnotationIsParsed(t *testing.T) {
 	}
 }
 
+func TestInvalidEntriesLeaveTheOthers(t *testing.T) {
+	caches, err := Parse("a=/a, B=/b, c=~/c, d=/d\nx: e=/proc, f=/f, /g\nh=/h")
+	if got, want := fmt.Sprint(caches), "[{a /a []} {d /d []} {f /f [x]} {h /h []}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	for _, want := range []string{`"B=/b", "/g": use NAME=DIRECTORY`, `"c=~/c": use an absolute path`, `"e=/proc": this directory is reserved`} {
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("the error %q lacks %q", err, want)
+		}
+	}
+}
+
+// The error goes into an annotation of the pod, and the API server rejects a pod with 256 KiB of annotations.
+func TestErrorAboutManyEntriesStaysSmall(t *testing.T) {
+	if _, err := Parse(strings.Repeat("\x00,", 2048)); err == nil || len(err.Error()) > 20_000 {
+		t.Errorf("the error has %d bytes", len(fmt.Sprint(err)))
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	f.Add("x y: a=/a, b=$(params.b) # c")
 	f.Fuzz(func(t *testing.T, text string) {
