@@ -42,7 +42,7 @@ func lateAnnotations() []string {
 // must also check [ClaimsWithFSGroup].
 func Waiting(predicted *corev1.Pod) *corev1.Pod {
 	pod := waitingForm(predicted)
-	if runsSidecars(predicted) || hasEarlyPlaceholder(pod) || readsLateMetadata(predicted) || changesSharedVolume(pod) {
+	if runsSidecars(predicted) || hasEarlyPlaceholder(pod) || readsLateMetadata(predicted) || readsOptionalObject(predicted) || changesSharedVolume(pod) {
 		return nil
 	}
 	pod.Annotations[crds.AnnotationPodHash] = hashPod(pod)
