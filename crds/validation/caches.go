@@ -2,6 +2,7 @@ package validation
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,16 +14,42 @@ import (
 
 // warnAboutCache rejects nothing, because earlier releases ran such objects, and a task also works without its cache.
 func (r *validationReport) warnAboutCache(kind, name, value string, fldPath *field.Path) {
-	switch _, err := cachespec.Parse(value); {
-	case name == crds.AnnotationCache && err != nil:
-		r.warnf(fldPath, "%v", err)
+	switch {
+	case name == crds.AnnotationCache:
+		r.warnAboutCacheEntries(value, fldPath)
 	case name == crds.AnnotationCacheRepository && !IsRepository(value):
 		r.warnf(fldPath, "is ignored: use REGISTRY/PATH without a scheme or tag")
 	case name != crds.AnnotationCacheBranch:
-	case kind == crds.KindTask:
-		r.warnf(fldPath, "has no effect on a task: move it to the run")
+	case kind == crds.KindTask, kind == crds.KindPipeline:
+		r.warnf(fldPath, "counts only on the top-level run, and a run without its own saves no cache: move it to the run")
+	case fldPath.Root().String() != "metadata": // in taskRunSpecs
+		r.warnf(fldPath, "counts only on the top-level run: move it to the PipelineRun's metadata")
 	case strings.Contains(value, "$(params"):
 		r.warnf(fldPath, "params are not substituted here, so no cache is saved: write the branch's name")
+	}
+}
+
+// These match directories that are valid, but were probably meant for a shell to expand.
+var (
+	severalDirs = regexp.MustCompile(`[\s:|](/|~|\$\(workspaces\.)|\s[.!]|;`)
+	globDir     = regexp.MustCompile(`[*?]|\[.+\]|(^|[^{])\{[^{]`) // "{{" starts a placeholder of Pipelines-as-Code
+	homeInDir   = regexp.MustCompile(`/~(/|$)`)
+)
+
+func (r *validationReport) warnAboutCacheEntries(value string, fldPath *field.Path) {
+	caches, err := cachespec.Parse(value)
+	if err != nil {
+		r.warnf(fldPath, "%v", err)
+	}
+	for _, c := range caches {
+		switch entry := c.Name + "=" + c.Dir; {
+		case severalDirs.MatchString(c.Dir):
+			r.warnf(fldPath, "%q is read as one directory: give each directory its own NAME=, separated by commas", entry)
+		case globDir.MatchString(c.Dir):
+			r.warnf(fldPath, "%q is not expanded as a pattern: name one directory", entry)
+		case homeInDir.MatchString(c.Dir):
+			r.warnf(fldPath, "%q has a ~, which is not expanded: write the home directory's path", entry)
+		}
 	}
 }
 

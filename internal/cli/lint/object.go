@@ -134,7 +134,9 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	reported := namesOf(errs, func(e *field.Error) string { return e.Field })
 	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { return reported[e.Field] })...)
 	for _, warning := range warnings {
-		o.reportFieldMessage(Warning, warning)
+		if !isAboutCachePlaceholder(warning) {
+			o.reportFieldMessage(Warning, warning)
+		}
 	}
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
 		o.Typed = value

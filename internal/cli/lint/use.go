@@ -81,6 +81,7 @@ func (u *use) checkParamIsDeclared(name string, at *field.Path) {
 	case u.definition.Kind == crds.KindStepAction:
 		u.errorf(ruleUnknownParam, at, "%s has no param %q: %s", u.title, name, suggest(name, u.paramNames, advice))
 	case u.definition.usedParams[name], isRunOfDefinition && u.referrer.usedParams[name]: // for example in the concurrency group
+	case u.referrer.hasCacheParam(name):
 	case isRunOfDefinition && u.definition.inlinedWith.hasParam(name): // an inlined Task may use it
 	default:
 		u.reportf(ruleUnknownParam, Warning, at, "%s has no param %q, so the value is ignored: %s", u.title, name, suggest(name, u.paramNames, advice))
