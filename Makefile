@@ -316,6 +316,9 @@ e2e-helm: ### e2e helm: install, upgrade, roll back and uninstall the Helm chart
 e2e-publish: ### e2e publish: run the release workflow's scripts against a registry on loopback; needs micromamba, but no cluster
 	@test/publish/publish.sh
 
+e2e-cache-tools: ### e2e cache-tools: test the manual's table of caches with the real build tools (ONLY=Maven: one row); needs micromamba, but no cluster
+	@test/cachetools/run.sh
+
 e2e-beside: ### e2e beside: test the trial and controller-only overlays, with a stand-in for Tekton's ServiceAccount
 	@NAME=beside PORT=16447 test/operate/operate.sh beside
 

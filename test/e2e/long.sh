@@ -30,6 +30,7 @@ sim-registry     sim WHAT=registry SEEDS=125
 sim-plans        sim WHAT=plans
 mutations        sim WHAT=mutations
 publish          e2e WHAT=publish
+cache-tools      e2e WHAT=cache-tools
 conformance      e2e WHAT=conformance
 e2e              e2e WHAT=fresh ONLY=. BINARIES=compiled
 real-pods        parity WHAT=fresh

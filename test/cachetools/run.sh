@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# make e2e WHAT=cache-tools: tests the table in docs/use/caches.md with the real build tools. It needs no cluster.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. test/e2e/lib.sh
+
+tools=$PWD/.build/cache-tools
+packages='ccache=4 gradle=9 maven=3.9 nodejs=24 pip>=26.2 rust'
+if [ "$(cat "$tools/packages" 2>/dev/null)" != "$packages" ]; then
+  client=$(type -P micromamba || type -P mamba || type -P conda) || die "the build tools come from conda-forge; install micromamba"
+  rm -rf "$tools"
+  "$client" create --quiet --yes --prefix "$tools" --override-channels --channel conda-forge $packages
+  echo "$packages" >"$tools/packages"
+fi
+# conda-forge has no Maven plugins.
+[ -d /usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin ] || devcluster/install.sh libmaven-install-plugin-java
+PATH=$tools/bin:$PATH go test -count=1 -timeout 1h -tags e2e -v ./test/cachetools -run "/(${ONLY:-})"
