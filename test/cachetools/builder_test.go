@@ -87,7 +87,7 @@ func (b *builder) wipe(t *testing.T) {
 }
 
 func (b *builder) cache(dir string) layers.Cache {
-	return layers.Cache{Dir: filepath.Join(b.root, dir), Index: filepath.Join(b.root, "index"), Room: layers.Space{Bytes: 1 << 30, `json:bytes`: 1 << 30, Files: 1 << 30, `json:files`: 1 << 30}}
+	return layers.Cache{Dir: filepath.Join(b.root, dir), Index: filepath.Join(b.root, "index"), Room: layers.Space{Bytes: 1 << 30, Files: 1 << 30}}
 }
 
 // run restores the saved caches, and calls a function of the script. The tool gets none of the caller's settings.
