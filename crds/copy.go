@@ -18,7 +18,7 @@ func CopyRunMetadata(source metav1.Object) (labels, annotations map[string]strin
 	toolPrefixes := []string{"chains.tekton.dev", "results.tekton.dev", "pipelinesascode.tekton.dev", "kubectl.kubernetes.io"}
 	perRun := []string{
 		"pruner.tekton.dev/historyLimitCheckProcessed", "tekton.dev/pipelinerunSpanContext",
-		AnnotationStatusMessage, AnnotationRerunOf, AnnotationReuseRequest, AnnotationDebug, AnnotationContinuedBy, LabelReuse,
+		AnnotationStatusMessage, AnnotationRerunOf, AnnotationReuseRequest, AnnotationDebug, AnnotationContinuedBy, AnnotationSkipFinally, LabelReuse,
 	}
 	for _, metadata := range []map[string]string{labels, annotations} {
 		maps.DeleteFunc(metadata, func(name, _ string) bool {

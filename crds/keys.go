@@ -110,6 +110,10 @@ const (
 	AnnotationReuseKey = "millrace.dev/reuse-key"
 )
 
+// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
+// Package taskrun writes it, and package pipelinerun and "millrace rerun" read it.
+const AnnotationMountedBy = "millrace.dev/mounted-by"
+
 // Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
 const (
 	LabelReuse            = "millrace.dev/reuse"        // a digest of the key, by which later runs find this one
@@ -165,9 +169,10 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheRepository = "millrace.dev/cache-repository"
-	// AnnotationCacheBranch names the branch whose caches a run replaces. Runs of Pipelines-as-Code ignore it.
-	//   - Value: a name without variables, such as `main` or `pr-12`. With an empty value, the run saves nothing.
-	//   - Default: `main`, except that a run of Tekton Triggers saves nothing
+	// AnnotationCacheBranch names the branch whose caches a run replaces. On a run of Pipelines-as-Code, it cannot
+	// name another branch than the event does.
+	//   - Value: a name without variables, such as `main`, or `pr-12` for a pull request. With an empty value, the run saves nothing.
+	//   - Default: the namespace's default, or else `main`. A run of Tekton Triggers has no default, and saves nothing.
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheBranch = "millrace.dev/cache-branch"
@@ -271,6 +276,9 @@ const (
 const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
+	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
+	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" writes it, and package pipelinerun reads it.
+	AnnotationSkipFinally = "millrace.dev/skip-finally"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
 	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"
@@ -282,6 +290,8 @@ const (
 const (
 	// StatusArrival saves a run's place in its concurrency queue while the run waits for a resolver. Package concurrency writes and reads it.
 	StatusArrival = "millrace.dev/arrival"
+	// StatusCodeOrigin says where a top-level run's code comes from, as JSON. Package internal/origin writes and reads it.
+	StatusCodeOrigin = "millrace.dev/code-origin"
 	// StatusDefaultTimeout is the cluster's default timeout at the time that the run started. Package frozen writes and reads it.
 	StatusDefaultTimeout = "millrace.dev/default-timeout"
 	// StatusWorkspaceClaims is set once a TaskRun's pod may have written to the run's PVCs. Package taskrun writes and reads it.

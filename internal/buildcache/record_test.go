@@ -5,11 +5,8 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
-	"millrace/internal/base/pac"
 	"millrace/test/util/require"
 )
 
@@ -27,35 +24,6 @@ func recordWith(t *testing.T, scopes ...Scope) *crds.ResolutionRequest {
 		save(t, record, Choose(record, scope, "r", "c", start), 1<<30, start.Add(time.Duration(i)*time.Second))
 	}
 	return record
-}
-
-// Guarantee 2: a pull request cannot choose its scope.
-func TestRunWritesItsOwnScopeAndReadsOnlyMoreTrustedOnes(t *testing.T) {
-	record := recordWith(t, mainBranch, Scope{Project: "app", Kind: Branch, Name: "next"}, Scope{"app", PullRequest, "1 (fix)", "main"})
-	event := func(project, number, source, target string) map[string]string {
-		return map[string]string{
-			pac.Repository: project, pac.PullRequest: number, pac.SourceBranch: source, pac.TargetBranch: target,
-			crds.AnnotationCacheBranch: "main", crds.AnnotationLocalSource: "forged",
-		}
-	}
-	for want, annotations := range map[string]map[string]string{
-		"pull request 1 (fix) of app < pull request 1 (fix) of app": event("app", "1", "fix", "main"),
-		"pull request 2 (main) of app < branch main of app":         event("app", "2", "main", "main"),
-		"pull request 3 (fix) of app < branch next of app":          event("app", "3", "fix", "next"),
-		"branch fix of app < branch main of app":                    event("app", "", "refs/heads/fix", "fix"),
-		"branch refs/tags/main of app < branch main of app":         event("app", "", "refs/tags/main", "refs/tags/main"),
-		"unknown of app < branch main of app":                       event("app", "", "fix", "main"),
-		"branch master of app < ":                                   event("app", "", "master", "master"),
-		"branch fix of other < ":                                    event("other", "", "fix", "fix"),
-		"branch main < ":                                            nil,
-		"unknown < branch main of app":                              {crds.AnnotationCacheBranch: ""},
-		"local < branch main of app":                                {crds.AnnotationLocalSource: "source"},
-	} {
-		use := Choose(record, ScopeOf(&metav1.ObjectMeta{Annotations: annotations}), "r", "c", start)
-		require.Equal(t, use.Scope.String()+" < "+use.Digest, want)
-	}
-	triggered := ScopeOf(&metav1.ObjectMeta{Labels: map[string]string{"triggers.tekton.dev/eventlistener": "l"}})
-	require.Equal(t, Choose(record, triggered, "r", "c", start).ReadOnly, true)
 }
 
 // Guarantee 3: age, growth and the number of entries are bounded.

@@ -23,6 +23,8 @@ func TestCancelSetsTheStatusOfAnUnfinishedRun(t *testing.T) {
 	}{
 		{"pipe", crds.KindPipelineRun, "pipe", "Cancelled", "Cancelling PipelineRun team/pipe\n", 0},
 		{"pipe --finally", crds.KindPipelineRun, "pipe", "CancelledRunFinally", "Cancelling", 0},
+		{"checked", crds.KindPipelineRun, "checked", "CancelledRunFinally without finally", "Cancelling", 0},
+		{"checked --finally", crds.KindPipelineRun, "checked", "CancelledRunFinally", "Cancelling", 0},
 		{"team/task", crds.KindTaskRun, "task", "TaskRunCancelled", "Cancelling TaskRun team/task\n", 0},
 		{"task --finally", crds.KindTaskRun, "task", "", "has no finally tasks", exitUsage},
 		{"done", crds.KindTaskRun, "done", "", "has already completed", 0},
@@ -34,6 +36,7 @@ func TestCancelSetsTheStatusOfAnUnfinishedRun(t *testing.T) {
 		for _, path := range []string{"pipelineruns/team/pipe", "taskruns/team/task", "pipelineruns/team/both", "taskruns/team/both"} {
 			server.Apply(path, "spec: {}")
 		}
+		server.Apply("pipelineruns/team/checked", "metadata: {labels: {pipelinesascode.tekton.dev/state: started}}\nspec: {}")
 		server.Apply("taskruns/team/done", ranAt(1, "True"))
 		code, _, errOut := runCLI(t, nil, append([]string{"cancel", "--kubeconfig", kubeconfig}, strings.Fields(tc.args)...)...)
 		client, err := cluster.Flags{Kubeconfig: kubeconfig}.Connect("team", io.Discard)
@@ -43,7 +46,9 @@ func TestCancelSetsTheStatusOfAnUnfinishedRun(t *testing.T) {
 		status := ""
 		switch run := stored.(type) {
 		case *crds.PipelineRun:
-			status = string(run.Spec.Status)
+			if status = string(run.Spec.Status); run.Annotations[crds.AnnotationSkipFinally] == string(run.UID) {
+				status += " without finally"
+			}
 		case *crds.TaskRun:
 			status = string(run.Spec.Status)
 		}

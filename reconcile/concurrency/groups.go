@@ -125,7 +125,7 @@ func (g *Groups) readQueueLocked(group groupKey) queue {
 				m = &member{firstSeen: time.Now()}
 				m.rootRunName, m.rootRunUID = g.rootRun(s, cached)
 			}
-			if m.resourceVersion == cached.ResourceVersion() || s.refreshMember(m, cached) {
+			if m.resourceVersion == cached.ResourceVersion() || g.refreshMember(s, m, cached) {
 				current[m.UID], q = m, append(q, m)
 			}
 		}

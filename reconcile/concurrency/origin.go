@@ -1,41 +1,81 @@
 package concurrency
 
 import (
-	"regexp"
+	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/base/pac"
+	"millrace/crds"
+	"millrace/internal/origin"
+	"millrace/wire"
 )
 
-// An origin is what created a run or its top-level PipelineRun. A run never cancels one with a higher origin, because it
-// would not report a result for that run's commit.
-type origin int
-
-const (
-	fromUser origin = iota
-	fromTriggers
-	fromPAC
-	numOrigins
-)
-
-func (o origin) String() string {
-	return [numOrigins]string{"a user", "Tekton Triggers", "Pipelines-as-Code"}[o]
+// A rank holds what decides whether one run may cancel another: who created its top-level run, and for which event.
+type rank struct {
+	creator origin.Creator
+	event   event
 }
 
-const labelEventListener = "triggers.tekton.dev/eventlistener"
+// An event says how sure it is that a run builds a push.
+type event int
 
-// rerunName matches the name of a rerun. A rerun drops the keys of Pipelines-as-Code, but keeps those of Tekton Triggers.
-var rerunName = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
+const (
+	pullRequest event = iota
+	unknownEvent
+	push
+)
 
-// originOf returns the origin of a run. rootName names its top-level PipelineRun, or the run itself.
-func originOf(run metav1.Object, rootName string) origin {
+func rankOfOrigin(o origin.Origin) rank {
 	switch {
-	case pac.Created(run):
-		return fromPAC
-	case run.GetLabels()[labelEventListener] != "" && !rerunName.MatchString(rootName):
-		return fromTriggers
+	case o.Creator == origin.User:
+		return rank{} // nothing shows why a user started a run
+	case o.Kind == origin.PullRequest:
+		return rank{o.Creator, pullRequest}
+	case o.Kind == origin.Branch, o.Kind == origin.Tag:
+		return rank{o.Creator, push}
 	default:
-		return fromUser
+		return rank{o.Creator, unknownEvent}
 	}
+}
+
+// ranks lists every rank. None may cancel one that comes before it.
+var ranks = []rank{
+	{origin.PAC, push}, {origin.PAC, unknownEvent}, {origin.PAC, pullRequest},
+	{origin.Triggers, push}, {origin.Triggers, unknownEvent}, {origin.Triggers, pullRequest}, {},
+}
+
+// mayCancel is false if a run of rank r would not report a result for the other run's commit.
+func (r rank) mayCancel(other rank) bool { return r.creator >= other.creator && r.event >= other.event }
+
+// whySpared explains why a run of rank r does not cancel the other.
+func (r rank) whySpared(other rank) string {
+	if r.creator < other.creator {
+		return fmt.Sprintf("this run does not cancel runs that %s created", other.creator)
+	}
+	return "this run may be for a pull request, so it does not cancel a push's run"
+}
+
+// rankOf returns the rank of a run of the kind s. A child has that of its top-level PipelineRun.
+func (g *Groups) rankOf(s *runKind, run *partialRun) rank {
+	kind := crds.KindTaskRun
+	if s.cache.Name() == crds.ResourcePipelineRuns {
+		kind = crds.KindPipelineRun
+	}
+	for visited := map[types.UID]bool{}; !visited[run.UID]; kind = crds.KindPipelineRun {
+		visited[run.UID] = true
+		owner := origin.Parent(kind, run)
+		if owner == nil {
+			return rankOfOrigin(origin.Of(run, run.Status.Annotations))
+		}
+		parent := g.cachedOwnerRun(run.Namespace, wire.Owner{Name: owner.Name, UID: owner.UID})
+		if parent == nil {
+			break
+		}
+		decoded, err := wire.Decode[partialRun](parent)
+		if err != nil {
+			break
+		}
+		run = &decoded
+	}
+	return rank{}
 }

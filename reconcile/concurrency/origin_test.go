@@ -8,15 +8,27 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/internal/base/pure"
 )
 
-// markOrigin gives a run the labels of Pipelines-as-Code (P) or Tekton Triggers (T).
+// markOrigin gives a run the metadata of Pipelines-as-Code for a pull request (P), a merge (M) or an incoming webhook (I),
+// or that of Tekton Triggers without a branch (T), for a branch (B) or for a pull request (R).
 func (r *fixture) markOrigin(name string, letter byte) {
-	r.runs[name].Labels = map[byte]map[string]string{
-		'P': {"pipelinesascode.tekton.dev/repository": "shop", "pipelinesascode.tekton.dev/state": "started"},
-		'T': {"triggers.tekton.dev/eventlistener": "push", "triggers.tekton.dev/trigger": "ci"},
-	}[letter]
-	r.store(r.runs[name])
+	run := r.runs[name]
+	if event, ok := map[byte]string{'P': "pull_request", 'M': "push", 'I': "incoming"}[letter]; ok {
+		run.Labels = map[string]string{pac.Repository: "shop", pac.State: "started"}
+		run.Annotations = pure.Merged(run.Annotations, map[string]string{
+			pac.Repository: "shop", pac.EventType: event, pac.PullRequest: "12", pac.SourceBranch: "main", pac.TargetBranch: "main",
+			pac.URL: "team", pac.SourceURL: map[byte]string{'P': "fork", 'M': "team"}[letter],
+		})
+	} else if letter != 'U' {
+		run.Labels = map[string]string{"triggers.tekton.dev/eventlistener": "push", "triggers.tekton.dev/trigger": "ci"}
+	}
+	if branch, ok := map[byte]string{'B': "main", 'R': "pr-12"}[letter]; ok {
+		run.Annotations = pure.Merged(run.Annotations, map[string]string{crds.AnnotationCacheBranch: branch})
+	}
+	r.store(run)
 }
 
 func (r *fixture) wantCancelled(want string) {
@@ -38,6 +50,19 @@ func TestCancelInProgressSparesRunsOfAHigherOrigin(t *testing.T) {
 		{"PUP", "1", "a", "ab"},
 		{"PUU", "2", "ab", "b"},
 		{"PPU", "2", "ab", ""},
+		{"MP", "1", "a", ""},
+		{"MI", "1", "a", ""},
+		{"BP", "1", "a", ""},
+		{"TP", "1", "a", ""},
+		{"BR", "1", "a", ""},
+		{"BT", "1", "a", ""},
+		{"PB", "1", "a", ""},
+		{"MM", "1", "a", "a"},
+		{"PM", "1", "a", "a"},
+		{"RB", "1", "a", "a"},
+		{"RR", "1", "a", "a"},
+		{"MPP", "1", "a", "b"},
+		{"MPM", "1", "a", "ab"},
 	} {
 		t.Run(c.origins+c.limit, func(t *testing.T) {
 			withFixture(t, func(r *fixture) {
@@ -78,4 +103,18 @@ func TestTaskOfARerunWaitsAndSaysWhy(t *testing.T) {
 			r.admit("b", "b")
 		})
 	}
+}
+
+func TestTaskOfAPullRequestCannotPoseAsAPush(t *testing.T) {
+	withFixture(t, func(r *fixture) {
+		for i, parent := range []string{"push", "pull"} {
+			r.createIn("", parent)
+			r.markOrigin(parent, "MP"[i])
+			r.task(parent, "ab"[i:i+1], "g", crds.ConcurrencyCancel)
+			r.markOrigin("ab"[i:i+1], 'M') // as taskRunSpecs can
+		}
+		r.admit("ab", "a")
+		r.wantCancelled("")
+		r.wantMessage("b", "; this run may be for a pull request, so it does not cancel a push's run; ")
+	})
 }

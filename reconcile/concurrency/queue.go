@@ -19,7 +19,7 @@ type member struct {
 	created          time.Time
 	rootRunUID       types.UID // the UID of the outermost enclosing PipelineRun, or of the run itself
 	rootRunName      string
-	origin           origin
+	rank             rank
 	conditionMessage string // the message of the Succeeded condition
 
 	started         bool // the run has started and is not being deleted
@@ -76,19 +76,22 @@ func (q queue) oldestWaiting() (head *member) {
 
 // cancellationsFor returns the result of supersededMembers in which m is cancelled, or else the one in which m cancels others.
 func (q queue) cancellationsFor(m *member) (newest *member, older []*member) {
-	for o := numOrigins - 1; o >= m.origin; o-- {
-		if newest, older = q.supersededMembers(o); newest == m || slices.Contains(older, m) {
+	for _, r := range ranks {
+		if !r.mayCancel(m.rank) {
+			continue
+		}
+		if newest, older = q.supersededMembers(r); newest == m || slices.Contains(older, m) {
 			return newest, older
 		}
 	}
 	return nil, nil
 }
 
-// supersededMembers returns the newest member of an origin with cancel-in-progress, and the older members that it
+// supersededMembers returns the newest member of a rank with cancel-in-progress, and the older members that it
 // cancels to make room for itself. Tasks of one PipelineRun never cancel each other.
-func (q queue) supersededMembers(o origin) (newest *member, older []*member) {
+func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 	for _, m := range q {
-		if m.Cancel && m.origin == o && m.isLive() && (newest == nil || compareByAge(m, newest) > 0) {
+		if m.Cancel && m.rank == r && m.isLive() && (newest == nil || compareByAge(m, newest) > 0) {
 			newest = m
 		}
 	}
@@ -99,7 +102,7 @@ func (q queue) supersededMembers(o origin) (newest *member, older []*member) {
 	for _, m := range q {
 		switch {
 		case !m.isLive() || compareByAge(m, newest) >= 0 || m.rootRunUID == newest.rootRunUID:
-		case m.origin > o:
+		case !r.mayCancel(m.rank):
 			spareSlots = max(0, spareSlots-1)
 		default:
 			older = append(older, m)
@@ -109,13 +112,13 @@ func (q queue) supersededMembers(o origin) (newest *member, older []*member) {
 	return newest, older[:max(0, len(older)-spareSlots)]
 }
 
-// highestOrigin returns the highest origin among m and the live members that are older.
-func (q queue) highestOrigin(m *member) origin {
-	highest := m.origin
-	for _, other := range q {
-		if other.origin > highest && other.isLive() && compareByAge(other, m) < 0 {
-			highest = other.origin
+// sparedBy returns the highest rank of the older live members that m may not cancel.
+func (q queue) sparedBy(m *member) (_ rank, found bool) {
+	for _, r := range ranks {
+		isSpared := func(other *member) bool { return other.rank == r && other.isLive() && compareByAge(other, m) < 0 }
+		if !m.rank.mayCancel(r) && slices.ContainsFunc(q, isSpared) {
+			return r, true
 		}
 	}
-	return highest
+	return rank{}, false
 }

@@ -109,7 +109,7 @@ func (run *partialRun) succeededCondition() crds.Condition {
 }
 
 // refreshMember updates m from the cache. It reports whether the run still counts as a member.
-func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
+func (g *Groups) refreshMember(s *runKind, m *member, cached indexer.Glance) bool {
 	run, ok, err := indexer.Read[partialRun](s.cache).Get(cached.Key())
 	if !ok || err != nil || run.UID != cached.UID() {
 		return m.holdsSlot()
@@ -121,7 +121,7 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	m.membership, m.kind, m.resourceVersion, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.cancelRejected = time.Time{}
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	m.origin = originOf(&run, m.rootRunName)
+	m.rank = g.rankOf(s, &run)
 	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil

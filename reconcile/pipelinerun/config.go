@@ -57,6 +57,9 @@ type Config struct {
 	// Deprecated: Descriptions are kept unless OmitDescriptions is set.
 	KeepDescriptions bool
 
+	// PodTemplate is default-pod-template. Its volumes count when the reconciler decides whether to reuse a task.
+	PodTemplate *crds.PodTemplate
+
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
 	Coschedule coschedule.Config
 

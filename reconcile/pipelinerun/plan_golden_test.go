@@ -204,6 +204,7 @@ func (s *planRecorder) recordStatus(before crds.PipelineRunStatus) {
 	after := *clone(&s.run.Status)
 	after.PipelineSpec, after.ObservedGeneration, after.Conditions = nil, 0, nil
 	delete(after.Annotations, crds.StatusSubstituted)
+	delete(after.Annotations, crds.StatusCodeOrigin) // the same in every plan; see testdata/pull-requests/origin.txt
 	after.ChildReferences = slices.DeleteFunc(after.ChildReferences, func(ref crds.ChildStatusReference) bool {
 		return slices.ContainsFunc(before.ChildReferences, func(old crds.ChildStatusReference) bool { return old.Name == ref.Name })
 	})

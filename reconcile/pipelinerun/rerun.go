@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/internal/origin"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/coschedule"
@@ -93,7 +94,7 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	if name := rerun.DifferingField(run.Spec, source.Spec); name != "" {
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
-	plan, problem, err := r.decide(ctx, o, source, s)
+	plan, problem, err := r.decide(ctx, o, source, r.newChildGetter(ctx, source.Namespace), s)
 	if problem != "" || err != nil {
 		return problem, err
 	}
@@ -111,17 +112,18 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	}
 	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
 	maps.Copy(s.Annotations, annotations)
+	maps.Copy(s.Annotations, o.Origin().Continuing(origin.Of(source, source.Status.Annotations)).Record())
 	return "", err
 }
 
 // decide returns which tasks of source to reuse, and adds the PVCs of source to s.
-func (r rerunSourceLoader) decide(ctx context.Context, o *observation, source *crds.PipelineRun, s *planner.Snapshot,
+func (r rerunSourceLoader) decide(ctx context.Context, o *observation, source *crds.PipelineRun, get rerun.Getter, s *planner.Snapshot,
 ) (plan rerun.Plan, problem string, err error) {
 	claims, f := planner.ClaimsByWorkspace(source, o.config.plannerConfig())
 	if f != nil {
 		return plan, f.Message + rerun.RerunAll, nil
 	}
-	plan, err = rerun.Decide(source, r.newChildGetter(ctx, source.Namespace))
+	plan, err = rerun.Decide(source, get)
 	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
 		return plan, unavailable.Error(), nil
 	} else if err != nil {
@@ -147,14 +149,21 @@ func (r rerunSourceLoader) getSourceRun(ctx context.Context, run *crds.PipelineR
 	return source, "", nil
 }
 
+// newChildGetter returns a Getter that reads each child once.
 func (r rerunSourceLoader) newChildGetter(ctx context.Context, namespace string) rerun.Getter {
-	return func(kind, name string) (record *rerun.Record, _ error) {
+	read := map[[2]string]*rerun.Record{}
+	return func(kind, name string) (*rerun.Record, error) {
+		record, ok := read[[2]string{kind, name}]
+		if ok {
+			return record, nil
+		}
 		c, err := getChild(ctx, r.parts.Client, types.NamespacedName{Namespace: namespace, Name: name}, kind)
 		if err == nil {
 			record = &rerun.Record{Object: c.object, Status: c.Status, Reason: c.Reason, Cancelled: c.Cancelled, Params: c.params, Results: c.results}
 		} else if !apierrors.IsNotFound(err) {
 			return nil, err
 		}
+		read[[2]string{kind, name}] = record
 		return record, nil
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/internal/origin"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/registryworkspaces"
@@ -51,7 +53,10 @@ func (r rerunSourceLoader) findReuse(ctx context.Context, o *observation, q *pla
 	if source == nil {
 		return reuse, err
 	}
-	problem := sourceProblem(o.Run, source, inputs.digests)
+	if pac.AsksForFullRun(o.Run) {
+		return reuseNothing(reuse, "the comment /test runs every task"), nil
+	}
+	problem := sourceProblem(o, source, inputs.digests)
 	if problem == "" {
 		problem, err = r.continueFrom(ctx, o, source, reuse)
 	}
@@ -96,15 +101,18 @@ func continuedBy(source *crds.PipelineRun) string {
 	return ""
 }
 
-// sourceProblem returns why run cannot continue source, as far as the two objects show, or "".
-func sourceProblem(run, source *crds.PipelineRun, inputs map[string]string) string {
+// sourceProblem returns why a run cannot continue source, as far as the two objects show, or "".
+func sourceProblem(o *observation, source *crds.PipelineRun, inputs map[string]string) string {
 	if !source.IsFailed() {
 		return "it succeeded"
+	}
+	if own, earlier := o.Origin(), origin.Of(source, source.Status.Annotations); !own.SameTrust(earlier) {
+		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own)
 	}
 	if names := differingInputs(inputs, storedInputs(source)); len(names) > 0 {
 		return "it differs in " + rerun.List(names)
 	}
-	if name, uid, ok := strings.Cut(continuedBy(source), "/"); ok && types.UID(uid) != run.UID {
+	if name, uid, ok := strings.Cut(continuedBy(source), "/"); ok && types.UID(uid) != o.Run.UID {
 		return fmt.Sprintf("PipelineRun %q has already continued it", name)
 	}
 	if problems, _ := crds.WorkspaceProblemsOf(source.Status.Annotations); problems.Failure != "" && rerun.IsRerun(source) {
@@ -119,7 +127,8 @@ func (r rerunSourceLoader) continueFrom(ctx context.Context, o *observation, sou
 		return err.Error(), nil //nolint:nilerr // the run executes every task instead
 	}
 	snapshot := &planner.Snapshot{Annotations: reuse.Annotations}
-	plan, problem, err := r.decide(ctx, o, source, snapshot)
+	get := r.newChildGetter(ctx, source.Namespace)
+	plan, problem, err := r.decide(ctx, o, source, get, snapshot)
 	switch {
 	case problem != "" || err != nil:
 		return problem, err
@@ -129,7 +138,11 @@ func (r rerunSourceLoader) continueFrom(ctx context.Context, o *observation, sou
 		return "its finally tasks would only see its ignored failures again", nil
 	case slices.ContainsFunc(snapshot.Claims, func(claim *metav1.PartialObjectMetadata) bool { return hasLaterOwner(claim, source, o.Run) }):
 		return "a rerun has used its PVC", nil
-	case r.registryLacksFiles(ctx, source, plan):
+	}
+	if problem, err := (fileCheck{source, snapshot.Claims, o.config.PodTemplate, get}).problem(plan); problem != "" || err != nil {
+		return problem, err
+	}
+	if r.registryLacksFiles(ctx, source, plan) {
 		return "the registry no longer has its workspace files", nil
 	}
 	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)

@@ -55,9 +55,6 @@ func readInputs(ctx context.Context, loader definitionLoader, o *observation, q 
 	}
 	for _, b := range spec.Workspaces {
 		in.add("workspace "+b.Name, b)
-		if claim := b.PersistentVolumeClaim; claim != nil && !claim.ReadOnly {
-			in.problem = fmt.Sprintf("other runs can change the PVC of workspace %q: use a volumeClaimTemplate, or set readOnly", b.Name)
-		}
 	}
 	in.add("spec.taskRunTemplate", spec.TaskRunTemplate)
 	in.add("spec.taskRunSpecs", spec.TaskRunSpecs)

@@ -25,7 +25,7 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 		kind = crds.KindPipeline
 	}
 	for name, value := range validation.ValidAnnotations(kind, definition.GetAnnotations()) {
-		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) {
+		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) && !describesRun(name) {
 			annotations[name] = value
 		}
 	}
@@ -35,6 +35,11 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 		}
 	}
 	return labels, annotations
+}
+
+// describesRun reports whether an annotation gives a run trust, so that its definition must not supply it.
+func describesRun(annotation string) bool {
+	return annotation == crds.AnnotationCacheBranch || annotation == crds.AnnotationPipelineClaims
 }
 
 // IsInheritable reports whether an annotation is copied from a definition to its run, and from a

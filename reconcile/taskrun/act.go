@@ -124,10 +124,16 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 		if replan, err := r.checkUpload(ctx, o); replan || err != nil {
 			return replan, err
 		}
+		if err := r.markForeignClaims(ctx, o, a.Pod); err != nil {
+			return false, err
+		}
 		return r.createPod(ctx, key, o, a.Pod)
 	case plan.AdoptPod:
 		if replan, err := r.checkUpload(ctx, o); replan || err != nil {
 			return replan, err
+		}
+		if err := r.markForeignClaims(ctx, o, o.Waiting); err != nil {
+			return false, err
 		}
 		return adoptPod(ctx, r, key, o, a)
 	case plan.RefreshPod:

@@ -66,7 +66,7 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 	for _, param := range o.Run.Spec.Params {
 		params[param.Name] = param.Value.StringVal
 	}
-	scope, problem := r.cacheScope(ctx, o.Run)
+	from, problem := r.findOrigin(ctx, o)
 	record, err := r.readCacheRecord(ctx, o.Run.Namespace)
 	if problem = cmp.Or(problem, err); problem != nil && call.InDoubt(problem) && !errors.Is(problem, errNoCacheClient) {
 		return fmt.Errorf("find the caches: %w", problem)
@@ -75,7 +75,7 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
 	}
 	for _, c := range listed {
-		use := buildcache.Choose(record, scope, crds.ExpandRepository(repository, o.Run.Namespace), c.NameFor(params), time.Now())
+		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, o.Run.Namespace), c.NameFor(params), time.Now())
 		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Problem: problem})
 	}
 	return nil

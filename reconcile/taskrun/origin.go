@@ -7,30 +7,61 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
-	"millrace/internal/buildcache"
+	"millrace/internal/origin"
+	"millrace/reconcile/call"
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// cacheScope returns the scope of the run's top-level PipelineRun, or else its own.
-func (r *Reconciler) cacheScope(ctx context.Context, run metav1.Object) (buildcache.Scope, error) {
-	unknown := buildcache.Scope{Kind: buildcache.Unknown}
+// An ancestor is the part of a PipelineRun that its origin is read from.
+type ancestor struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Status struct {
+		Annotations map[string]string `json:"annotations"`
+	} `json:"status"`
+}
+
+// An ancestorClient also reads the status, which CacheClient does not return.
+type ancestorClient interface {
+	getAncestor(ctx context.Context, key types.NamespacedName) (*ancestor, error)
+}
+
+func (c *APIClient) getAncestor(ctx context.Context, key types.NamespacedName) (*ancestor, error) {
+	request := c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns).Name(key.Name)
+	return call.Get[ancestor](ctx, request, crds.KindPipelineRun)
+}
+
+func getAncestor(ctx context.Context, client CacheClient, key types.NamespacedName) (*ancestor, error) {
+	if client, ok := client.(ancestorClient); ok {
+		return client.getAncestor(ctx, key)
+	}
+	run, err := client.GetPipelineRunMetadata(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	return &ancestor{ObjectMeta: run.ObjectMeta}, nil
+}
+
+// findOrigin returns the origin of the run's top-level PipelineRun, or else its own. A child's metadata does not count,
+// because its Task and taskRunSpecs can supply it.
+func (r *Reconciler) findOrigin(ctx context.Context, o *observation) (origin.Origin, error) {
 	client, ok := r.deps.Client.(CacheClient)
 	if !ok {
-		return unknown, errNoCacheClient
+		return origin.Orphan(), errNoCacheClient
+	}
+	owner := origin.Parent(crds.KindTaskRun, o.Run)
+	if owner == nil {
+		return plan.Origin(&o.Observation), nil
 	}
 	const maxAncestors = 16
 	for range maxAncestors {
-		owner := metav1.GetControllerOf(run)
-		if owner == nil || owner.Kind != crds.KindPipelineRun {
-			return buildcache.ScopeOf(run), nil
-		}
-		parent, err := client.GetPipelineRunMetadata(ctx, types.NamespacedName{Namespace: run.GetNamespace(), Name: owner.Name})
+		parent, err := getAncestor(ctx, client, types.NamespacedName{Namespace: o.Run.Namespace, Name: owner.Name})
 		if err != nil || parent.UID != owner.UID {
-			return unknown, err
+			return origin.Orphan(), err
 		}
-		if run = parent; parent.Labels[pac.Repository] != "" { // a nested run lacks this label, and a pull request's YAML can name any owner
-			return buildcache.ScopeOf(run), nil
+		if owner = origin.Parent(crds.KindPipelineRun, parent); owner == nil {
+			return origin.Of(parent, parent.Status.Annotations), nil
 		}
 	}
-	return unknown, nil
+	return origin.Orphan(), nil
 }

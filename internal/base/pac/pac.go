@@ -10,13 +10,16 @@ import (
 
 // These keys are annotations. The first three are also labels.
 const (
-	Repository   = Prefix + "repository"      // the name of the Repository object
-	State        = Prefix + "state"           // the label is set at creation, and the annotation after PAC's first report
-	SHA          = Prefix + "sha"             // the commit
+	Repository   = Prefix + "repository" // the name of the Repository object
+	State        = Prefix + "state"      // the label is set at creation, and the annotation after PAC's first report
+	SHA          = Prefix + "sha"        // the commit
+	EventType    = Prefix + "event-type"
+	GitProvider  = Prefix + "git-provider"
+	URL          = Prefix + "repo-url"        // the repository that sent the event
 	SourceURL    = Prefix + "source-repo-url" // the repository that has the commit, which may be a fork
 	SourceBranch = Prefix + "source-branch"
 	TargetBranch = Prefix + "branch"
-	PullRequest  = Prefix + "pull-request"    // the number; PAC does not overwrite it for a push
+	PullRequest  = Prefix + "pull-request"    // the number; a push can have one too, from PAC or from its YAML
 	GitSecret    = Prefix + "git-auth-secret" // the name of a Secret that only this run uses
 	RunName      = Prefix + "original-prname" // the run's name in .tekton
 
@@ -31,13 +34,20 @@ func Created(run metav1.Object) bool {
 	return run.GetLabels()[Repository] != "" || run.GetAnnotations()[Repository] != ""
 }
 
-// Unreported reports whether PAC has yet to report the outcome of the PipelineRun that has this metadata.
+// Unreported reports whether PAC has not reported the outcome of the PipelineRun that has this metadata.
+// The state "failed" means that PAC gave up on the report, so the commit's check is still pending.
 func Unreported(labels, annotations map[string]string) bool {
 	state, ok := annotations[State]
 	if !ok {
 		state = labels[State]
 	}
-	return state == "started" || state == "queued"
+	return state == "started" || state == "queued" || state == "failed"
+}
+
+// AsksForFullRun reports whether the comment /test started the run. Unlike /retest, it does not refer to an earlier failure.
+func AsksForFullRun(run metav1.Object) bool {
+	event := run.GetAnnotations()[EventType]
+	return event == "test-comment" || event == "test-all-comment"
 }
 
 // hiddenPrefix replaces Prefix in the keys that Hide renames.

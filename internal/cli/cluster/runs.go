@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/internal/cli/runspec"
 	"millrace/reconcile/call"
 )
@@ -70,14 +71,18 @@ func (c *Client) PatchRun(ctx context.Context, run metav1.Object, operations ...
 
 // CancelRun cancels a run, even if ctx is cancelled. With finally, a PipelineRun still runs its finally tasks.
 func (c *Client) CancelRun(ctx context.Context, run metav1.Object, finally bool) error {
-	status := string(crds.PipelineRunSpecStatusCancelled)
-	if runspec.Kind(run) == crds.KindTaskRun {
-		status = string(crds.TaskRunSpecStatusCancelled)
-	} else if finally {
-		status = string(crds.PipelineRunSpecStatusCancelledRunFinally)
+	patch := fmt.Sprintf(`{"spec":{"status":%q}}`, crds.PipelineRunSpecStatusCancelled)
+	switch {
+	case runspec.Kind(run) == crds.KindTaskRun:
+		patch = fmt.Sprintf(`{"spec":{"status":%q}}`, crds.TaskRunSpecStatusCancelled)
+	case finally:
+		patch = fmt.Sprintf(`{"spec":{"status":%q}}`, crds.PipelineRunSpecStatusCancelledRunFinally)
+	case pac.Unreported(run.GetLabels(), run.GetAnnotations()):
+		patch = fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}},"spec":{"status":%q}}`,
+			crds.AnnotationSkipFinally, run.GetUID(), crds.PipelineRunSpecStatusCancelledRunFinally)
 	}
 	request := c.RunRequest(c.API.Patch(types.MergePatchType), runspec.Kind(run)).Name(run.GetName()).WarningHandler(rest.NoWarnings{})
-	return request.Body(fmt.Appendf(nil, `{"spec":{"status":%q}}`, status)).Timeout(30 * time.Second).Do(context.WithoutCancel(ctx)).Error()
+	return request.Body([]byte(patch)).Timeout(30 * time.Second).Do(context.WithoutCancel(ctx)).Error()
 }
 
 // DeleteRun deletes run, even if ctx is cancelled. The garbage collector then deletes the objects that the run owns.

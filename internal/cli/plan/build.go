@@ -13,6 +13,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
+	"millrace/internal/origin"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )
@@ -54,7 +55,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		run.Spec.Status = ""
 	}
 	e.propagates = lint.IsPipelinesAsCode(run)
-	run.ObjectMeta = newMetadata(target, &run.ObjectMeta)
+	run.ObjectMeta = newMetadata(target, &run.ObjectMeta, origin.Of(run, run.Status.Annotations))
 	run.Spec.TaskRunTemplate.ServiceAccountName = cmp.Or(args.ServiceAccount, run.Spec.TaskRunTemplate.ServiceAccountName)
 	if ref := run.Spec.PipelineRef; ref != nil {
 		if local, err = e.find(target, crds.KindPipeline, ref.Name, ref.ResolverRef); err != nil {
@@ -139,7 +140,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	if definitions.IsExported(run) || run.Spec.Status == crds.TaskRunSpecStatusCancelled {
 		run.Spec.Status, run.Spec.StatusMessage = "", ""
 	}
-	run.ObjectMeta = newMetadata(target, &run.ObjectMeta)
+	run.ObjectMeta = newMetadata(target, &run.ObjectMeta, origin.Of(run, run.Status.Annotations))
 	run.Spec.ServiceAccountName = cmp.Or(args.ServiceAccount, run.Spec.ServiceAccountName)
 	if ref := run.Spec.TaskRef; ref != nil {
 		e.useHub(ref)
@@ -188,6 +189,9 @@ func (e *embedder) inherit(meta *metav1.ObjectMeta, local *lint.Object, nameLabe
 			e.warnf("%s loses its annotation %s when it is embedded", definitions.Describe(local), name)
 			delete(annotations, name)
 		}
+	}
+	if _, named := local.Typed.GetAnnotations()[crds.AnnotationCacheBranch]; named || origin.Supplies(local.Typed) {
+		annotations[crds.AnnotationCacheBranch] = "" // the controller would take the definition's keys for the run's own
 	}
 	maps.Copy(labels, meta.Labels)
 	maps.Copy(annotations, meta.Annotations)

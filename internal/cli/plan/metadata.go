@@ -11,13 +11,15 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
+	"millrace/internal/origin"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/coschedule"
 )
 
 // newMetadata returns the metadata of a new run. The argument written is the metadata in the user's file. newMetadata sets
 // generateName and copies the labels and annotations, except those that record an earlier run's state or parent.
-func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectMeta {
+// A copy of an exported run gets no more trust than that run's origin, from.
+func newMetadata(target *lint.Object, written *metav1.ObjectMeta, from origin.Origin) metav1.ObjectMeta {
 	const maxPrefix = content.LabelValueMaxLength - len("-xxxxx")
 	name, labels, annotations := definitions.NameOf(target), written.Labels, written.Annotations
 	if definitions.IsExported(written) {
@@ -35,12 +37,16 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 		}
 	}
 	delete(annotations, crds.AnnotationLiterals) // sealLiterals recomputes this annotation for the new spec
-	return metav1.ObjectMeta{
+	meta := metav1.ObjectMeta{
 		GenerateName: strings.TrimRight(name[:min(len(name), maxPrefix)], ".-") + "-",
 		Namespace:    target.Namespace,
 		Labels:       labels,
 		Annotations:  annotations,
 	}
+	if definitions.IsExported(written) {
+		from.LimitCopy(&meta)
+	}
+	return meta
 }
 
 // parentKeys returns the labels and annotations that tie a child run to its PipelineRun.

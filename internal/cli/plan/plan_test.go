@@ -284,12 +284,14 @@ func TestExportedRunStartsFresh(t *testing.T) {
   spec: {pipelineRef: {name: p}, params: [{name: a, value: "{{ sender }}"}]}}`)
 
 	// This manifest is a PipelineRun's child TaskRun, saved from a cluster. Its param came from a task result, so $(params.b) must stay unexpanded.
+	// Its origin is unknown, so the copy saves no cache.
 	r = mustBuild(t, object("TaskRun", "r-a", `, uid: u, ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: r, uid: v}],
   labels: {tekton.dev/task: t, tekton.dev/pipeline: p, tekton.dev/pipelineRun: r, tekton.dev/pipelineTask: a, millrace.dev/coschedule: c},
   annotations: {pipeline.tekton.dev/affinity-assistant: x, millrace.dev/literals: '{"/params/a/value":[0,1,10]}'}},
   spec: {status: TaskRunCancelled, statusMessage: m, taskRef: {name: t}, params: [{name: a, value: $(params.b)}]`), Arguments{})
 	expect(t, r.Run, `{apiVersion: tekton.dev/v1, kind: TaskRun,
-  metadata: {generateName: r-a-, labels: {tekton.dev/task: t}, annotations: {millrace.dev/literals: '{"/params/a/value":[0,1,10]}'}},
+  metadata: {generateName: r-a-, labels: {tekton.dev/task: t},
+    annotations: {millrace.dev/cache-branch: "", millrace.dev/literals: '{"/params/a/value":[0,1,10]}'}},
   spec: {taskRef: {name: t}, params: [{name: a, value: $(params.b)}]}}`)
 
 	written := withSpec("PipelineRun", "r", `status: PipelineRunPending, pipelineRef: {name: p}`)

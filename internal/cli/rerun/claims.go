@@ -51,6 +51,10 @@ func (p *Preview) checkPVCsExist(ctx context.Context, api rest.Interface, source
 				p.warnf("cannot check whether PVC %q exists: %v", name, err)
 				return true
 			}
+			if err == nil && b.VolumeClaimTemplate != nil && claim.Annotations[crds.AnnotationMountedBy] != "" {
+				p.warnf("PVC %q has been used by another run (TaskRun %.63q) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks",
+					name, claim.Annotations[crds.AnnotationMountedBy])
+			}
 			return err == nil && claim.DeletionTimestamp == nil
 		}
 		if len(names) > 0 && !slices.ContainsFunc(names, mayExist) {

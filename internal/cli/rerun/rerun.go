@@ -18,8 +18,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/origin"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/rerun"
@@ -76,9 +76,7 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	if run.Annotations[crds.AnnotationReuseKey] != "" {
 		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
 	}
-	if pac.Created(source) { // the copy loses the keys that keep a pull request away from the default branch's caches
-		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationCacheBranch, "")
-	}
+	origin.Of(source, source.Status.Annotations).LimitCopy(&run.ObjectMeta)
 	if onlyFailed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}

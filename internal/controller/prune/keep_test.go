@@ -392,6 +392,6 @@ func TestRunIsKeptUntilPipelinesAsCodeHasReportedIt(t *testing.T) {
 			fixture{name: "started", age: 3, metadata: state("annotations", "started")},
 			fixture{name: "queued", age: 2, metadata: state("annotations", "queued")},
 			fixture{name: "just-created", age: 1, metadata: state("labels", "started")},
-		)), "abandoned reported given-up")
+		)), "abandoned reported")
 	}
 }

@@ -22,3 +22,17 @@ func WaitChanged(c indexer.Change) bool {
 	_, isQueued := c.New.Annotation(externalqueue.AnnotationPAC)
 	return wasUploading != isUploading || wasQueued != isQueued
 }
+
+// SkipsFinally matches the update in which "millrace cancel" stops the finally tasks of a run. If the run was already being
+// cancelled, its spec does not change.
+func SkipsFinally(c indexer.Change) bool {
+	if c.Old == nil || c.New == nil {
+		return false
+	}
+	if _, ok := c.New.Label(pac.State); !ok { // reading an annotation parses the object
+		return false
+	}
+	_, before := c.Old.Annotation(crds.AnnotationSkipFinally)
+	_, after := c.New.Annotation(crds.AnnotationSkipFinally)
+	return after && !before
+}

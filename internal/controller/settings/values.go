@@ -133,6 +133,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.Coschedule.NonRoot = v.SetSecurityContext
 	c.MaxMatrix = v.MaxMatrix
 	c.ManagedByLabel = v.ManagedByLabel
+	c.PodTemplate = v.PodTemplate
 }
 
 // Transform returns the transform that strips fields from objects before they are cached.

@@ -20,11 +20,13 @@ import (
 const EventInvalid = "InvalidNamespaceDefault"
 
 // kindByAnnotation lists the annotations that can have a default, with the kind of run that gets each.
+// Both kinds get crds.AnnotationCacheBranch.
 func kindByAnnotation() map[string]string {
 	return map[string]string{
 		crds.AnnotationMaskSecrets: crds.KindTaskRun, crds.AnnotationReserveLargestStep: crds.KindTaskRun,
 		crds.AnnotationRetryOn: crds.KindTaskRun, crds.AnnotationRetryBackoff: crds.KindTaskRun, crds.AnnotationRetryMemory: crds.KindTaskRun,
 		crds.AnnotationFailFast: crds.KindPipelineRun, crds.AnnotationMaxParallel: crds.KindPipelineRun, crds.AnnotationPrestart: crds.KindPipelineRun,
+		crds.AnnotationCacheBranch: crds.KindPipelineRun,
 	}
 }
 
@@ -55,7 +57,7 @@ func Read(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, er
 			}
 			value = "true" // fail closed
 		}
-		if kinds[name] == kind {
+		if kinds[name] == kind || name == crds.AnnotationCacheBranch {
 			defaults[name] = value
 		}
 	}
@@ -71,6 +73,7 @@ func Fill(inherited map[string]string, run metav1.Object, defaults map[string]st
 	for name := range run.GetAnnotations() {
 		delete(filled, name)
 	}
+	delete(filled, crds.AnnotationCacheBranch) // package origin applies it, and only to a run that nothing else describes
 	maps.Copy(filled, inherited)
 	return filled
 }

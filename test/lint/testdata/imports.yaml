@@ -50,11 +50,12 @@ webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, 
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
-internal/buildcache: [crds, internal/base/cachespec, internal/base/pac, test/util/require]
+internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
+internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
-reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, reconcile, reconcile/call, reconcile/variables,
-  wire]
+reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
+  reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
 reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wire]
 reconcile/frozen: [crds]
@@ -65,8 +66,8 @@ reconcile/internal/registryworkspaces: [crds]
 reconcile/internal/registryworkspaces/transfer: [crds, internal/base/pure, internal/network/plainhttp, reconcile/controls,
   reconcile/internal/registryworkspaces]
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/pure, reconcile, reconcile/call,
-  reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults,
+reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/pure, internal/origin, reconcile,
+  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults,
   reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
   reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner,
   reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver,
@@ -74,7 +75,7 @@ reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, i
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pac, reconcile/controls,
+reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pac, internal/origin, reconcile/controls,
   reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
@@ -83,15 +84,16 @@ reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/ref
 reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variables]
 reconcile/pipelinerun/internal/failure: [crds]
 reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
-reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, reconcile/controls, reconcile/frozen,
-  reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
+reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, internal/origin, reconcile/controls,
+  reconcile/frozen, reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
   reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
   reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/runstatus,
   reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/resolution, reconcile/variables]
 reconcile/pipelinerun/internal/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/pipelinerun/internal/expand, reconcile/rerun,
   reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/pure, reconcile/internal/describe, reconcile/pipelinerun/internal/dag,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo, reconcile/rerun, reconcile/variables]
+reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/pure, internal/origin, reconcile/internal/describe,
+  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo,
+  reconcile/rerun, reconcile/variables]
 reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
   reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/variables]
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
@@ -99,15 +101,15 @@ reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
-reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pac, internal/base/pure, internal/buildcache,
-  internal/network/egress, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
+reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pure, internal/buildcache, internal/network/egress,
+  internal/network/registry, internal/origin, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
   reconcile/internal/namespacedefaults, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/plan,
   reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
   reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts]
 reconcile/taskrun/internal/failure: [crds]
 reconcile/taskrun/internal/layout: [crds, internal/base/pure, internal/buildcache, reconcile/internal/registryworkspaces/transfer]
-reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/buildcache, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
-  reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
+reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/buildcache, internal/origin, internal/retrymemory, reconcile, reconcile/controls,
+  reconcile/frozen, reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
   reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure,
   reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
   reconcile/taskrun/internal/workspace, reconcile/variables]
@@ -164,8 +166,8 @@ internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/
   internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest,
   test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
-internal/cli/cluster: [crds, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/controller/config/option,
-  reconcile/call, test/simulation/apiserver, test/util/testserver]
+internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
+  internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal, reconcile/call,
   reconcile/resolution]
@@ -213,13 +215,13 @@ internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/termi
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
-  internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, reconcile/concurrency, reconcile/coschedule, reconcile/resolution,
-  reconcile/variables, test/util/filetest, test/util/require]
+  internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
+  reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
   internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/cli/terminal, reconcile/call, reconcile/concurrency, reconcile/coschedule,
-  reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
+internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency,
+  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, reconcile/rerun]

@@ -14,6 +14,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/crds/graph"
 	"millrace/internal/base/pac"
+	"millrace/internal/origin"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/internal/registryworkspaces"
 	"millrace/reconcile/pipelinerun/internal/expand"
@@ -237,6 +238,10 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	// Drop the annotations that admission would drop, because child runs bypass admission.
 	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnlyAnnotation(name) })
 	delete(labels, crds.LabelReuse)
+	delete(annotations, crds.AnnotationPipelineClaims) // only the controller may write it, because reuse relies on it
+	if claims, ok := run.Annotations[crds.AnnotationPipelineClaims]; ok && origin.Parent(crds.KindPipelineRun, run) != nil {
+		annotations[crds.AnnotationPipelineClaims] = claims
+	}
 	crds.PreventSigning(annotations)
 	if kind == crds.KindPipelineRun {
 		pac.Hide(labels, annotations)
@@ -266,7 +271,8 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnlyAnnotation(annotation string) bool {
 	return !resolution.IsInheritable(annotation) || crds.IsReservedAnnotation(annotation) ||
-		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReuseKey || annotation == crds.AnnotationContinuedBy
+		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReuseKey || annotation == crds.AnnotationContinuedBy ||
+		annotation == crds.AnnotationSkipFinally
 }
 
 // mergedRunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.

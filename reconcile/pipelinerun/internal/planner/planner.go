@@ -14,6 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/base/pure"
+	"millrace/internal/origin"
 	"millrace/reconcile/internal/beside"
 	"millrace/reconcile/internal/namespacedefaults"
 	"millrace/reconcile/pipelinerun/internal/check"
@@ -65,6 +66,11 @@ func (o *Observation) HasRunningChildren() bool {
 	return slices.ContainsFunc(o.Children, func(c *dag.Child) bool { return !c.Done() })
 }
 
+// Origin returns where the code of a top-level run comes from.
+func (o *Observation) Origin() origin.Origin {
+	return origin.Decide(o.Run, o.Run.Status.Annotations, cmp.Or(o.Pipeline, &crds.Pipeline{}).Annotations, o.Defaults)
+}
+
 // Config holds the settings that planning depends on; see pipelinerun.Config.
 type Config struct {
 	ManagedBy           []string
@@ -96,7 +102,10 @@ type planner struct {
 // Next returns the next step for a run. It does not modify its arguments.
 func Next(o Observation, now time.Time, config *Config) Plan {
 	p := &planner{Observation: o, now: now, config: config}
-	switch run := o.Run; {
+	if skipsFinally(o.Run) {
+		p = p.assuming(crds.PipelineRunSpecStatusCancelled)
+	}
+	switch run := p.Run; {
 	case run.DeletionTimestamp != nil:
 		return Plan{Why: "the run is being deleted, and its children with it"}
 	case !runinfo.IsManagedBy(run, config.ManagedBy):
@@ -116,6 +125,8 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
 		return p.storeRerunSnapshot()
+	case p.Pipeline != nil && origin.Supplies(p.Pipeline) && origin.Undecided(run, run.Status.Annotations):
+		return p.addStatusAnnotations("the Pipeline's metadata must not change the run's origin", p.Origin().Record())
 	case admittedDuringUpload(run):
 		return p.assuming(crds.PipelineRunSpecStatusPending).awaitUpload()
 	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/origin"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/internal/registryworkspaces"
@@ -81,6 +82,9 @@ func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRu
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
 	run.Status.Annotations = pure.Merged(run.Status.Annotations, startAnnotations(&p.Observation, p.config))
+	if origin.Undecided(p.Run, p.Run.Status.Annotations) {
+		maps.Copy(run.Status.Annotations, p.Origin().Record())
+	}
 	if p.Reuse != nil {
 		maps.Copy(run.Status.Annotations, p.Reuse.Annotations)
 	}

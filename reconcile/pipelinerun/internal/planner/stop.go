@@ -21,6 +21,11 @@ const (
 	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
 )
 
+// skipsFinally reports whether "millrace cancel" has cancelled a run of Pipelines-as-Code; see crds.AnnotationSkipFinally.
+func skipsFinally(run *crds.PipelineRun) bool {
+	return run.IsGracefullyCancelled() && run.Annotations[crds.AnnotationSkipFinally] == string(run.UID) && run.UID != ""
+}
+
 // stopChildActions plans to stop a child, unless it is done or already stopping. A nested run that
 // is stopping gracefully is updated if specStatus would stop it sooner.
 func stopChildActions(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message string) []Action {

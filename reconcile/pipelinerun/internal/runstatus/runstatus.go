@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/reference"
 	"millrace/internal/base/pure"
+	"millrace/internal/origin"
 	"millrace/reconcile/internal/describe"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"
@@ -190,6 +191,9 @@ func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, crds.StatusSubstituted)
 	delete(status.Annotations, crds.StatusSourcePipeline)
+	if status.Annotations[crds.StatusReuseInputs] == "" && origin.Of(b.Run, status.Annotations) == origin.Of(b.Run, nil) {
+		delete(status.Annotations, crds.StatusCodeOrigin) // no retest needs it, and a rerun finds the same in the metadata
+	}
 	if len(withheld) > 0 {
 		raw, err := json.Marshal(withheld)
 		if err != nil {

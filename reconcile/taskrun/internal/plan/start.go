@@ -42,6 +42,9 @@ func (pl planner) planWithoutPod() Plan {
 	if failed := pl.taskLookupFailure(); failed != nil {
 		return pl.failAttempt(failed)
 	}
+	if p, needed := pl.storeOriginFirst(); needed {
+		return p
+	}
 	written := taskspec.Written(pl.Run, pl.Task)
 	if failed := pl.StepActions.Check(written); failed != nil {
 		return pl.failWithTaskMetadata(failed)
@@ -81,7 +84,7 @@ func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
 		pl.Run = &run
 	}
-	runStatus := withTaskAndTimeout(pl.Run, pl.config, pl.Run.Status, spec)
+	runStatus := withTaskAndTimeout(pl.Run, pl.config, pl.withOrigin(pl.Run.Status), spec)
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
 	if files := registryFilesOf(pl, spec); files.missing != "" && !files.AllowIncomplete { // do not retry: a retry would lack the same files
 		p := pl.completeRun(runStatus, status.Failed(crds.TaskRunReasonWorkspacePullFailed, files.missing))

@@ -1,0 +1,183 @@
+// Package origin decides where the code of a run comes from. Caches, reuse, concurrency groups and "millrace rerun" use its
+// answer to decide which runs may affect each other. It does no I/O.
+//
+// # Guarantees
+//
+//  1. Only what the creator of the top-level run wrote can give a run trust. A Pipeline, a Task or a step cannot.
+//  2. The origin is decided once, and stored in the run's status. Later edits of the run do not change it.
+//  3. A run with an empty crds.AnnotationCacheBranch saves nothing, whoever created it.
+//  4. A run that can be recognised as a copy gets no more trust than the original.
+package origin
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+)
+
+// A Kind says what a run builds.
+type Kind string
+
+// The kinds of Origin. Runs and the record of caches store these values.
+const (
+	Branch      Kind = "branch"
+	Tag         Kind = "tag"
+	PullRequest Kind = "pull request"
+	Local       Kind = "local" // files that "millrace run" uploaded
+	Unknown     Kind = "unknown"
+)
+
+// A Creator is the kind of program that created a run.
+type Creator int
+
+// The creators, ordered by how many people rely on the outcome of their runs. Runs store these values.
+const (
+	User Creator = iota
+	Triggers
+	PAC
+)
+
+func (c Creator) String() string {
+	switch c {
+	case Triggers:
+		return "Tekton Triggers"
+	case PAC:
+		return "Pipelines-as-Code"
+	default:
+		return "a user"
+	}
+}
+
+// A Source names the code that a run builds.
+type Source struct {
+	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code
+	Kind    Kind   `json:"kind"`
+	Name    string `json:"name,omitempty"`
+	Target  string `json:"target,omitempty"` // the branch that a pull request would change
+}
+
+func (s Source) String() string {
+	text := strings.TrimSpace(string(s.Kind) + " " + s.Name)
+	if s.Project != "" {
+		text += " of " + s.Project
+	}
+	return text
+}
+
+// An Origin says where the code of a run comes from.
+type Origin struct {
+	Source
+
+	Creator Creator `json:"creator,omitempty"`
+	// Untrusted is set if other runs must not use the run's files. It says why. It is always set for the kind Unknown.
+	Untrusted string `json:"untrusted,omitempty"`
+}
+
+func (o Origin) String() string {
+	if o.Untrusted != "" && o.Kind != Unknown {
+		return o.Source.String() + ", untrusted"
+	}
+	return o.Source.String()
+}
+
+// SameTrust reports whether two runs build code from the same source, and both or neither are trusted.
+func (o Origin) SameTrust(other Origin) bool {
+	return o.Source == other.Source && (o.Untrusted == "") == (other.Untrusted == "")
+}
+
+// distrust returns o with a reason not to trust it. The first reason stays.
+func (o Origin) distrust(why string) Origin {
+	o.Untrusted = cmp.Or(o.Untrusted, why)
+	return o
+}
+
+func unknown(creator Creator, why string) Origin {
+	return Origin{Source: Source{Kind: Unknown}, Creator: creator, Untrusted: why}
+}
+
+const (
+	labelEventListener = "triggers.tekton.dev/eventlistener"
+	labelParent        = "tekton.dev/pipelineRun"
+
+	setBranch   = "set " + crds.AnnotationCacheBranch + " on the run"
+	emptyBranch = crds.AnnotationCacheBranch + " is empty"
+	copyOfPAC   = "the run is a copy of one for Pipelines-as-Code, which may build a pull request"
+)
+
+var (
+	// rerunName matches the name of a rerun, which keeps the labels of Tekton Triggers.
+	rerunName = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
+	// pullRequestName matches the values of crds.AnnotationCacheBranch that the manual gives for a pull request.
+	pullRequestName = regexp.MustCompile(`^(pr-)?\d+$`)
+)
+
+// fromMetadata returns the origin of a top-level run that has inherited nothing yet. unnamed is the origin of a user's run that
+// names no branch.
+func fromMetadata(run metav1.Object, unnamed Origin) Origin {
+	_, isTaskRun := run.(*crds.TaskRun)
+	branch, named := run.GetAnnotations()[crds.AnnotationCacheBranch]
+	_, triggered := run.GetLabels()[labelEventListener]
+	creator := User
+	if triggered && !rerunName.MatchString(run.GetName()) {
+		creator = Triggers
+	}
+	var o Origin
+	switch {
+	case run.GetLabels()[labelParent] != "", isTaskRun && run.GetLabels()[pac.Repository] != "":
+		return unknown(User, "the run is a copy of a pipeline's task, and a pipeline can choose the metadata of its tasks")
+	case pac.Created(run) && triggered: // a copy of a run that inherited one of the two from its Pipeline
+		o = fromPAC(run.GetAnnotations()).distrust("the run has the labels of both Tekton Triggers and Pipelines-as-Code")
+	case pac.Created(run):
+		o = fromPAC(run.GetAnnotations())
+	case run.GetAnnotations()[crds.AnnotationLocalSource] != "":
+		o = Origin{Source: Source{Kind: Local}, Creator: creator}
+	case writtenForPAC(run):
+		o = unknown(creator, copyOfPAC)
+	case named:
+		o = fromBranchName(creator, branch)
+	case triggered:
+		o = unknown(creator, "the run's branch is unknown; "+setBranch)
+	default:
+		o = unnamed
+	}
+	if named && strings.TrimSpace(branch) == "" {
+		return o.distrust(emptyBranch)
+	}
+	return o
+}
+
+// fromBranchName returns the origin of a run with this value of crds.AnnotationCacheBranch.
+func fromBranchName(creator Creator, name string) Origin {
+	switch name = strings.TrimSpace(name); {
+	case name == "":
+		return unknown(creator, emptyBranch)
+	case strings.Contains(name, "$("), strings.Contains(name, "{{"):
+		return unknown(creator, crds.AnnotationCacheBranch+" has a variable; write the branch's name")
+	case pullRequestName.MatchString(name):
+		return Origin{Source: Source{Kind: PullRequest, Name: name}, Creator: creator}
+	default:
+		return Origin{Source: fromRef(name), Creator: creator}
+	}
+}
+
+// TagPrefix starts the full name of a git tag.
+const TagPrefix = "refs/tags/"
+
+// fromRef returns the branch or tag that a git reference names. A short name is a branch's.
+func fromRef(ref string) Source {
+	if tag, ok := strings.CutPrefix(ref, TagPrefix); ok {
+		return Source{Kind: Tag, Name: limited(tag)}
+	}
+	return Source{Kind: Branch, Name: limited(strings.TrimPrefix(ref, "refs/heads/"))}
+}
+
+func limited(name string) string { return fmt.Sprintf("%.255s", name) }
+
+// IsDefaultBranch reports whether a branch has one of the names that a repository's default branch usually has.
+func IsDefaultBranch(name string) bool { return name == "main" || name == "master" }

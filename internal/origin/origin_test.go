@@ -1,0 +1,113 @@
+package origin
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/test/util/require"
+)
+
+type values = map[string]string
+
+func runWith(labels, annotations values) *crds.PipelineRun {
+	return &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Name: "ci", Labels: labels, Annotations: annotations}}
+}
+
+func branch(name string) values { return values{crds.AnnotationCacheBranch: name} }
+
+var (
+	triggered   = values{labelEventListener: "listener"}
+	pullRequest = event{"pull_request", "12", fork, "main", "main"}
+)
+
+// Guarantee 1: neither a definition nor a default gives a run more trust.
+func TestRunsOfUsersAndTriggers(t *testing.T) {
+	for name, c := range map[string]struct {
+		run                  *crds.PipelineRun
+		definition, defaults values
+		want                 string
+	}{
+		"plain":                        {run: runWith(nil, nil), want: "branch main"},
+		"named":                        {run: runWith(nil, branch("refs/heads/next")), want: "branch next"},
+		"tag":                          {run: runWith(triggered, branch("refs/tags/v1")), want: "tag v1"},
+		"number":                       {run: runWith(triggered, branch("12")), want: "pull request 12"},
+		"prefixed number":              {run: runWith(triggered, branch("pr-12")), want: "pull request pr-12"},
+		"empty":                        {run: runWith(nil, branch("")), want: "unknown"},
+		"variable":                     {run: runWith(triggered, branch("$(params.branch)")), want: "unknown"},
+		"triggered":                    {run: runWith(triggered, nil), want: "unknown"},
+		"local":                        {run: runWith(nil, values{crds.AnnotationLocalSource: "w", crds.AnnotationCacheBranch: "main"}), want: "local"},
+		"local and empty":              {run: runWith(nil, values{crds.AnnotationLocalSource: "w", crds.AnnotationCacheBranch: ""}), want: "local, untrusted"},
+		"definition of a triggered":    {run: runWith(triggered, nil), definition: branch("main"), want: "unknown"},
+		"definition of a plain":        {run: runWith(nil, nil), definition: branch("next"), want: "unknown"},
+		"definition of a named":        {run: runWith(nil, branch("main")), definition: branch("next"), want: "branch main"},
+		"default":                      {run: runWith(nil, nil), defaults: branch("manual"), want: "branch manual"},
+		"empty default":                {run: runWith(nil, nil), defaults: branch(""), want: "unknown"},
+		"default of a named":           {run: runWith(nil, branch("main")), defaults: branch(""), want: "branch main"},
+		"default of a triggered":       {run: runWith(triggered, nil), defaults: branch("main"), want: "unknown"},
+		"default of Pipelines-as-Code": {run: pullRequest.run("gitea", nil), defaults: branch(""), want: "pull request 12 (main) of app"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := Decide(c.run, nil, c.definition, c.defaults)
+			require.Equal(t, o.String(), c.want)
+			require.Equal(t, o.Kind != Unknown || o.Untrusted != "", true)
+		})
+	}
+}
+
+// Guarantee 2: the stored origin wins over the metadata.
+func TestStoredOriginStays(t *testing.T) {
+	run := runWith(triggered, nil)
+	status := Of(run, nil).Record()
+	require.Equal(t, status[crds.StatusCodeOrigin],
+		`{"kind":"unknown","creator":1,"untrusted":"the run's branch is unknown; set millrace.dev/cache-branch on the run"}`)
+	run.Annotations = branch("main")
+	require.Equal(t, Of(run, status).String(), "unknown")
+	require.Equal(t, Of(run, values{crds.StatusCodeOrigin: "{}"}).String(), "unknown")
+}
+
+// Guarantee 4: copies of a pull request's run.
+func TestCopiesAreNotTrusted(t *testing.T) {
+	withSecret, withParam := runWith(nil, branch("main")), runWith(nil, nil)
+	withSecret.Spec.Workspaces = []crds.WorkspaceBinding{{Name: "auth", Secret: &corev1.SecretVolumeSource{SecretName: "pac-gitauth-abcdef"}}}
+	withParam.Spec.Params = crds.Params{{Name: "auth", Value: crds.ParamValue{StringVal: "pac-gitauth-abcdef"}}}
+	forged := event{"push", "", team, "main", "main"}.run("gitea", nil)
+	owned := event{"push", "", team, "main", "main"}.run("gitea", nil)
+	owned.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}
+	both := event{"push", "", team, "main", "main"}.run("gitea", nil)
+	both.Labels[labelEventListener] = "listener"
+	for name, run := range map[string]metav1.Object{
+		"a spec with the git Secret":      withSecret,
+		"a spec with its name":            withParam,
+		"the file in .tekton":             runWith(nil, values{pac.Prefix + "on-event": "[pull_request]", crds.AnnotationCacheBranch: "main"}),
+		"a task":                          &crds.TaskRun{ObjectMeta: runWith(values{labelParent: "ci"}, branch("main")).ObjectMeta},
+		"a task without Tekton's labels":  &crds.TaskRun{ObjectMeta: forged.ObjectMeta},
+		"a run that names an owner":       owned,
+		"a run with a Pipeline's PAC key": both,
+	} {
+		if o := Of(run, nil); o.Untrusted == "" {
+			t.Errorf("%s has the trusted origin %s", name, o)
+		}
+	}
+	require.Equal(t, Parent(crds.KindPipelineRun, owned) == nil, true)
+}
+
+// Guarantee 4: the copies that Millrace makes.
+func TestCopyKeepsOnlyTheSameTrust(t *testing.T) {
+	for want, source := range map[string]*crds.PipelineRun{
+		"unknown":            pullRequest.run("gitea", branch("main")),
+		"branch main":        runWith(nil, nil),
+		"pull request pr-12": runWith(triggered, branch("pr-12")),
+	} {
+		copied := runWith(crds.CopyRunMetadata(source))
+		Of(source, nil).LimitCopy(&copied.ObjectMeta)
+		require.Equal(t, Of(copied, nil).String(), want)
+	}
+	plain := Of(runWith(nil, nil), nil)
+	require.Equal(t, plain.Continuing(plain), plain)
+	require.Equal(t, plain.Continuing(Of(pullRequest.run("gitea", nil), nil)).Untrusted,
+		"the run reuses the tasks of a run with the origin pull request 12 (main) of app")
+}

@@ -1,0 +1,85 @@
+package origin
+
+import (
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+)
+
+// fromPAC returns the origin of a run that Pipelines-as-Code created.
+//
+// A number does not prove a pull request: a GitHub App also gives one to the push of a merged commit. Nor does the event's type,
+// which is the same for comments on commits and on pull requests. But no pull request has its target's repository and branch.
+func fromPAC(annotations map[string]string) Origin {
+	number, source, target := annotations[pac.PullRequest], annotations[pac.SourceBranch], annotations[pac.TargetBranch]
+	event, branch := annotations[pac.EventType], fromRef(strings.TrimSpace(annotations[crds.AnnotationCacheBranch]))
+	pushed := fromRef(target)
+	sameRef := source == target && target != ""
+	if annotations[pac.GitProvider] == "bitbucket-cloud" && event == "push" {
+		// The source is the state before the push, which a new branch or tag lacks. A branch always has its short name.
+		number, sameRef = "", target != ""
+		if pushed.Kind == Branch {
+			pushed.Name = limited(target)
+		}
+	}
+	o := Origin{Source: pushed, Creator: PAC}
+	switch {
+	case annotations[pac.Repository] == "":
+		o = unknown(PAC, "the annotations of Pipelines-as-Code are missing")
+	case event == "incoming" && branch != pushed: // the caller names the branch that has the YAML, and may pass any commit as a param
+		o = unknown(PAC, "an incoming webhook can build any commit; if this one builds its branch, "+setBranch)
+		o.Target = pushed.Name
+	case event == "incoming" && sameRef:
+	case number != "" && (!sameRef || !sameRepository(annotations) || !mayBePush(event)):
+		o.Source = Source{Kind: PullRequest, Name: limited(number) + " (" + fromRef(source).Name + ")", Target: pushed.Name}
+	case !sameRef, event != "" && !mayBePush(event):
+		o = unknown(PAC, "the event of Pipelines-as-Code is neither a push nor a pull request")
+	case annotations[crds.AnnotationLocalSource] != "":
+		o = o.distrust("the run has uploaded files")
+	case branch.Name != "" && branch != pushed && !IsDefaultBranch(branch.Name): // naming the default branch could only raise the trust
+		o = o.distrust(crds.AnnotationCacheBranch + " is not the pushed branch; remove it")
+	}
+	o.Project = limited(annotations[pac.Repository])
+	return o
+}
+
+// mayBePush reports whether Pipelines-as-Code uses this type of event for a pushed commit, or for a comment on one.
+func mayBePush(event string) bool {
+	return event == "push" || event == "Push" || event == "Tag Push" || strings.HasSuffix(event, "-comment")
+}
+
+func sameRepository(annotations map[string]string) bool {
+	source := annotations[pac.SourceURL]
+	return source != "" && (source == annotations[pac.URL] || source == annotations[pac.URL]+"/browse") // Bitbucket Data Center adds the suffix
+}
+
+// writtenForPAC reports whether a run that Pipelines-as-Code did not create comes from a file in .tekton, or from a copy of
+// a run's spec. "tkn pipeline start --last" copies no metadata, but the spec usually names the original's git Secret.
+func writtenForPAC(run metav1.Object) bool {
+	var workspaces []crds.WorkspaceBinding
+	var params crds.Params
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		workspaces, params = run.Spec.Workspaces, run.Spec.Params
+	case *crds.TaskRun:
+		workspaces, params = run.Spec.Workspaces, run.Spec.Params
+	}
+	isGitSecret := func(name string) bool { return strings.HasPrefix(name, pac.GitSecretPrefix) }
+	return hasTrigger(run) ||
+		slices.ContainsFunc(workspaces, func(b crds.WorkspaceBinding) bool { return b.Secret != nil && isGitSecret(b.Secret.SecretName) }) ||
+		slices.ContainsFunc(params, func(p crds.Param) bool { return isGitSecret(p.Value.StringVal) })
+}
+
+// hasTrigger reports whether an object has an annotation such as on-event, which makes Pipelines-as-Code create runs from it.
+func hasTrigger(object metav1.Object) bool {
+	for key := range object.GetAnnotations() {
+		if strings.HasPrefix(key, pac.Prefix+"on-") {
+			return true
+		}
+	}
+	return false
+}
