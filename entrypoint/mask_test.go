@@ -258,7 +258,8 @@ func TestResultWithALineOfASecretFileGivesAWarning(t *testing.T) {
 		"results are not masked, so anyone who can read the run can read it\n"
 	p := newMaskedPod(t, 1)
 	p.project("secret", "credentials", login+"\n")
-	p.masked(`head -1 $POD/secret/credentials | xargs printf %s >$POD/results/url`, nil, "-results", "url").wantExit(0).wantMessage("1/url", login).wantLog("", warning)
+	p.masked(`head -1 $POD/secret/credentials | xargs printf %s >$POD/results/url`, nil, "-results", "url").
+		wantExit(0).wantMessage("1/url", login).wantLog("", warning)
 
 	p = newMaskedPod(t, 1)
 	p.masked(`printf '[{"key":"url","value":"%s","type":1}]' $TOKEN >$POD/message`, token, "-results", "url", "-termination_path", p.path("message")).

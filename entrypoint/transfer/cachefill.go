@@ -80,6 +80,6 @@ func awaitTurn(ctx context.Context, job cachespec.Job) *sharing {
 			return turn
 		}
 		turn.stop()
-		<-time.After(rand.N(100 * time.Millisecond)) //nolint:gosec // jitter
+		<-time.After(rand.N(100 * time.Millisecond))
 	}
 }

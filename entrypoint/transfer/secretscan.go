@@ -26,7 +26,7 @@ func startSecretScanner(ctx context.Context, command []string) *secretScanner {
 	if len(command) == 0 {
 		return nil
 	}
-	s := &secretScanner{process: exec.CommandContext(ctx, command[0])} //nolint:gosec // our own binary
+	s := &secretScanner{process: exec.CommandContext(ctx, command[0])}
 	s.process.Env, s.process.Stderr = append(os.Environ(), "GOMAXPROCS=1", "GOGC=25"), os.Stderr
 	for i, arg := range command[1:] {
 		s.process.Env = append(s.process.Env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))

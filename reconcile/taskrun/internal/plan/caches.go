@@ -38,5 +38,6 @@ func timeoutExtension(o *Observation, clock runClock) time.Duration {
 // MayRejectCaches reports whether the containers and volumes of caches could be why a pod was rejected. The caller must confirm
 // by creating a pod without them.
 func MayRejectCaches(pod *corev1.Pod, err error) bool {
-	return len(layout.CacheUses(pod)) > 0 && !isOutage(err) && (isQuotaExceeded(err) || MayRejectImageVolume(err) || apierrors.IsRequestEntityTooLargeError(err))
+	return len(layout.CacheUses(pod)) > 0 && !isOutage(err) &&
+		(isQuotaExceeded(err) || MayRejectImageVolume(err) || apierrors.IsRequestEntityTooLargeError(err))
 }

@@ -20,7 +20,7 @@ const (
 	maskStateDir           = "/tekton/mask"
 	maskStateVolume        = layout.VolumePrefix + "mask"
 	publicFilesDir         = "/tekton/mask-public"
-	stepSecretsDir         = "/tekton/mask-steps"
+	stepMountsDir          = "/tekton/mask-steps"
 	secretCopyPrefix       = "MILLRACE_SECRET_"
 	accountTokenPath       = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a credential
 )
@@ -72,7 +72,7 @@ func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.C
 		}
 	}
 	for i := range all.VolumeMounts {
-		all.VolumeMounts[i].MountPath = path.Join(stepSecretsDir, strconv.Itoa(i))
+		all.VolumeMounts[i].MountPath = path.Join(stepMountsDir, strconv.Itoa(i))
 	}
 	originals, originalSources := len(all.Env), len(all.EnvFrom)
 	copySecretVariables(&all)
@@ -81,7 +81,8 @@ func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.C
 		save.Args = append(save.Args, "-mask", word)
 	}
 	save.Env, save.EnvFrom = append(save.Env, all.Env[originals:]...), append(save.EnvFrom, all.EnvFrom[originalSources:]...)
-	save.VolumeMounts = slices.Concat(save.VolumeMounts, all.VolumeMounts, []corev1.VolumeMount{{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true}})
+	registered := corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true}
+	save.VolumeMounts = append(append(save.VolumeMounts, all.VolumeMounts...), registered)
 }
 
 func appendNew[T any](list []T, elements ...T) []T {

@@ -78,7 +78,8 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
 	describe := func(masked bool) (parts []string) {
 		cache := Cache{Dir: "/c"}
 		cache.Name = "c"
-		c := findContainer(fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Caches: []Cache{cache}, Config: Config{MaskSecrets: masked}})).Pod, "cache-save")
+		built := fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Caches: []Cache{cache}, Config: Config{MaskSecrets: masked}}))
+		c := findContainer(built.Pod, "cache-save")
 		for i, arg := range c.Args {
 			if arg == "-mask" {
 				parts = append(parts, c.Args[i+1])

@@ -30,10 +30,8 @@ func CacheRestoreTime(pod *corev1.Pod, start, now time.Time) time.Duration {
 	return max(0, min(to.Sub(from), to.Sub(start)))
 }
 
-const (
-	notUsed        = "not used: "
-	restoreOOMText = "the container " + layout.RestoreContainer + " ran out of memory; raise its limit in default-container-resource-requirements or the LimitRange"
-)
+const restoreOOMText = "the container " + layout.RestoreContainer + " ran out of memory; " +
+	"raise its limit in default-container-resource-requirements or the LimitRange"
 
 // WithRestoreOOM notes in the status that the run's next pods must do without caches. It reports false unless the restore ran out of
 // memory, and has left no files that another pod would find.
@@ -45,7 +43,7 @@ func WithRestoreOOM(status crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunSta
 	uses := layout.CacheUses(pod)
 	reports := make([]cachespec.Report, len(uses))
 	for i, use := range uses {
-		reports[i] = cachespec.Report{Name: use.Name, Warning: notUsed + restoreOOMText}
+		reports[i] = cachespec.Report{Name: use.Name, Warning: "not used: " + restoreOOMText}
 	}
 	raw, err := json.Marshal(reports)
 	if err != nil || len(uses) == 0 || slices.ContainsFunc(uses, func(use buildcache.Use) bool { return use.Shared }) {

@@ -50,7 +50,8 @@ func blameCache(pod *corev1.Pod, use buildcache.Use, r *cachespec.Report, now ti
 	r.Full = r.Percent > 0 && (r.Full || evictedForStorage(pod) && use.Limit > 0 && !use.Shared)
 	switch {
 	case r.Full:
-		r.Warn(fmt.Sprintf("the volume ran out of space, and the restored files took %d%% of it; raise the limit, and run millrace cache clear %s", r.Percent, r.Name))
+		r.Warn(fmt.Sprintf("the volume ran out of space, and the restored files took %d%% of it; raise the limit, and run millrace cache clear %s",
+			r.Percent, r.Name))
 	case r.Percent >= largeCachePercent:
 		r.Warn(fmt.Sprintf("the restored files took %d%% of the volume; if the task ran out of space, run millrace cache clear %s", r.Percent, r.Name))
 	default:
