@@ -1,0 +1,102 @@
+//go:build e2e
+
+package pullrequests
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"millrace/test/util/require"
+)
+
+// brokenCommit opens a pull request whose task a writes a file, and whose task b fails as long as that file exists.
+// more is appended to the pipelineSpec.
+func (p *project) brokenCommit(more string) (commit string) {
+	p.t.Helper()
+	p.script("a", "touch /workspace/source/bug")
+	p.script("b", "test ! -e /workspace/source/bug")
+	commit = p.open(pipelineRun(reuse, task("a", withSource), task("b", withSource+"runAfter: [a]")) + more)
+	p.expectCheck(commit, "pending failure")
+	return commit
+}
+
+// expectFullRetest checks that a comment runs every task again and leaves the check red, and that the run says why.
+func (p *project) expectFullRetest(commit, comment, why string, tasks ...string) {
+	p.t.Helper()
+	p.expectStarted(tasks...)
+	p.comment(comment)
+	p.expectCheck(commit, "pending failure pending failure")
+	p.expectStarted(tasks...)
+	require.Contains(p.t, p.expectRuns("Failed", "Failed")[1].Status.Succeeded().Message, "reused nothing", why)
+}
+
+func TestRetestAfterFinallyCleanedThePVC(t *testing.T) {
+	p := scenario(t)
+	p.script("clean", "rm /workspace/source/bug")
+	commit := p.brokenCommit("    finally: [" + task("clean", withSource) + "]")
+	p.expectFullRetest(commit, "/retest", `finally task "clean"`, "a", "b", "clean")
+}
+
+func TestRetestAfterADeletedRunEditedThePVC(t *testing.T) {
+	p := scenario(t)
+	commit := p.brokenCommit("")
+	p.create(fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: edit}, spec: {
+  workspaces: [{name: w, persistentVolumeClaim: {claimName: %s}}],
+  taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: rm /workspace/w/bug}]}}}`,
+		p.kubectl("get", "pvc", "-o", "jsonpath={.items[0].metadata.name}")))
+	p.expectField("taskruns/edit", "{.status.conditions[0].reason}", "Succeeded")
+	p.kubectl("delete", "taskrun", "edit")
+	p.expectFullRetest(commit, "/retest", `TaskRun "edit"`, "a", "b")
+}
+
+func TestTestCommentRunsEveryTask(t *testing.T) {
+	p := scenario(t)
+	p.expectFullRetest(p.brokenCommit(""), "/test", "/test", "a", "b")
+}
+
+func TestPullRequestWaitsForThePush(t *testing.T) {
+	p := scenario(t, "a")
+	definitions := pipelineRun("millrace.dev/concurrency-group: all, millrace.dev/concurrency-policy: cancel-in-progress", task("a", ""))
+	var response struct{ Commit struct{ SHA string } }
+	p.owner.call("POST", p.api+"/contents", object{"branch": "main", "files": []object{{"operation": "create", "path": ".tekton/ci.yaml",
+		"content": []byte(p.expand(strings.Replace(definitions, "[pull_request]", "[pull_request, push]", 1)))}}}, &response)
+	p.expectStarted("a")
+	commit := p.pushAgain()
+	p.propose(p.owner)
+	require.Contains(t, p.expectRuns("Running", "Queued")[1].Status.Succeeded().Message, "does not cancel a push's run")
+	p.script("a", "")
+	p.expectCheck(response.Commit.SHA, "pending success")
+	p.expectCheck(commit, "pending success")
+}
+
+// The test is not parallel, because it stops the controller.
+func TestCancelWhileTheControllerIsDown(t *testing.T) {
+	p := newProject(t, "pull-")
+	replicas := func(n string) {
+		p.kubectl("-n", "tekton-pipelines", "scale", "deployment/millrace-controller", "--replicas="+n)
+	}
+	t.Cleanup(func() {
+		replicas("1")
+		p.kubectl("-n", "tekton-pipelines", "rollout", "status", "deployment/millrace-controller", "--timeout=50s")
+	})
+	p.script("a", hold)
+	commit := p.open(pipelineRun("", task("a", "")) + "    finally: [" + task("final", "") + "]")
+	p.expectStarted("a")
+	name := p.expectRuns("Running")[0].Name
+	controller := strings.Fields(p.kubectl("-n", "tekton-pipelines", "get", "pods", "-o", "name"))
+	replicas("0")
+	p.kubectl(append([]string{"-n", "tekton-pipelines", "wait", "--for=delete", "--timeout=50s"}, controller...)...)
+	p.millrace("cancel", name)()
+	// When the watcher has reported this later run, it has also seen the cancellation.
+	other := newProject(t, "pull-")
+	later := other.open(pipelineRun("", task("a", "")))
+	other.kubectl("patch", "pipelinerun", other.expectRuns("")[0].Name, "--type=merge", "-p", `{"spec": {"status": "Cancelled"}}`)
+	other.expectField("pipelineruns", `{.items[0].metadata.labels.pipelinesascode\.tekton\.dev/state}`, "completed")
+	other.commits = nil // the audit does not apply to a status that Millrace did not choose
+	t.Log("the check after a plain Cancelled:", other.history(later))
+	p.expectCheck(commit, "pending")
+	replicas("1")
+	p.expectCheck(commit, "pending cancelled")
+	p.expectField("taskruns", "{.items[*].metadata.name}", name+"-a")
+}
