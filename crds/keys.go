@@ -158,7 +158,7 @@ const (
 const (
 	// AnnotationCache lists the directories that a task keeps between runs, in an OCI registry.
 	//   - Value: `NAME=DIRECTORY` entries, separated by commas or line breaks. A line can start with the pipeline tasks that it
-	//     applies to, as in `test, build: npm=/root/.npm`.
+	//     applies to, as in `test, build: go-mod=/go/pkg/mod`.
 	//   - Default: no cache
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)

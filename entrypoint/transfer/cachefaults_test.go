@@ -180,7 +180,8 @@ func TestOthersNeverTakeAHalfRestoredDirectoryForACache(t *testing.T) {
 		err := transfer{}.prepareCacheDir(t.Context(), p.job)
 		require.Equal(t, fmt.Sprint(err, time.Since(start) >= time.Second), fmt.Sprint(errOccupied, true))
 	})
-	require.Equal(t, p.do(t, "-retry", "restore").Hit, true)
+	t.Setenv(cachespec.FlagsVariable, `["-retry=true"]`)
+	require.Equal(t, p.do(t, "restore").Hit, true)
 	require.Equal(t, filetest.Shell(t, p.files(), "ls"), "lib\n")
 }
 

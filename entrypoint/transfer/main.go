@@ -113,7 +113,11 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
 	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	connect := addRepositoryFlags(flags)
-	if err := flags.Parse(args); err != nil {
+	var more []string
+	if err := json.Unmarshal([]byte(cmp.Or(os.Getenv(cachespec.FlagsVariable), "[]")), &more); err != nil {
+		return "", fmt.Errorf("%s: %w", cachespec.FlagsVariable, err)
+	}
+	if err := flags.Parse(append(more, args...)); err != nil {
 		return "", err
 	}
 	if *group < 0 {

@@ -8,7 +8,7 @@
 //
 //  1. A task restores only a digest from the record. The record is the status of a ResolutionRequest, which only the
 //     controller can write. So the registry login, which steps can read, gives no way to change a cache.
-//  2. A task replaces only the entry of its own scope. For Pipelines-as-Code, no YAML can choose that scope.
+//  2. A task replaces only the entry of its own scope. Package origin decides that scope.
 //  3. An entry expires MaxAge after its cache was empty, or once it has grown too much. The record has about maxEntries.
 package buildcache
 

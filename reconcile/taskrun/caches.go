@@ -76,7 +76,9 @@ func (r *Reconciler) observeCaches(ctx context.Context, o *observation) error {
 	}
 	for _, c := range listed {
 		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, o.Run.Namespace), c.NameFor(params), time.Now())
-		o.Caches = append(o.Caches, pod.Cache{Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Problem: problem})
+		o.Caches = append(o.Caches, pod.Cache{
+			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
+		})
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func parseEntry(entry string, tasks []string) (Cache, error) {
 	left, right, found := strings.Cut(entry, "=")
 	c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
 	if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
-		return c, errors.New("use NAME=DIRECTORY with a short name in lower case, such as npm=/root/.npm, separated by commas or lines")
+		return c, errors.New("use NAME=DIRECTORY with a short name in lower case, such as go-mod=/go/pkg/mod, separated by commas or lines")
 	}
 	return c, CheckDir(variable.ReplaceAllString(c.Dir, "/x"))
 }

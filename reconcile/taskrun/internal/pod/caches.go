@@ -29,6 +29,7 @@ type Cache struct {
 	Dir       string   // as written in the annotation
 	Params    []string // those in its name and directory
 	EveryTask bool     // the annotation gives it to all tasks of a pipeline
+	Untrusted string   // why the run may not save, if Use.ReadOnly is set
 	Problem   error    // why the task cannot use the cache
 }
 
@@ -61,7 +62,7 @@ func (b podBuilder) addCaches(pod *corev1.Pod, steps []corev1.Container, inputs 
 		case err != nil:
 			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error()})
 		case c.ReadOnly:
-			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: the run's branch is unknown; set " + crds.AnnotationCacheBranch})
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: " + c.Untrusted})
 		case p.uses[len(p.uses)-1].ReadOnly:
 			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: a Secret is mounted in " + dir})
 		}
@@ -97,23 +98,26 @@ func (b podBuilder) cacheContainers(p cachePlacer, inputs resolvedPodInputs) (re
 	first, access := b.transferBase(inputs), b.registryAccess()
 	first.WorkingDir, first.Command = "/", []string{"/transfer"}
 	first.Args = append([]string{layout.CachesFlag, escapeDollars(string(encodeJSON(p.uses)))}, access.Args(p.uses[0].Base.Repository)...)
-	first.Args = append(first.Args, "-max_silence", cachespec.MaxSilence.String(), "-time_limit", cachespec.TimeLimit(b.Timeout).String())
 	first.VolumeMounts = slices.Concat([]corev1.VolumeMount{{Name: transferVolume, MountPath: transfer.Dir + "/state"}}, access.CredentialMounts, p.mounts)
 	p.mountSources(&first)
 	last := *first.DeepCopy()
-	if layout.Attempt(b.Run) > 0 {
-		first.Args = append(first.Args, "-retry")
-	}
-	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "restore")
+	flags := []string{"-max_silence=" + cachespec.MaxSilence.String(), "-time_limit=" + cachespec.TimeLimit(b.Timeout).String()}
+	first.Name, first.Args = layout.RestoreContainer, append(first.Args, "-author", b.Run.Name, "restore") // only release 0.6 uses the author
+	first.Env = append(first.Env, flagsVariable(append(flags, "-retry="+strconv.FormatBool(layout.Attempt(b.Run) > 0))))
 	for _, step := range b.runVolumeMounts() {
 		last.Args, last.VolumeMounts = append(last.Args, "-wait_file", step.MountPath+"/out"), append(last.VolumeMounts, step)
 	}
 	if b.masksSecrets() && slices.ContainsFunc(p.uses, func(use buildcache.Use) bool { return !use.ReadOnly }) {
-		addSecretScan(p.spec, p.steps, &last)
+		flags = append(flags, addSecretScan(p.spec, p.steps, &last)...)
 	}
+	last.Env = append(last.Env, flagsVariable(flags))
 	last.Name, last.Args = layout.SaveContainer, append(last.Args, "save")
 	last.Resources = b.Config.resourcesFor(last.Name, corev1.ResourceRequirements{})
 	return []corev1.Container{first}, []corev1.Container{last}
+}
+
+func flagsVariable(flags []string) corev1.EnvVar {
+	return corev1.EnvVar{Name: cachespec.FlagsVariable, Value: escapeDollars(string(encodeJSON(flags)))}
 }
 
 // A cachePlacer finds or adds the volume of each cache.

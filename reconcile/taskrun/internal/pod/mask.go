@@ -61,7 +61,8 @@ func (b podBuilder) addMasking(pod *corev1.PodSpec) {
 }
 
 // addSecretScan lets the container that saves caches look for the secrets of all steps. That container runs none of the task's code.
-func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.Container) {
+// It returns the flags that turn the check on.
+func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.Container) (flags []string) {
 	var all corev1.Container
 	for _, step := range steps {
 		all.Env, all.EnvFrom = appendNew(all.Env, step.Env...), appendNew(all.EnvFrom, step.EnvFrom...)
@@ -78,11 +79,12 @@ func addSecretScan(pod *corev1.PodSpec, steps []corev1.Container, save *corev1.C
 	copySecretVariables(&all)
 	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
 	for _, word := range slices.Concat(command, secretPathArgs(pod, &all), []string{accountTokenPath}) {
-		save.Args = append(save.Args, "-mask", word)
+		flags = append(flags, "-mask", word)
 	}
 	save.Env, save.EnvFrom = append(save.Env, all.Env[originals:]...), append(save.EnvFrom, all.EnvFrom[originalSources:]...)
 	registered := corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true}
 	save.VolumeMounts = append(append(save.VolumeMounts, all.VolumeMounts...), registered)
+	return flags
 }
 
 func appendNew[T any](list []T, elements ...T) []T {

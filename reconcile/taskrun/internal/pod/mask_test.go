@@ -1,6 +1,7 @@
 package pod
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -40,12 +41,14 @@ func TestOnlyFalseTurnsMaskingOff(t *testing.T) {
 func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 	pod := maskedPod("true", false)
 	describe := func(c corev1.Container) (parts []string) {
-		for i, arg := range c.Args {
-			if arg == "-mask" {
-				parts = append(parts, c.Args[i+1])
+		var flags []string
+		fixture.Check(json.Unmarshal([]byte(c.Env[len(c.Env)-1].Value), &flags))
+		for i, flag := range flags {
+			if flag == "-mask" {
+				parts = append(parts, flags[i+1])
 			}
 		}
-		for _, variable := range c.Env {
+		for _, variable := range c.Env[:len(c.Env)-1] {
 			parts = append(parts, variable.Name)
 		}
 		for _, source := range c.EnvFrom {
