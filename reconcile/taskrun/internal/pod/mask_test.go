@@ -41,14 +41,12 @@ func TestOnlyFalseTurnsMaskingOff(t *testing.T) {
 func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 	pod := maskedPod("true", false)
 	describe := func(c corev1.Container) (parts []string) {
-		var flags []string
-		fixture.Check(json.Unmarshal([]byte(c.Env[len(c.Env)-1].Value), &flags))
-		for i, flag := range flags {
-			if flag == "-mask" {
-				parts = append(parts, flags[i+1])
+		for i, arg := range c.Args {
+			if arg == "-mask" {
+				parts = append(parts, c.Args[i+1])
 			}
 		}
-		for _, variable := range c.Env[:len(c.Env)-1] {
+		for _, variable := range c.Env {
 			parts = append(parts, variable.Name)
 		}
 		for _, source := range c.EnvFrom {
@@ -83,12 +81,14 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
 		cache.Name = "c"
 		built := fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Caches: []Cache{cache}, Config: Config{MaskSecrets: masked}}))
 		c := findContainer(built.Pod, "cache-save")
-		for i, arg := range c.Args {
-			if arg == "-mask" {
-				parts = append(parts, c.Args[i+1])
+		var flags []string
+		fixture.Check(json.Unmarshal([]byte(c.Env[len(c.Env)-1].Value), &flags))
+		for i, flag := range flags {
+			if flag == "-mask" {
+				parts = append(parts, flags[i+1])
 			}
 		}
-		for _, variable := range c.Env {
+		for _, variable := range c.Env[:len(c.Env)-1] {
 			parts = append(parts, variable.Name)
 		}
 		for _, source := range c.EnvFrom {
