@@ -364,9 +364,9 @@ func Mutations() []Mutation {
 		{
 			Name: "timeout-from-creation", Description: "a run's timeout counts from its creation instead of its start", CaughtBy: "I4b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
-			Old: `	deadline := c.run.Status.StartTime.Add(c.timeout)
+			Old: `	deadline := c.deadline(c.run.Status.StartTime)
 `,
-			New: `	deadline := c.run.Status.StartTime.Add(c.timeout)
+			New: `	deadline := c.deadline(c.run.Status.StartTime)
 	if mutated("timeout-from-creation") {
 		deadline = c.run.CreationTimestamp.Add(c.timeout)
 	}

@@ -13,7 +13,7 @@ func rerunMutations() []Mutation {
 		{
 			Name: "continued-twice", Description: "two retests continue the same run", CaughtBy: "I19",
 			Dir: "reconcile/pipelinerun", Plans: []simulation.Plan{{Seed: 1, Workload: "reuse key", Registry: true}}, // a PVC has a second guard
-			Old: `ok && types.UID(uid) != run.UID {`, New: `ok && types.UID(uid) != run.UID && !mutated("continued-twice") {`,
+			Old: `ok && types.UID(uid) != o.Run.UID {`, New: `ok && types.UID(uid) != o.Run.UID && !mutated("continued-twice") {`,
 		},
 		{
 			Name: "matrix-not-reused", Description: "a rerun repeats succeeded matrix combinations", CaughtBy: "I19",
