@@ -44,6 +44,7 @@ import (
 //	WORKLOAD=prestart         use the workload for pipelines that create their pods early
 //	WORKLOAD=controls         use the workload for fail fast, parallelism limits, retry policies and quotas
 //	WORKLOAD=retests          use the workload for runs with a reuse key
+//	WORKLOAD=trust            use the workload for the files that caches and reuse keys pass between runs
 //	WORKLOAD=definitions      use the workload for runs that share remote definitions
 //	REGISTRY=1                pass the workload's workspaces through a registry
 //	REPLAYS=20 [SEEDS, FROM]  run each seed this many times and compare the hashes
@@ -168,12 +169,12 @@ func silenceKlog(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// simulateAndCompare runs the simulation p. Unless p has random faults, it also compares the outcome of each TaskRun and PipelineRun
+// simulateAndCompare runs the simulation p. If p has a single fault, it also compares the outcome of each TaskRun and PipelineRun
 // with a fault-free simulation of the same workload. The map clean caches the fault-free results.
 func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
 	r := simulate(t, p)
-	if p.Chaos > 0 {
+	if p.Crash == nil && p.StaleRestart == nil && p.MissedEvent == nil {
 		return r
 	}
 	p.Crash, p.StaleRestart, p.MissedEvent = nil, nil, nil
@@ -187,9 +188,9 @@ func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simul
 }
 
 func randomPlan(seed int) simulation.Plan {
-	return simulation.Plan{
-		Seed: schedule.Seed(seed), Workload: cmp.Or(os.Getenv("WORKLOAD"), simulation.Random), Chaos: 1, Registry: os.Getenv("REGISTRY") != "",
-	}
+	p := simulation.RandomPlan(cmp.Or(os.Getenv("WORKLOAD"), simulation.Random), schedule.Seed(seed))
+	p.Registry = os.Getenv("REGISTRY") != ""
+	return p
 }
 
 func fromEnvironment(name string, otherwise int) int {
@@ -246,6 +247,19 @@ func TestRetestsBreakNoInvariantUnderFaults(t *testing.T) {
 	simulateFirstSeeds(t, simulation.Retests, fewSeedsOfOtherWorkloads)
 }
 
+func TestCachesAndReuseBreakNoInvariant(t *testing.T) {
+	onlyIf(t)
+	var plans []simulation.Plan
+	for seed := range schedule.Seed(fewSeedsOfOtherWorkloads) {
+		for _, chaos := range []float64{0, 1} {
+			plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: simulation.Trust, Chaos: chaos})
+		}
+	}
+	if counts := total(simulateAll(t, plans)).Counts; counts["must_reuse"] == 0 || counts["must_restore"] == 0 {
+		t.Errorf("got the counts %v, want seeds that require both reuse and a cache", counts)
+	}
+}
+
 func TestSharedDefinitionsBreakNoInvariantUnderFaults(t *testing.T) {
 	onlyIf(t)
 	simulateFirstSeeds(t, simulation.Definitions, fewSeedsOfOtherWorkloads)
@@ -276,6 +290,9 @@ const fewSeedsOfOtherWorkloads = 4
 // simulation.Controls. The ResourceQuota cases of simulation.Controls need more seeds: fewQuotaSeeds.
 const fewPrestartSeeds, fewControlsSeeds, fewQuotaSeeds = 8, 4, 50
 
+// manyTrustSeeds is the same for simulation.Trust, whose seeds have only one pipeline each.
+const manyTrustSeeds = 150
+
 // checkCoverage fails the test if no simulation exercised some feature of the workload, because that feature's invariants would then prove nothing.
 func checkCoverage(t *testing.T, workload string, s simulation.Summary) {
 	t.Helper()
@@ -289,6 +306,7 @@ func checkCoverage(t *testing.T, workload string, s simulation.Summary) {
 	fmt.Printf("workload=%s effects=%v\n", workload, s.Counts)
 	want(simulation.Prestart, fewPrestartSeeds, "adopted", "replaced", "discarded", "crashes", "failovers")
 	want(simulation.Controls, fewControlsSeeds, "failed_fast", "run_full", "matrix_full", "delayed_retries", "not_retried", "crashes", "failovers")
+	want(simulation.Trust, manyTrustSeeds, "verdicts", "clones_reused", "caches_restored", "must_reuse", "must_restore", "crashes")
 	want(simulation.Controls, fewQuotaSeeds, "taskruns_over_quota", "pods_over_quota")
 	if !randomPlan(0).Registry {
 		want(simulation.Controls, fewQuotaSeeds, "persistentvolumeclaims_over_quota")

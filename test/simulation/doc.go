@@ -33,6 +33,7 @@
 //     period to disruption.go, and pod faults to kubelet/faults.go.
 //   - Describe a run with the builders in manifest.go, and what users do with it with the actions in user.go.
 //     Add templates of runs to template_*.go, and workloads to workload_*.go.
+//   - Steps touch files only in a workload that asks for the model in storage.go.
 //   - A simulated API client must not start goroutines. Schedule its work on World.Agenda and
 //     write through Server.Actor, as the garbage collector in world.go does.
 //   - Add invariants to [Invariants], each with a script in invariant_test.go that violates it. An invariant

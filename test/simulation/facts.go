@@ -35,6 +35,7 @@ type Facts struct {
 	pods      []*Pod // in order of creation
 	podsByUID map[types.UID]*Pod
 	pvcExists map[types.NamespacedName]bool
+	builds    []*build // the runs that the workload Trust has drawn, in order of creation
 
 	objectCounts   map[string]int    // number of objects of each resource at the end; only pods with a TaskRun label are counted
 	latestVersions map[string]uint64 // each resource's latest resourceVersion at the final metrics scrape

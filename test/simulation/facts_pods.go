@@ -23,12 +23,14 @@ type Pod struct {
 	key       types.NamespacedName
 	last      *corev1.Pod // the pod's latest version, kept after the pod is deleted
 	run       *Run        // the TaskRun that created or adopted it, or nil
-	bound     time.Time   // when the pod was scheduled to a node, or zero
-	deletedBy string      // the first API client that requested the pod's deletion
+	created   time.Time
+	bound     time.Time // when the pod was scheduled to a node, or zero
+	deletedBy string    // the first API client that requested the pod's deletion
 	deleted   bool
 	damaged   bool // another API client changed its labels or owner reference
 
 	commands    []kubelet.StepStart  // the step commands that have started in this pod
+	reads       []fileRead           // what those commands have read, if the workload has files
 	started     bool                 // the kubelet has reported the start of the first step
 	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
 	inStatus    bool                 // the TaskRun's status has shown that a step of this pod started
@@ -56,6 +58,10 @@ func (p *Pod) live() bool {
 
 // waiting reports whether the pod was created before its TaskRun, still exists, and has not been adopted yet.
 func (p *Pod) waiting() bool { return !p.deleted && p.last.Labels[crds.LabelWaiting] != "" }
+
+func (p *Pod) hasCaches() bool {
+	return slices.ContainsFunc(p.last.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == "cache-restore" })
+}
 
 // startKnownTo reports whether the sender of request e could have known that the pod's first step had started. That is the case if the TaskRun's status shows
 // the start, or if the sender received a watch event with the start before sending e.
@@ -92,7 +98,7 @@ func (f *Facts) seePod(e apiserver.Exchange) {
 }
 
 func (f *Facts) addPod(o *apiserver.Object) {
-	pod := &Pod{key: o.Key(), deliveredTo: map[string]time.Time{}, prestarted: isWaiting(o)}
+	pod := &Pod{key: o.Key(), created: time.Now(), deliveredTo: map[string]time.Time{}, prestarted: isWaiting(o)}
 	if pod.prestarted {
 		pod.prestartedBy = f.ownerOf(o)
 		f.Counts["prestarted"]++

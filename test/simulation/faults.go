@@ -228,7 +228,7 @@ func statusError(code int, reason metav1.StatusReason, message string) *apierror
 func FaultKinds() []string {
 	var kinds []string //nolint:prealloc // The total length of the five lists is not known here.
 	kinds = append(kinds, "told to stop at a write", "user cancels a run", "user deletes a run", "user recreates a run",
-		"user orphans a pod", "user deletes a pod", "user edits a Task", nodeAhead, nodeBehind)
+		"user orphans a pod", "user deletes a pod", "user edits a Task", nodeAhead, nodeBehind, cacheFails)
 	for _, f := range requestFaults() {
 		kinds = append(kinds, f.kind)
 	}

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -21,6 +22,7 @@ const (
 	stalls     = "a handler stalls"
 	nodeAhead  = "node's clock an hour ahead"
 	nodeBehind = "node's clock an hour behind"
+	cacheFails = "cache transfer fails"
 )
 
 // countFault counts a fault that took effect.
@@ -146,7 +148,7 @@ func (w *World) podFault(pod *corev1.Pod) kubelet.PodFault {
 	name := pod.Namespace + "/" + pod.Name
 	fault, planned := w.workload.PodFaults[pod.Name]
 	for _, risk := range kubelet.FaultChances(pod) {
-		if !planned && w.draws.happens("pod "+risk.Kind, risk.Chance, name+" "+string(pod.UID)) {
+		if !planned && w.draws.happens("pod "+risk.Kind, risk.Chance*cmp.Or(w.workload.podRisk, 1), name+" "+string(pod.UID)) {
 			fault = kubelet.PodFault{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", name)}
 		}
 		if fault.Kind == risk.Kind {

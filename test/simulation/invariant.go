@@ -57,6 +57,9 @@ func Invariants() []Invariant {
 		{"I31", "with a registry, only finally runs without the files of an earlier attempt, and no run succeeds after that or a failed transfer",
 			ancestorsFilesArrive},
 		{"I32", "a run's tasks use the remote definitions that it started with, and no pin outlives the last run", pinsLastAsLongAsTheirRuns},
+		{"I33", "a run with caches or a reuse key tests its own commit, and has the verdict of a full run", sameVerdictAsFullRun},
+		{"I34", "no file moves to a more trusted run, or to another pull request or project", filesKeepTheirTrust},
+		{"I35", "without faults, a retest of the guide's pipeline reuses its clone, and what main saves is restored", combine(cloneIsReused, mainIsRestored)},
 		{"fault 5", "a silent watch is dropped within 90 s", silentWatchIsDropped},
 		{"fault 17", "a TaskRun waits while a quota, RBAC or an unavailable webhook blocks its pod, " +
 			"and fails for another rejection only with that in its message", rejectionsAreAwaitedOrReported},

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -108,11 +109,9 @@ func usedPVCNotRecreated(c checker) {
 	})
 }
 
-// bindsPVC reports whether a workspace of the TaskRun refers to the PVC by claimName. The controller does not have to create such a PVC.
+// bindsPVC reports whether a workspace or volume of the TaskRun refers to the PVC by claimName. The controller does not have to create such a PVC.
 func bindsPVC(run *crds.TaskRun, name string) bool {
-	return slices.ContainsFunc(run.Spec.Workspaces, func(w crds.WorkspaceBinding) bool {
-		return w.PersistentVolumeClaim != nil && w.PersistentVolumeClaim.ClaimName == name
-	})
+	return strings.Contains(text(run.Spec), `"claimName":`+text(name))
 }
 
 // completedRunPodStops checks invariant I5b: at the end of the simulation, no completed run has a running pod.

@@ -26,7 +26,7 @@ func noWritesWhenIdle(c checker) {
 // reconcilesAreBounded checks invariant I6b: without faults, the total number of reconciles, including resyncs, stays within a budget. The budget grows with
 // the work, such as TaskRun attempts, and with whatever causes extra watch events, such as sidecar restarts.
 func reconcilesAreBounded(c checker) {
-	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
+	const each, forRestart, forFinalState, forWaitingPod, forCaches = 20, 4, 2, 4, 4
 	budget, restarted := 0, false
 	restarts := map[types.UID]int{} // the highest restart count of a sidecar, by pod
 	c.onExchange(func(e apiserver.Exchange) {
@@ -47,6 +47,7 @@ func reconcilesAreBounded(c checker) {
 	})
 	c.onEnd(func() {
 		budget += forWaitingPod * c.Counts["prestarted"]
+		budget += forCaches * count(c.pods, (*Pod).hasCaches) // two more containers start and end
 		budget += each * count(c.PipelineRuns, func(p *Run) bool { return p.parent != nil || memberOf(p.last).group != "" })
 		for _, run := range c.TaskRuns {
 			budget += each * max(1, len(run.Pods))

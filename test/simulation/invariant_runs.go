@@ -168,7 +168,10 @@ func onlyReserved(e apiserver.Exchange) bool {
 	if e.Resource != "pipelineruns" {
 		return false
 	}
-	before, after := apiserver.As[crds.PipelineRun](e.Before), clone(apiserver.As[crds.PipelineRun](e.After))
+	before, after := clone(apiserver.As[crds.PipelineRun](e.Before)), clone(apiserver.As[crds.PipelineRun](e.After))
+	if !strings.HasPrefix(before.Annotations[crds.AnnotationContinuedBy], string(before.UID)) { // a copy has the original's value
+		delete(before.Annotations, crds.AnnotationContinuedBy)
+	}
 	delete(after.Annotations, crds.AnnotationContinuedBy)
 	after.ResourceVersion, after.ManagedFields = before.ResourceVersion, before.ManagedFields
 	return before.IsFailed() && before.Annotations[crds.AnnotationReuseKey] != "" && text(before) == text(after)

@@ -29,6 +29,15 @@ type Plan struct {
 	MissedEvent  *MissedEvent
 }
 
+// RandomPlan returns the plan with random faults that a seed stands for. Every third seed of the workload Trust has no faults,
+// because only then must caches and reuse work (invariant I35).
+func RandomPlan(workload string, seed schedule.Seed) Plan {
+	if workload == Trust && seed%3 == 0 {
+		return Plan{Seed: seed, Workload: workload}
+	}
+	return Plan{Seed: seed, Workload: workload, Chaos: 1}
+}
+
 // Crash kills the controller process at one of its API writes. Writes of Leases and Events are not counted.
 type Crash struct {
 	Write int // the number of the write at which the process is killed, starting at 1

@@ -20,7 +20,9 @@ type Workload struct {
 	// Replicas is the number of controller replicas. Default: 1.
 	Replicas int
 
-	verbosity int // klog level
+	verbosity int     // klog level
+	files     bool    // steps and transfers read and write files; see storage
+	podRisk   float64 // multiplies the probability of random pod faults; default: 1
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
 	brief    bool          // stop after Duration, without waiting for runs to complete
@@ -35,6 +37,8 @@ const (
 	Random = "storm"
 	// Retests exercises millrace.dev/reuse-key with cleanup and simultaneous retests.
 	Retests = "retests"
+	// Trust exercises build caches and reuse keys with random histories of pull requests, pushes and other runs.
+	Trust = "trust"
 	// Definitions exercises the pins that runs share, with pushes, deletions and cleanup.
 	Definitions = "definitions"
 	// Features exercises opt-in features, such as concurrency groups, reruns and cleanup.
@@ -71,6 +75,8 @@ func workload(name string) Workload {
 		{Name: Features, Duration: faultPeriod, Users: featureUsers},
 		{Name: Definitions, Duration: definitionsDuration, Users: definitionUsers},
 		{Name: Retests, Duration: retestsDuration, Users: retestUsers},
+		// At the usual risk, faults would fail most pods that have a cache, and few files would move.
+		{Name: Trust, Duration: trustDuration, Users: trustUsers, files: true, podRisk: 0.15},
 		{Name: Prestart, Duration: prestartDuration, Users: prestartUsers},
 		{Name: Controls, Duration: controlsDuration, Users: controlUsers, PodFaults: podFault("evicted-pod", "evicted", 4*time.Second)},
 	}

@@ -74,7 +74,7 @@ func pinsLastAsLongAsTheirRuns(c checker) {
 	c.on(func(e apiserver.Exchange) bool { return e.Resource == "resolutionrequests" && e.Committed() }, func(e apiserver.Exchange) {
 		if e.Verb == "delete" {
 			stored[e.Key.Namespace]--
-		} else if created(e) {
+		} else if created(e) && len(e.After.GetOwnerReferences()) > 0 { // the record of the build caches has no owner, and stays
 			stored[e.Key.Namespace]++
 			owner := c.runs[e.After.GetOwnerReferences()[0].UID]
 			if e.After.GetLabels()[crds.LabelResolver] == branchResolver && owner.parent != nil && !owner.parent.Deleted {

@@ -119,7 +119,7 @@ func newWorld(p Plan, c Config) *World {
 		NoWatchList: p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
 	})
 	w.kubelet = kubelet.New(kubelet.Config{
-		Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf,
+		Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf, Files: w.newStorage(),
 		OnStep: func(s kubelet.StepStart) { w.record(func(*Facts) { w.monitor.seeStep(s) }) },
 	})
 	w.user = user{w.Server.Actor("user"), p.Seed, p.Registry || w.workload.registry}

@@ -40,6 +40,11 @@ func containers(specs []corev1.Container) []*container {
 	return all
 }
 
+// isStep reports whether a regular container is a step.
+func (c *container) isStep() bool {
+	return !c.sidecar && c.spec.Name != pushContainer && c.spec.Name != saveContainer
+}
+
 // waiting reports whether the container is neither running nor terminated.
 func (c *container) waiting() bool { return c.running == nil && c.ended == nil }
 
@@ -92,7 +97,7 @@ func (m *podState) kill(code int32, graceful bool) {
 	for i, c := range m.main {
 		switch {
 		case c.running == nil:
-		case !graceful || c.sidecar:
+		case !graceful || c.sidecar || c.spec.Name == saveContainer:
 			c.end(code, "Error", "")
 		case c.commandStarted && c.step.onError == "continue":
 			c.end(0, "Completed", c.step.message(c.began, outcome{ran: true, code: int(code), signalled: true}))

@@ -20,6 +20,8 @@
 //
 // In a pod that was created early, the containers start but the steps wait for an annotation with their final arguments (release.go).
 //
+// The containers that move workspaces (transfer.go) and build caches (caches.go) run before and after the steps.
+//
 // A pod is Pending until its PVCs are bound. A PVC binds after a delay, or with the storage class
 // [FirstConsumer] when a pod needs it. Only the node [SmallNode] can be full.
 //

@@ -148,7 +148,7 @@ func deleteFor(reason, message string) func(*Kubelet, *podState) {
 // oomKillStep kills the running step's container, including the entrypoint process that would tell the next step to start.
 func (k *Kubelet) oomKillStep(m *podState) {
 	for _, c := range m.main {
-		if c.commandStarted && c.running != nil && !m.over() {
+		if c.isStep() && c.commandStarted && c.running != nil && !m.over() {
 			c.end(137, oomKilled, "")
 			k.settle(m)
 			k.report(m)

@@ -24,7 +24,7 @@ type Config struct {
 	Clock func(*corev1.Pod) time.Duration
 	// OnStep is called when a step's command starts. Optional.
 	OnStep func(StepStart)
-	// Files performs real file operations for steps and workspace transfers. Optional.
+	// Files performs the file operations of steps and transfers. Optional.
 	Files Files
 	// Recorded replaces the simulated programs. It is called when a step's turn comes, even if the step will be skipped. Optional.
 	Recorded func(pod types.NamespacedName, container string) RecordedStep
@@ -37,9 +37,9 @@ type RecordedStep struct {
 	Message  string // the termination message
 }
 
-// Files lets a test read and write real files for steps and workspace transfers. Without it, simulated containers touch no files.
+// Files lets a test read and write files for steps and transfers. Without it, simulated containers touch no files.
 type Files interface {
-	// Transfer runs a container that pulls or pushes workspaces, and returns its termination message.
+	// Transfer runs a container that pulls or pushes workspaces, or restores or saves caches, and returns its termination message.
 	Transfer(pod types.UID, c corev1.Container) (message string, ok bool)
 	// Step is called when a step's command starts. Returning false fails the step.
 	Step(s StepStart) (ok bool)
@@ -289,17 +289,19 @@ func (k *Kubelet) startMain(m *podState, i int) {
 	k.awaitTurn(m, 0) // the first step may have been waiting for this container
 	k.awaitTurn(m, i)
 	k.awaitPush(m)
+	k.awaitSave(m)
 }
 
 func (k *Kubelet) runInit(m *podState, c *container) {
-	if c == m.heldInit() {
-		return
-	}
-	if c.spec.Name == pullContainer {
+	switch {
+	case c == m.heldInit():
+	case c.spec.Name == pullContainer:
 		k.runPull(m, c)
-		return
+	case c.spec.Name == restoreContainer:
+		k.runRestore(m, c)
+	default:
+		k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *podState) { k.endInit(m, c, 0, "Completed", "") })
 	}
-	k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *podState) { k.endInit(m, c, 0, "Completed", "") })
 }
 
 // endInit terminates an init container. A non-zero exit code fails the pod.

@@ -257,7 +257,7 @@ func (k *Kubelet) awaitTurn(m *podState, i int) {
 	if c.step.waits && i > 0 {
 		before = m.posted[i-1]
 	}
-	if m.over() || c.running == nil || c.commandStarted || c.sidecar || c.spec.Name == pushContainer || m.gated(c.step) {
+	if m.over() || c.running == nil || c.commandStarted || !c.isStep() || m.gated(c.step) {
 		return
 	}
 	switch {
@@ -369,4 +369,10 @@ func (k *Kubelet) postStep(m *podState, i int, exit int32, reason, message strin
 		k.awaitTurn(m, i+1)
 	}
 	k.awaitPush(m)
+	k.awaitSave(m)
+}
+
+// lastPost returns what the last step has signalled to the containers that follow the steps. The pod must have such a container.
+func (m *podState) lastPost() post {
+	return m.posted[slices.IndexFunc(m.main, func(c *container) bool { return !c.isStep() })-1]
 }

@@ -99,8 +99,7 @@ func (k *Kubelet) pushTime(m *podState) time.Duration {
 // entrypoint never signals, so that container then runs until the pod is stopped.
 func (k *Kubelet) awaitPush(m *podState) {
 	push := m.runningPush()
-	lastStep := slices.IndexFunc(m.main, func(c *container) bool { return c.sidecar || c.spec.Name == pushContainer }) - 1
-	if push == nil || m.posted[lastStep] == nothing {
+	if push == nil || m.lastPost() == nothing {
 		return
 	}
 	k.later(m, k.pushTime(m), k.pushTime(m)+time.Millisecond, "push", func(m *podState) {

@@ -459,7 +459,7 @@ func Mutations() []Mutation {
 	f.mu.Lock()
 `,
 		},
-	}, slices.Concat(concurrencyMutations(), fileMutations(), rerunMutations(), cleanupMutations(),
+	}, slices.Concat(concurrencyMutations(), fileMutations(), rerunMutations(), trustMutations(), cleanupMutations(),
 		prestartMutations(), controlMutations(), quotaMutations())...)
 }
 

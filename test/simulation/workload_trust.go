@@ -1,0 +1,217 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/test/simulation/apiserver"
+)
+
+const trustDuration = 10 * time.Minute
+
+// trustUsers draws a history of twelve builds in one namespace.
+func trustUsers(w *World) {
+	t, at := newTeam(w, "blue"), soon
+	w.allowNestedPipelines()
+	w.namespace(t.ns)
+	w.providesSharedPVC(0, t.ns)
+	for i := range 12 {
+		d := w.dice(fmt.Sprint("build-", i))
+		// Most builds start after the previous one has completed.
+		at += pick(d, "pause", 0, 25*time.Second, 30*time.Second, 30*time.Second, 40*time.Second) + d.delay(0, 8*time.Second, "created")
+		t.next(at, d)
+	}
+	w.record(func(f *Facts) { f.builds = t.builds })
+}
+
+// A build is one run of a history, with what the workload knows about it.
+type build struct {
+	event
+
+	team   *team
+	name   string
+	flaky  bool   // its test fails whatever the commit
+	first  *build // the build that this one retests, or else itself
+	visits bool   // it tests nothing, and mounts the PVC of another build
+	shares bool   // it writes to a volume that other runs use
+	// touched is true if a user deletes the run or mounts its PVC, so that a retest may be unable to continue it.
+	touched bool
+	// inherits is true for a copy of a run that had inherited the metadata of its definition. The copy's creator wrote that
+	// metadata, so it may lower the copy's trust. It must not raise it.
+	inherits bool
+}
+
+func (b *build) key() types.NamespacedName { return keyOf(b.team.ns, b.name) }
+
+func (b *build) String() string {
+	return fmt.Sprintf("%s (%s, %s, commit %s)", b.key(), b.origin, b.what, b.commit)
+}
+
+func (b *build) resource() string {
+	if b.standalone {
+		return "taskruns"
+	}
+	return "pipelineruns"
+}
+
+// buildOf returns the build that a pod belongs to, or an empty one.
+func (f *Facts) buildOf(pod *Pod) *build {
+	if i := slices.IndexFunc(f.builds, func(b *build) bool { return pod.run != nil && b.key() == pod.run.root().Key }); i >= 0 {
+		return f.builds[i]
+	}
+	return &build{team: &team{}}
+}
+
+// runOfBuild returns the run of a build, or nil if it was not created.
+func (f *Facts) runOfBuild(b *build) *Run {
+	all := slices.Concat(f.PipelineRuns, f.TaskRuns)
+	if i := slices.IndexFunc(all, func(r *Run) bool { return r.Key == b.key() }); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+// A team has one pipeline, and causes the builds of a history.
+type team struct {
+	w      *World
+	ns     string
+	setup  setup
+	events []eventTemplate // what happens in this namespace
+	builds []*build
+}
+
+type eventTemplate func(t *team, d dice, commit string) event
+
+// newTeam gives a team only some kinds of event. They then meet more often than if every history had all kinds.
+func newTeam(w *World, ns string) *team {
+	d := w.dice(ns)
+	withPAC := []eventTemplate{pullRequestEvent, pullRequestEvent, pullRequestEvent, mergeEvent, mergeEvent, pushEvent}
+	without := []eventTemplate{triggersEvent, triggersEvent, plainEvent}
+	events := pick(d, "creators", withPAC, withPAC, without, without, slices.Concat(withPAC, without))
+	for i, rare := range []eventTemplate{tagEvent, incomingEvent, localEvent} {
+		if d.happens(0.3, fmt.Sprint("rare event ", i)) {
+			events = append(events, rare)
+		}
+	}
+	return &team{w: w, ns: ns, setup: drawSetup(d), events: events}
+}
+
+// recent returns one of the last two builds that match, or nil.
+func (t *team) recent(d dice, matches func(*build) bool) *build {
+	all := filtered(t.builds, matches)
+	if len(all) == 0 {
+		return nil
+	}
+	return pick(d, "earlier build", all[max(0, len(all)-2):]...)
+}
+
+// next draws a build and schedules it. Users mostly come back to the builds that fail.
+func (t *team) next(at time.Duration, d dice) {
+	b := &build{team: t, name: d.name, flaky: d.happens(0.12, "flaky"), shares: !t.setup.clone.isTemplate()}
+	anyVerdict := d.happens(0.15, "any verdict")
+	earlier := t.recent(d, func(b *build) bool { return !b.visits && (anyVerdict || b.flaky || isBroken(b.commit)) })
+	b.first = b
+	switch action := d.below(100, "action"); {
+	case earlier != nil && action < 33:
+		b.event, b.first = earlier.event, earlier.first
+		t.submits(at, b)
+	case earlier != nil && action < 43 && !b.shares && !t.setup.registry:
+		t.visits(at, d, b, earlier)
+	case len(t.builds) > 0 && action >= 92:
+		t.copies(at, d, b, t.recent(d, func(b *build) bool { return !b.visits }))
+	default:
+		b.event = t.drawEvent(d, earlier)
+		t.submits(at, b)
+	}
+	if d.happens(0.05, "deleted") || b.visits && d.happens(0.5, "visitor deleted") {
+		run := t.w.run(b.resource(), t.ns, b.name)
+		run.afterCompletion(3*time.Second, func(apiserver.Exchange) { run.delete() })
+		b.touched = true
+	}
+	t.builds = append(t.builds, b)
+}
+
+// drawEvent returns a new event. Some have the commit of an earlier build, as a fork or a fast-forward does.
+func (t *team) drawEvent(d dice, earlier *build) event {
+	commit := pick(d, "commit", "good", "good", "good", "broken") + "-" + d.name
+	if earlier != nil && d.happens(0.15, "same commit") {
+		commit = earlier.commit
+	}
+	e := pick(d, "event", t.events...)(t, d, commit)
+	if e.commit = commit; d.happens(0.5, "supplied") {
+		return e.supplying(t.setup)
+	}
+	return e
+}
+
+// submits schedules the creation of a build's run and of its definition.
+func (t *team) submits(at time.Duration, b *build) {
+	if b.annotations[pac.Repository] != "" {
+		b.metadata = b.with(pac.GitSecret, pac.GitSecretPrefix+b.name)
+	}
+	t.w.submits(at, t.ns, b.name, t.prepares(at, b.name, b))
+}
+
+// prepares returns the manifest of a build, and schedules the creation of its definition shortly before the named run.
+// An earlier run may have had the same definition, but a fault can remove every Task.
+func (t *team) prepares(at time.Duration, run string, b *build) manifest {
+	m, definition := t.setup.manifest(t.ns, b)
+	if definition != nil {
+		t.w.provides(at-time.Second, run, t.ns, strings.TrimSuffix(b.resource(), "runs")+"s", definition)
+	}
+	return m
+}
+
+// copies schedules a run with the metadata that the source's run has by then. kubectl keeps all of it. `millrace rerun` drops the
+// keys of Pipelines-as-Code, so it makes the copy's origin unknown.
+func (t *team) copies(at time.Duration, d dice, b, source *build) {
+	b.event = source.event
+	b.what = "a copy of " + source.name + " from " + source.what
+	_, namesBranch := t.setup.supplied.annotations[crds.AnnotationCacheBranch] // no run inherits that
+	b.inherits = b.supplied && !namesBranch && (b.standalone || t.setup.suppliedOn == onDefinition)
+	m := t.prepares(at, b.name, source)
+	rerun := b.origin.project != "" && d.happens(0.5, "millrace rerun")
+	if rerun {
+		b.origin, b.metadata = origin{kind: fromUnknown}, annotated(crds.AnnotationCacheBranch, "").with(crds.AnnotationReuseKey, "")
+	}
+	t.w.does(at, "user run", b.key().String(), func() {
+		if stored, ok := t.w.Server.Object(b.resource(), source.key()); ok {
+			if m.labels, m.annotations = stored.GetLabels(), stored.GetAnnotations(); rerun {
+				m.labels, m.annotations = crds.CopyRunMetadata(stored)
+				m = m.annotated(b.annotations)
+			}
+			t.w.create(t.ns, b.name, m)
+		}
+	})
+}
+
+// visits schedules a run that mounts the PVC of the host's run.
+func (t *team) visits(at time.Duration, d dice, b, host *build) {
+	commit := "good-" + d.name
+	b.event = pick(d, "visitor", pullRequestEvent, plainEvent)(t, d, commit)
+	b.what, b.commit, b.visits, b.shares, host.touched = "a visit to the PVC of "+host.name, commit, true, true, true
+	t.w.does(at, "user run", b.key().String(), func() {
+		var pvc string
+		if t.w.record(func(f *Facts) { pvc = f.clonePVC(host) }); pvc != "" {
+			t.w.create(t.ns, b.name, visiting(b, pvc, drawRoute(d, "route"), d.happens(0.2, "only reads")))
+		}
+	})
+}
+
+// clonePVC returns the name of the PVC that holds a build's clone, or "" if no pod has mounted one.
+func (f *Facts) clonePVC(b *build) string {
+	for _, pod := range filtered(f.pods, func(pod *Pod) bool { return f.buildOf(pod) == b }) {
+		for _, v := range pod.last.Spec.Volumes {
+			if claim := v.PersistentVolumeClaim; claim != nil && claim.ClaimName != sharedPVC {
+				return claim.ClaimName
+			}
+		}
+	}
+	return ""
+}
