@@ -72,31 +72,32 @@ func TestPullRequestWaitsForThePush(t *testing.T) {
 
 // The test is not parallel, because it stops the controller.
 func TestCancelWhileTheControllerIsDown(t *testing.T) {
-	p := newProject(t, "pull-")
-	replicas := func(n string) {
-		p.kubectl("-n", "tekton-pipelines", "scale", "deployment/millrace-controller", "--replicas="+n)
-	}
+	p, other := newProject(t, "pull-"), newProject(t, "pull-")
+	system := func(args ...string) string { return p.kubectl(append([]string{"-n", "tekton-pipelines"}, args...)...) }
 	t.Cleanup(func() {
-		replicas("1")
-		p.kubectl("-n", "tekton-pipelines", "rollout", "status", "deployment/millrace-controller", "--timeout=50s")
+		system("scale", "deployment/millrace-controller", "--replicas=1")
+		system("rollout", "status", "deployment/millrace-controller", "--timeout=50s")
 	})
-	p.script("a", hold)
-	commit := p.open(pipelineRun("", task("a", "")) + "    finally: [" + task("final", "") + "]")
-	p.expectStarted("a")
-	name := p.expectRuns("Running")[0].Name
-	controller := strings.Fields(p.kubectl("-n", "tekton-pipelines", "get", "pods", "-o", "name"))
-	replicas("0")
-	p.kubectl(append([]string{"-n", "tekton-pipelines", "wait", "--for=delete", "--timeout=50s"}, controller...)...)
+	start := func(p *project) (commit, name string) {
+		p.script("a", hold)
+		commit = p.open(pipelineRun("", task("a", "")) + "    finally: [" + task("final", "") + "]")
+		p.expectStarted("a")
+		return commit, p.expectRuns("Running")[0].Name
+	}
+	commit, name := start(p)
+	otherCommit, otherName := start(other)
+	controller := strings.Fields(system("get", "pods", "-o", "name"))
+	system("scale", "deployment/millrace-controller", "--replicas=0")
+	system(append([]string{"wait", "--for=delete", "--timeout=50s"}, controller...)...)
 	p.millrace("cancel", name)()
-	// When the watcher has reported this later run, it has also seen the cancellation.
-	other := newProject(t, "pull-")
-	later := other.open(pipelineRun("", task("a", "")))
-	other.kubectl("patch", "pipelinerun", other.expectRuns("")[0].Name, "--type=merge", "-p", `{"spec": {"status": "Cancelled"}}`)
-	other.expectField("pipelineruns", `{.items[0].metadata.labels.pipelinesascode\.tekton\.dev/state}`, "completed")
-	other.commits = nil // the audit does not apply to a status that Millrace did not choose
-	t.Log("the check after a plain Cancelled:", other.history(later))
+
+	// The status that tkn sets turns a check green, as the guide warns. By then, the watcher has also seen the first cancellation.
+	other.kubectl("patch", "pipelinerun", otherName, "--type=merge", "-p", `{"spec": {"status": "Cancelled"}}`)
+	other.expectCheck(otherCommit, "pending success")
+	other.commits = nil // the audit would report that
 	p.expectCheck(commit, "pending")
-	replicas("1")
+
+	system("scale", "deployment/millrace-controller", "--replicas=1")
 	p.expectCheck(commit, "pending cancelled")
 	p.expectField("taskruns", "{.items[*].metadata.name}", name+"-a")
 }
