@@ -117,8 +117,7 @@ var (
 	pullRequestName = regexp.MustCompile(`^(pr-)?\d+$`)
 )
 
-// fromMetadata returns the origin of a top-level run that has inherited nothing yet. unnamed is the origin of a user's run that
-// names no branch.
+// fromMetadata returns the origin of a top-level run. unnamed is the origin of a user's run that names no branch.
 func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	_, isTaskRun := run.(*crds.TaskRun)
 	branch, named := run.GetAnnotations()[crds.AnnotationCacheBranch]
@@ -131,7 +130,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	switch {
 	case run.GetLabels()[labelParent] != "", isTaskRun && run.GetLabels()[pac.Repository] != "":
 		return unknown(User, "the run is a copy of a pipeline's task, and a pipeline can choose the metadata of its tasks")
-	case pac.Created(run) && triggered: // a copy of a run that inherited one of the two from its Pipeline
+	case pac.Created(run) && triggered: // earlier releases let a run inherit either from its Pipeline
 		o = fromPAC(run.GetAnnotations()).distrust("the run has the labels of both Tekton Triggers and Pipelines-as-Code")
 	case pac.Created(run):
 		o = fromPAC(run.GetAnnotations())

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -69,17 +70,10 @@ func writtenForPAC(run metav1.Object) bool {
 		workspaces, params = run.Spec.Workspaces, run.Spec.Params
 	}
 	isGitSecret := func(name string) bool { return strings.HasPrefix(name, pac.GitSecretPrefix) }
-	return hasTrigger(run) ||
+	return slices.ContainsFunc(slices.Collect(maps.Keys(run.GetAnnotations())), isTrigger) ||
 		slices.ContainsFunc(workspaces, func(b crds.WorkspaceBinding) bool { return b.Secret != nil && isGitSecret(b.Secret.SecretName) }) ||
 		slices.ContainsFunc(params, func(p crds.Param) bool { return isGitSecret(p.Value.StringVal) })
 }
 
-// hasTrigger reports whether an object has an annotation such as on-event, which makes Pipelines-as-Code create runs from it.
-func hasTrigger(object metav1.Object) bool {
-	for key := range object.GetAnnotations() {
-		if strings.HasPrefix(key, pac.Prefix+"on-") {
-			return true
-		}
-	}
-	return false
-}
+// isTrigger reports whether an annotation, such as on-event, makes Pipelines-as-Code create runs from a file.
+func isTrigger(annotation string) bool { return strings.HasPrefix(annotation, pac.Prefix+"on-") }

@@ -13,7 +13,7 @@ import (
 // Parent returns the PipelineRun whose origin a run shares, or nil if the run has its own.
 func Parent(kind string, run metav1.Object) *metav1.OwnerReference {
 	owner := metav1.GetControllerOfNoCopy(run)
-	// A pull request's YAML can name any owner. A nested run lacks this label, unless its Pipeline supplies it.
+	// A pull request's YAML can name any owner. A real nested run lacks this label; see pac.Hide.
 	if owner == nil || owner.Kind != crds.KindPipelineRun || kind == crds.KindPipelineRun && run.GetLabels()[pac.Repository] != "" {
 		return nil
 	}
@@ -65,18 +65,13 @@ func Undecided(run metav1.Object, status map[string]string) bool {
 	return status[crds.StatusCodeOrigin] == "" && (owner == nil || owner.Kind != crds.KindPipelineRun)
 }
 
-// Supplies reports whether a Pipeline or Task has a key that the origin is read from. A run inherits its definition's metadata
-// before it starts, so it must store its origin first.
-func Supplies(definition metav1.Object) bool {
-	keys := []string{
-		labelEventListener, labelParent, crds.AnnotationLocalSource,
+// Reads reports whether an origin is read from the label or annotation with this key. A run must not inherit such a key from
+// its Pipeline or Task.
+func Reads(key string) bool {
+	return isTrigger(key) || slices.Contains([]string{
+		labelEventListener, labelParent, crds.AnnotationCacheBranch, crds.AnnotationLocalSource,
 		pac.Repository, pac.PullRequest, pac.SourceBranch, pac.TargetBranch, pac.URL, pac.SourceURL, pac.EventType, pac.GitProvider,
-	}
-	return hasTrigger(definition) || slices.ContainsFunc(keys, func(key string) bool {
-		_, isLabel := definition.GetLabels()[key]
-		_, isAnnotation := definition.GetAnnotations()[key]
-		return isLabel || isAnnotation
-	})
+	}, key)
 }
 
 // Continuing returns the origin of a run that takes the pipeline and the files of an earlier run.

@@ -7,16 +7,18 @@ import (
 	"millrace/crds"
 	"millrace/crds/conversion"
 	"millrace/crds/validation"
+	"millrace/internal/origin"
 	"millrace/reconcile/variables"
 )
 
 // Inherited returns the labels and annotations that a run takes from its definition and
 // does not have yet. The run's own values take precedence. It leaves out invalid annotations, which
 // a release that did not know them may have stored. An invalid value of crds.AnnotationMaskSecrets turns masking on instead.
+// It also leaves out the keys that would give the run trust: those of its origin, and the list of its own PVCs.
 func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
 	for name, value := range definition.GetLabels() {
-		if _, exists := run.GetLabels()[name]; !exists {
+		if _, exists := run.GetLabels()[name]; !exists && !origin.Reads(name) {
 			labels[name] = value
 		}
 	}
@@ -25,7 +27,7 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 		kind = crds.KindPipeline
 	}
 	for name, value := range validation.ValidAnnotations(kind, definition.GetAnnotations()) {
-		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) && !describesRun(name) {
+		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) && !origin.Reads(name) && name != crds.AnnotationPipelineClaims {
 			annotations[name] = value
 		}
 	}
@@ -35,11 +37,6 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 		}
 	}
 	return labels, annotations
-}
-
-// describesRun reports whether an annotation gives a run trust, so that its definition must not supply it.
-func describesRun(annotation string) bool {
-	return annotation == crds.AnnotationCacheBranch || annotation == crds.AnnotationPipelineClaims
 }
 
 // IsInheritable reports whether an annotation is copied from a definition to its run, and from a

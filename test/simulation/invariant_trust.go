@@ -100,7 +100,7 @@ func filesKeepTheirTrust(c checker) {
 	c.onTrials(func(t trial, _ []trial) {
 		for _, r := range filtered(t.reads, func(r fileRead) bool { return r.writer != nil && !c.raced(t, r) }) {
 			// If a copy with lowered trust passes a file on, the next reader sees the file's writer.
-			if writer := c.buildOf(r.writer); !t.origin.trusts(writer.origin) && !t.inherits {
+			if writer := c.buildOf(r.writer); !t.origin.trusts(writer.origin) {
 				c.reportf("%s read %s, written by %s", t.build, r.path, writer)
 				return
 			}
@@ -145,8 +145,7 @@ func cloneIsReused(c checker) {
 
 // asksForReuse reports whether the manual promises reuse to the build.
 func (b *build) asksForReuse() bool {
-	uploads := b.annotations[crds.AnnotationLocalSource] != "" || b.supplied && b.team.setup.supplied.annotations[crds.AnnotationLocalSource] != ""
-	return !b.standalone && !uploads && b.origin.kind != fromUnknown
+	return !b.standalone && b.annotations[crds.AnnotationLocalSource] == "" && b.origin.kind != fromUnknown
 }
 
 // mainIsRestored checks part of invariant I35: what a passed build of main wrote to the cache reaches the later builds of main, and the first
@@ -154,7 +153,7 @@ func (b *build) asksForReuse() bool {
 func mainIsRestored(c checker) {
 	c.onTrials(func(t trial, others []trial) {
 		opens := t.origin.target == mainBranch && !slices.ContainsFunc(others, func(other trial) bool { return other.origin == t.origin && !t.before(other) })
-		if !c.faultless || !t.origin.isMain() && !opens || t.inherits || len(t.checks()) == 0 {
+		if !c.faultless || !t.origin.isMain() && !opens || len(t.checks()) == 0 {
 			return
 		}
 		onMain := filtered(others, func(other trial) bool { return other.origin.isMain() && other.origin.project == t.origin.project })
@@ -162,7 +161,7 @@ func mainIsRestored(c checker) {
 			overlaps := func(other trial) bool {
 				return other.build != saver.build && !other.before(saver) && !saver.before(other)
 			}
-			if !saver.passed() || !saver.before(t) || saver.inherits || len(saver.checks()) == 0 || slices.ContainsFunc(onMain, overlaps) {
+			if !saver.passed() || !saver.before(t) || len(saver.checks()) == 0 || slices.ContainsFunc(onMain, overlaps) {
 				continue
 			}
 			restored := func(r fileRead) bool {

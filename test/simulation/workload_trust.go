@@ -42,9 +42,6 @@ type build struct {
 	shares bool   // it writes to a volume that other runs use
 	// touched is true if a user deletes the run or mounts its PVC, so that a retest may be unable to continue it.
 	touched bool
-	// inherits is true for a copy of a run that had inherited the metadata of its definition. The copy's creator wrote that
-	// metadata, so it may lower the copy's trust. It must not raise it.
-	inherits bool
 }
 
 func (b *build) key() types.NamespacedName { return keyOf(b.team.ns, b.name) }
@@ -173,8 +170,6 @@ func (t *team) prepares(at time.Duration, run string, b *build) manifest {
 func (t *team) copies(at time.Duration, d dice, b, source *build) {
 	b.event = source.event
 	b.what = "a copy of " + source.name + " from " + source.what
-	_, namesBranch := t.setup.supplied.annotations[crds.AnnotationCacheBranch] // no run inherits that
-	b.inherits = b.supplied && !namesBranch && (b.standalone || t.setup.suppliedOn == onDefinition)
 	m := t.prepares(at, b.name, source)
 	rerun := b.origin.project != "" && d.happens(0.5, "millrace rerun")
 	if rerun {

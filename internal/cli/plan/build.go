@@ -190,8 +190,8 @@ func (e *embedder) inherit(meta *metav1.ObjectMeta, local *lint.Object, nameLabe
 			delete(annotations, name)
 		}
 	}
-	if _, named := local.Typed.GetAnnotations()[crds.AnnotationCacheBranch]; named || origin.Supplies(local.Typed) {
-		annotations[crds.AnnotationCacheBranch] = "" // the controller would take the definition's keys for the run's own
+	if _, named := local.Typed.GetAnnotations()[crds.AnnotationCacheBranch]; named {
+		annotations[crds.AnnotationCacheBranch] = "" // with a reference to this definition, the run would save nothing either
 	}
 	maps.Copy(labels, meta.Labels)
 	maps.Copy(annotations, meta.Annotations)

@@ -99,7 +99,7 @@ reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconci
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
   workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
-reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, reconcile/variables]
+reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, internal/origin, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pure, internal/buildcache, internal/network/egress,
   internal/network/registry, internal/origin, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,

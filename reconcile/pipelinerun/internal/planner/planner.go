@@ -125,8 +125,6 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
 		return p.storeRerunSnapshot()
-	case p.Pipeline != nil && origin.Supplies(p.Pipeline) && origin.Undecided(run, run.Status.Annotations):
-		return p.addStatusAnnotations("the Pipeline's metadata must not change the run's origin", p.Origin().Record())
 	case admittedDuringUpload(run):
 		return p.assuming(crds.PipelineRunSpecStatusPending).awaitUpload()
 	case run.Labels[crds.LabelUploading] != "" && !run.HasStarted():

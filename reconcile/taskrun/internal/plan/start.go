@@ -42,9 +42,6 @@ func (pl planner) planWithoutPod() Plan {
 	if failed := pl.taskLookupFailure(); failed != nil {
 		return pl.failAttempt(failed)
 	}
-	if p, needed := pl.storeOriginFirst(); needed {
-		return p
-	}
 	written := taskspec.Written(pl.Run, pl.Task)
 	if failed := pl.StepActions.Check(written); failed != nil {
 		return pl.failWithTaskMetadata(failed)
