@@ -117,7 +117,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	if err := json.Unmarshal([]byte(cmp.Or(os.Getenv(cachespec.FlagsVariable), "[]")), &more); err != nil {
 		return "", fmt.Errorf("%s: %w", cachespec.FlagsVariable, err)
 	}
-	if err := flags.Parse(append(more, args...)); err != nil {
+	if err := flags.Parse(slices.Concat(more, args)); err != nil {
 		return "", err
 	}
 	if *group < 0 {

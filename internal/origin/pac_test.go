@@ -45,7 +45,7 @@ func pullRequests(suffix string, opened ...string) (cases []eventCase) {
 			eventCase{eventType, event{eventType, "12", team + suffix, "fix", "main"}, "pull request 12 (fix) of app"},
 			eventCase{eventType + " from a fork's main", event{eventType, "12", fork + suffix, "main", "main"}, "pull request 12 (main) of app"},
 			eventCase{eventType + " from a deleted fork", event{eventType, "12", "", "main", "main"}, "pull request 12 (main) of app"},
-			eventCase{eventType + " from a branch named like a ref", event{eventType, "12", team + suffix, "refs/heads/main", "main"}, "pull request 12 (main) of app"})
+			eventCase{eventType + " from refs/heads/main", event{eventType, "12", team + suffix, "refs/heads/main", "main"}, "pull request 12 (main) of app"})
 	}
 	return append(cases, eventCase{"incoming webhook", event{"incoming", "", "", "main", "main"}, "unknown of app"})
 }

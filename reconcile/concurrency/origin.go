@@ -39,9 +39,11 @@ func rankOfOrigin(o origin.Origin) rank {
 }
 
 // ranks lists every rank. None may cancel one that comes before it.
-var ranks = []rank{
-	{origin.PAC, push}, {origin.PAC, unknownEvent}, {origin.PAC, pullRequest},
-	{origin.Triggers, push}, {origin.Triggers, unknownEvent}, {origin.Triggers, pullRequest}, {},
+func ranks() []rank {
+	return []rank{
+		{origin.PAC, push}, {origin.PAC, unknownEvent}, {origin.PAC, pullRequest},
+		{origin.Triggers, push}, {origin.Triggers, unknownEvent}, {origin.Triggers, pullRequest}, {},
+	}
 }
 
 // mayCancel is false if a run of rank r would not report a result for the other run's commit.

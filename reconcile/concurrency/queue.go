@@ -76,7 +76,7 @@ func (q queue) oldestWaiting() (head *member) {
 
 // cancellationsFor returns the result of supersededMembers in which m is cancelled, or else the one in which m cancels others.
 func (q queue) cancellationsFor(m *member) (newest *member, older []*member) {
-	for _, r := range ranks {
+	for _, r := range ranks() {
 		if !r.mayCancel(m.rank) {
 			continue
 		}
@@ -114,7 +114,7 @@ func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 
 // sparedBy returns the highest rank of the older live members that m may not cancel.
 func (q queue) sparedBy(m *member) (_ rank, found bool) {
-	for _, r := range ranks {
+	for _, r := range ranks() {
 		isSpared := func(other *member) bool { return other.rank == r && other.isLive() && compareByAge(other, m) < 0 }
 		if !m.rank.mayCancel(r) && slices.ContainsFunc(q, isSpared) {
 			return r, true

@@ -41,7 +41,8 @@ func (r *Reconciler) markForeignClaims(ctx context.Context, o *observation, pod 
 		switch err := client.markClaim(ctx, run, claim.ClaimName); {
 		case err == nil, apierrors.IsNotFound(err):
 		case apierrors.IsForbidden(err): // a controller that may not patch PVCs cannot reuse them either
-			r.runClient.Event(run, corev1.EventTypeWarning, "ClaimNotMarked", fmt.Sprintf("cannot record that this run mounts the PVC %q: %v", claim.ClaimName, err))
+			message := fmt.Sprintf("cannot record that this run mounts the PVC %q: %v", claim.ClaimName, err)
+			r.runClient.Event(run, corev1.EventTypeWarning, "ClaimNotMarked", message)
 		default:
 			return fmt.Errorf("mark PersistentVolumeClaim: %w", err)
 		}

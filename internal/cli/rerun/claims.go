@@ -52,7 +52,8 @@ func (p *Preview) checkPVCsExist(ctx context.Context, api rest.Interface, source
 				return true
 			}
 			if err == nil && b.VolumeClaimTemplate != nil && claim.Annotations[crds.AnnotationMountedBy] != "" {
-				p.warnf("PVC %q has been used by another run (TaskRun %.63q) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks",
+				p.warnf("PVC %q has been used by another run (TaskRun %.63q) and may no longer hold what the reused tasks wrote; "+
+					"omit --failed to run all tasks",
 					name, claim.Annotations[crds.AnnotationMountedBy])
 			}
 			return err == nil && claim.DeletionTimestamp == nil
