@@ -44,7 +44,7 @@ func readRestored(c layers.Cache, job cachespec.Job) (restored, error) {
 }
 
 var (
-	errOccupied = errors.New("the directory already has files")
+	errOccupied = errors.New("the directory already has files, so it is not saved either; cache one that no earlier task or attempt fills")
 	errFilled   = errors.New("it has filled a volume; raise the limit, and run millrace cache clear")
 )
 

@@ -103,10 +103,11 @@ func unknown(creator Creator, why string) Origin {
 
 const (
 	labelEventListener = "triggers.tekton.dev/eventlistener"
+	labelTrigger       = "triggers.tekton.dev/trigger"
 	labelParent        = "tekton.dev/pipelineRun"
 
 	setBranch   = "set " + crds.AnnotationCacheBranch + " on the run"
-	emptyBranch = crds.AnnotationCacheBranch + " is empty"
+	emptyBranch = crds.AnnotationCacheBranch + " is empty, which it also is on a copy of a pull request's run"
 	copyOfPAC   = "the run is a copy of one for Pipelines-as-Code, which may build a pull request"
 )
 
@@ -144,6 +145,9 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 		o = unknown(creator, "the run's branch is unknown; "+setBranch)
 	default:
 		o = unnamed
+	}
+	if triggered && o.Kind == Unknown { // a trigger for pushes must not reuse the tasks of one for pull requests
+		o.Name = "(trigger " + strings.Trim(run.GetLabels()[labelEventListener]+"/"+run.GetLabels()[labelTrigger], "/") + ")"
 	}
 	if named && strings.TrimSpace(branch) == "" {
 		return o.distrust(emptyBranch)

@@ -20,7 +20,7 @@ func runWith(labels, annotations values) *crds.PipelineRun {
 func branch(name string) values { return values{crds.AnnotationCacheBranch: name} }
 
 var (
-	triggered   = values{labelEventListener: "listener"}
+	triggered   = values{labelEventListener: "listener", labelTrigger: "ci"}
 	pullRequest = event{"pull_request", "12", fork, "main", "main"}
 )
 
@@ -37,17 +37,17 @@ func TestRunsOfUsersAndTriggers(t *testing.T) {
 		"number":                       {run: runWith(triggered, branch("12")), want: "pull request 12"},
 		"prefixed number":              {run: runWith(triggered, branch("pr-12")), want: "pull request pr-12"},
 		"empty":                        {run: runWith(nil, branch("")), want: "unknown"},
-		"variable":                     {run: runWith(triggered, branch("$(params.branch)")), want: "unknown"},
-		"triggered":                    {run: runWith(triggered, nil), want: "unknown"},
+		"variable":                     {run: runWith(triggered, branch("$(params.branch)")), want: "unknown (trigger listener/ci)"},
+		"triggered":                    {run: runWith(triggered, nil), want: "unknown (trigger listener/ci)"},
 		"local":                        {run: runWith(nil, values{crds.AnnotationLocalSource: "w", crds.AnnotationCacheBranch: "main"}), want: "local"},
 		"local and empty":              {run: runWith(nil, values{crds.AnnotationLocalSource: "w", crds.AnnotationCacheBranch: ""}), want: "local, untrusted"},
-		"definition of a triggered":    {run: runWith(triggered, nil), definition: branch("main"), want: "unknown"},
+		"definition of a triggered":    {run: runWith(triggered, nil), definition: branch("main"), want: "unknown (trigger listener/ci)"},
 		"definition of a plain":        {run: runWith(nil, nil), definition: branch("next"), want: "unknown"},
 		"definition of a named":        {run: runWith(nil, branch("main")), definition: branch("next"), want: "branch main"},
 		"default":                      {run: runWith(nil, nil), defaults: branch("manual"), want: "branch manual"},
 		"empty default":                {run: runWith(nil, nil), defaults: branch(""), want: "unknown"},
 		"default of a named":           {run: runWith(nil, branch("main")), defaults: branch(""), want: "branch main"},
-		"default of a triggered":       {run: runWith(triggered, nil), defaults: branch("main"), want: "unknown"},
+		"default of a triggered":       {run: runWith(triggered, nil), defaults: branch("main"), want: "unknown (trigger listener/ci)"},
 		"default of Pipelines-as-Code": {run: pullRequest.run("gitea", nil), defaults: branch(""), want: "pull request 12 (main) of app"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -63,9 +63,9 @@ func TestStoredOriginStays(t *testing.T) {
 	run := runWith(triggered, nil)
 	status := Of(run, nil).Record()
 	require.Equal(t, status[crds.StatusCodeOrigin],
-		`{"kind":"unknown","creator":1,"untrusted":"the run's branch is unknown; set millrace.dev/cache-branch on the run"}`)
+		`{"kind":"unknown","name":"(trigger listener/ci)","creator":1,"untrusted":"the run's branch is unknown; set millrace.dev/cache-branch on the run"}`)
 	run.Annotations = branch("main")
-	require.Equal(t, Of(run, status).String(), "unknown")
+	require.Equal(t, Of(run, status).String(), "unknown (trigger listener/ci)")
 	require.Equal(t, Of(run, values{crds.StatusCodeOrigin: "{}"}).String(), "unknown")
 }
 

@@ -94,6 +94,10 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	if name := rerun.DifferingField(run.Spec, source.Spec); name != "" {
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
+	own, earlier := o.Origin(), origin.Of(source, source.Status.Annotations)
+	if own.Creator == origin.PAC && own.Source != earlier.Source { // its check would pass on the work for other code
+		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + rerun.RerunAll, nil
+	}
 	plan, problem, err := r.decide(ctx, o, source, r.newChildGetter(ctx, source.Namespace), s)
 	if problem != "" || err != nil {
 		return problem, err
@@ -112,7 +116,7 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	}
 	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
 	maps.Copy(s.Annotations, annotations)
-	maps.Copy(s.Annotations, o.Origin().Continuing(origin.Of(source, source.Status.Annotations)).Record())
+	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
 	return "", err
 }
 

@@ -102,7 +102,8 @@ func parseEntry(entry string, tasks []string) (Cache, error) {
 func CheckDir(dir string) error {
 	switch dir = path.Clean(dir); {
 	case !path.IsAbs(dir) || strings.Contains(dir, "$"):
-		return errors.New("use an absolute path, and only a $(workspaces.NAME.path) or $(params.NAME) that the Task declares and has a value for")
+		return errors.New("use an absolute path, and only a $(workspaces.NAME.path) or $(params.NAME) that the Task declares and has a value for; " +
+			"to skip other tasks, start the line with task names")
 	case dir == "/", dir == "/workspace", Within(dir, "/proc"), Within(dir, "/dev"), Within(dir, "/sys"),
 		Within(dir, "/tekton") && !strings.HasPrefix(dir, "/tekton/home/"):
 		return errors.New("this directory is reserved; name the one that your tool writes to")

@@ -22,24 +22,33 @@ type groupScope struct {
 // checkConcurrencyGroup reports variables in a group name that the controller cannot substitute,
 // which fails the run.
 func checkConcurrencyGroup(o *Object, index *objectIndex) {
+	checkVariablesIn(o, index, crds.AnnotationConcurrencyGroup, Error, "the run fails")
+}
+
+// checkReuseKey does the same for a reuse key, which can use the same variables.
+func checkReuseKey(o *Object, index *objectIndex) {
+	checkVariablesIn(o, index, crds.AnnotationReuseKey, Warning, "no task is reused")
+}
+
+func checkVariablesIn(o *Object, index *objectIndex, annotation string, severity Severity, effect string) {
 	if o.Typed == nil {
 		return
 	}
-	group := o.Typed.GetAnnotations()[crds.AnnotationConcurrencyGroup]
-	if !strings.Contains(group, "$(") {
+	text := o.Typed.GetAnnotations()[annotation]
+	if !strings.Contains(text, "$(") {
 		return
 	}
 	scope := newGroupScope(o, index)
 	if scope.context == nil {
 		return
 	}
-	at := annotationPath(crds.AnnotationConcurrencyGroup).String()
-	for _, rest := range strings.Split(group, "$(")[1:] {
+	at := annotationPath(annotation).String()
+	for _, rest := range strings.Split(text, "$(")[1:] {
 		name, _, closed := strings.Cut(rest, ")")
 		if !closed {
-			o.report(ruleAnnotation, Error, at, `"$(" is not closed, so the run fails: add ")"`)
+			o.report(ruleAnnotation, severity, at, fmt.Sprintf(`"$(" is not closed, so %s: add ")"`, effect))
 		} else if advice := scope.advice(name); advice != "" {
-			o.report(ruleAnnotation, Error, at, fmt.Sprintf("cannot substitute $(%s), so the run fails: %s", name, advice))
+			o.report(ruleAnnotation, severity, at, fmt.Sprintf("cannot substitute $(%s), so %s: %s", name, effect, advice))
 		}
 	}
 }

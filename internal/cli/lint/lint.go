@@ -114,6 +114,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	}
 	for _, o := range all {
 		checkConcurrencyGroup(o, in.index) // needs the params of all references
+		checkReuseKey(o, in.index)
 		checkCaches(o, in.index)
 	}
 

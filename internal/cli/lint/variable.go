@@ -20,6 +20,7 @@ func (o *Object) scanVariables(fields map[string]any) {
 	o.usedParams = map[string]bool{}
 	o.scanValue(fields["spec"], field.NewPath("spec"))
 	reference.Each(o.Typed.GetAnnotations()[crds.AnnotationConcurrencyGroup], o.recordParam)
+	reference.Each(o.Typed.GetAnnotations()[crds.AnnotationReuseKey], o.recordParam)
 	reference.Each(o.Typed.GetAnnotations()[crds.AnnotationCache], o.recordParam)
 }
 
