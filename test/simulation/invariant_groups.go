@@ -95,6 +95,9 @@ func oldestStartsFirst(c checker) {
 			c.reportf("%s starts after %s, which is newer", run, newest[key].run)
 		default:
 			newest[key] = observation{e.Actor, run}
+			if arrived[newest[key]].IsZero() { // the process knows the run from a list, so its first event comes too late to tell the order
+				arrived[newest[key]] = time.Now()
+			}
 		}
 	})
 }
