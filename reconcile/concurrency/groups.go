@@ -35,6 +35,7 @@ type Groups struct {
 
 	runKinds          []*runKind
 	descendantIndexes []*descendantIndex
+	podIndex          *descendantIndex
 	podClient         *cacheAndClient
 	podSelector       string
 

@@ -63,8 +63,8 @@ func (descendants *descendantIndex) slotsInUse(o *wire.Object) []slot {
 // label selector for those pods. Call WatchPods after [Groups.Watch].
 func (g *Groups) WatchPods(cache *indexer.Indexer, api rest.Interface, selector string) func(indexer.Change) {
 	g.podClient, g.podSelector = &cacheAndClient{cache, api}, selector
-	pods := g.addDescendantIndex(cache, mayRunSteps)
-	return func(c indexer.Change) { g.handleDescendantChange(pods, c) }
+	g.podIndex = g.addDescendantIndex(cache, mayRunSteps)
+	return func(c indexer.Change) { g.handleDescendantChange(g.podIndex, c) }
 }
 
 // mayRunSteps reports whether a step of the pod is running or has yet to run. A pod that
@@ -75,7 +75,7 @@ func mayRunSteps(o *wire.Object) bool {
 		return false
 	}
 	pod, err := wire.Decode[corev1.Pod](o)
-	if err != nil {
+	if err != nil || len(pod.Spec.Containers) == 0 { // an object of another kind was decoded as a pod
 		return true
 	}
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
@@ -145,7 +145,7 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 		for _, o := range descendants.byGroup.Objects(group) {
 			uid, _ := o.Label(crds.LabelSlot + group.nameHash)
 			s := slot{group, types.UID(uid)}
-			if _, found := holders[s.holderUID]; found || g.isSlotHeldLocked(s) {
+			if _, found := holders[s.holderUID]; found || g.isSlotHeldLocked(s) || g.mayStayCorrupt(descendants, o) {
 				continue
 			}
 			if holder, taken := g.findSlotHolder(s, o); taken {
@@ -154,6 +154,17 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 		}
 	}
 	return holders
+}
+
+// mayStayCorrupt reports whether o is a pod whose state is unknown, and for which no further event may come. It must not keep a slot
+// for ever. If its TaskRun has been deleted, the pod's own deletion will free the slot.
+func (g *Groups) mayStayCorrupt(descendants *descendantIndex, o *wire.Object) bool {
+	if descendants != g.podIndex {
+		return false
+	}
+	pod, err := wire.Decode[corev1.Pod](o)
+	owner, _ := o.Controller()
+	return err == nil && len(pod.Spec.Containers) == 0 && g.cachedOwnerRun(o.Key().Namespace, owner) != nil
 }
 
 // findSlotHolder follows the owner references of o up to the run that held slot s. taken is false

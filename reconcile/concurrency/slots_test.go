@@ -140,6 +140,26 @@ func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
 	}
 }
 
+func TestCorruptPodKeepsOnlyADeletedRunsSlot(t *testing.T) {
+	start := func(r *fixture) *corev1.Pod {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("ab", "a")
+		pod := r.pod("a")
+		pod.Spec.Containers = nil
+		r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+		return pod
+	}
+	withFixture(t, func(r *fixture) {
+		pod := start(r)
+		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"])
+		r.admitsAfter("b", func() { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) })
+	})
+	withFixture(t, func(r *fixture) {
+		start(r)
+		r.admitsAfter("b", func() { r.set("a", corev1.ConditionTrue, "Succeeded") })
+	})
+}
+
 func TestCopiedTaskRunWithoutOwnerReferenceDoesNotBlockTheNextQueuedRun(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
