@@ -54,6 +54,12 @@ func MaySaveFiles(pod *corev1.Pod) bool {
 	return SavesWhenStopped(pod) && !PushDone(pod) && pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed
 }
 
+// MayReportPush reports whether a stopped pod can still report a successful push. A busy kubelet can publish the phase Failed
+// with the containers' earlier states, and their last states afterwards.
+func MayReportPush(pod *corev1.Pod) bool {
+	return MaySaveFiles(pod) || SavesWhenStopped(pod) && PushStatus(pod).State.Running != nil
+}
+
 // PullError returns the error that the pull exited with. It returns "" if the pull has not failed, or was killed.
 func PullError(pod *corev1.Pod) string {
 	if terminated := PullStatus(pod).State.Terminated; terminated != nil && terminated.ExitCode == 1 {

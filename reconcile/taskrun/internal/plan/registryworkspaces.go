@@ -99,14 +99,14 @@ func awaitSavedFiles(pl planner) Plan {
 	if owned && status.NeedsStop(pl.Pod) {
 		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
 	}
-	if wait := stopped.Until.Sub(pl.clock.now); wait > 0 && owned && transfer.MaySaveFiles(pl.Pod) && pl.nodeProblem() == "" {
+	if wait := stopped.Until.Sub(pl.clock.now); wait > 0 && owned && transfer.MayReportPush(pl.Pod) && pl.nodeProblem() == "" {
 		p := Plan{Why: "the stopped pod saves its files", Requeue: pl.capDelayIfPodUncached(wait)}
 		if stop != nil {
 			p.Actions = []Action{stop}
 		}
 		return p
 	}
-	if owned && transfer.MaySaveFiles(pl.Pod) && !pl.PodFromServer {
+	if owned && transfer.MayReportPush(pl.Pod) && !pl.PodFromServer {
 		return Plan{Why: "the push has not ended in time, according to the cache", FindPod: true}
 	}
 	reason, message := stopped.Reason, stopped.Message
