@@ -43,10 +43,7 @@ func readRestored(c layers.Cache, job cachespec.Job) (restored, error) {
 	return r, err
 }
 
-var (
-	errOccupied = errors.New("the directory already has files, so it is not saved either; cache one that no earlier task or attempt fills")
-	errFilled   = errors.New("it has filled a volume; raise the limit, and run millrace cache clear")
-)
+var errOccupied = errors.New("the directory already has files, so it is not saved either; cache one that no earlier task or attempt fills")
 
 func (t transfer) cache(job cachespec.Job) layers.Cache {
 	return layers.Cache{
@@ -91,7 +88,7 @@ func (t transfer) restoreCache(ctx context.Context, job cachespec.Job) (cachespe
 	err := t.prepareCacheDir(ctx, job)
 	ours := err == nil
 	if err = cmp.Or(err, t.oldSources); err == nil && stored.Filled {
-		err = errFilled
+		err = fmt.Errorf("it has filled a volume; enlarge it, and run millrace cache clear %s", job.Name)
 	}
 	problem := "not restored"
 	if result.Usable = err == nil; result.Usable && stored.Digest != "" {

@@ -87,6 +87,15 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 			c.put("pipelineruns/a", "spec: {params: [{name: c, value: shared}], workspaces: [{name: w, persistentVolumeClaim: {claimName: $(params.c)}}]}")
 			c.put("pipelineruns/b", run, ranAt(3, "True"))
 		}, later("PipelineRun b")},
+		"volumes outside the workspaces": {func(c *rerunCluster, _ string) {
+			c.put("taskruns/a-clone", "spec: {podTemplate: {volumes: [{name: v, hostPath: {path: /ci}}, {name: own, emptyDir: {}}]}}")
+			c.put("taskruns/a-deploy", "spec: {podTemplate: {volumes: [{name: socket, hostPath: {path: /run}}]}}")
+		}, `Warning: other runs can change the volume "v", so it may no longer hold what the reused tasks wrote; omit --failed to run all tasks` + "\n"},
+		"PVC of a deleted run": {func(c *rerunCluster, _ string) {
+			c.put("pipelineruns/a", "{spec: {workspaces: [{name: w, volumeClaimTemplate: {}}]}, status: {annotations: {millrace.dev/pvc.w: shared}}}")
+			c.put("persistentvolumeclaims/shared", "metadata: {annotations: {millrace.dev/mounted-by: edit}}")
+		}, `Warning: PVC "shared" has been used by another run (TaskRun "edit") and may no longer hold what the reused tasks wrote; ` +
+			"omit --failed to run all tasks\n"},
 		"earlier rerun": {func(c *rerunCluster, run string) {
 			c.put("pipelineruns/b", run, ranAt(3, "True"),
 				"{metadata: {annotations: {millrace.dev/rerun-of: a}}, status: {annotations: {millrace.dev/origin: a/a}}}")

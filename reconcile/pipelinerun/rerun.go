@@ -96,7 +96,7 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 	}
 	own, earlier := o.Origin(), origin.Of(source, source.Status.Annotations)
 	if own.Creator == origin.PAC && own.Source != earlier.Source { // its check would pass on the work for other code
-		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + rerun.RerunAll, nil
+		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + "; remove the annotation", nil
 	}
 	plan, problem, err := r.decide(ctx, o, source, r.newChildGetter(ctx, source.Namespace), s)
 	if problem != "" || err != nil {

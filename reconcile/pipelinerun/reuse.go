@@ -34,7 +34,7 @@ func (r rerunSourceLoader) findReuse(ctx context.Context, o *observation, q *pla
 	switch {
 	case r.parts.Reuse == nil || r.parts.Objects == nil:
 		return reuseNothing(reuse, "this controller has no ReuseClient or ObjectClient"), nil
-	case strings.TrimSpace(q.Key) == "" || expand.HasVariables(q.Key) || q.Key == "true" || q.Key == "false":
+	case strings.TrimSpace(q.Key) == "" || expand.HasVariables(q.Key) || hasPlaceholder(q.Key) || q.Key == "true" || q.Key == "false":
 		return reuseNothing(reuse, fmt.Sprintf("%s is %.100q: use the commit, as text or from a string param", crds.AnnotationReuseKey, q.Key)), nil
 	}
 	inputs := readInputs(ctx, r.definitions, o, q)
@@ -64,6 +64,11 @@ func (r rerunSourceLoader) findReuse(ctx context.Context, o *observation, q *pla
 		reuseNothing(reuse, fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, strings.TrimSuffix(problem, rerun.RerunAll)))
 	}
 	return reuse, err
+}
+
+// hasPlaceholder reports whether a key has another program's variable, which that program has not replaced.
+func hasPlaceholder(key string) bool {
+	return strings.Contains(key, "${") || strings.Contains(key, "{{")
 }
 
 // reuseNothing makes the run execute every task, and records why. A later run can still continue it.

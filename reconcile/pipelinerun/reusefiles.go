@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/base/privatevolume"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/rerun"
@@ -60,7 +61,7 @@ func (c fileCheck) checkReused(task string, child rerun.Child) (string, error) {
 	volumes, err := c.volumesOf(kind, child.Name)
 	for _, v := range volumes {
 		if !c.isKnownSafe(v) {
-			return fmt.Sprintf("other runs may have changed the files of task %q in %s; use a volumeClaimTemplate or an emptyDir", task, v.description), err
+			return fmt.Sprintf("other runs may have changed the files of task %q in %s; use a workspace with a volumeClaimTemplate", task, v.description), err
 		}
 	}
 	return "", err
@@ -119,19 +120,8 @@ func (c fileCheck) mayWriteOwnClaim(v taskVolume) bool {
 	return v.unknown || !v.readOnly && (c.isOwnClaim(v) || v.PersistentVolumeClaim != nil && expand.HasVariables(v.PersistentVolumeClaim.ClaimName))
 }
 
-// isKnownSafe reports whether a volume belongs to one pod or one run, or holds settings that no task can write.
-// A read-only PVC is not safe: another run can put another commit there.
 func (c fileCheck) isKnownSafe(v taskVolume) bool {
-	secretDrivers := []string{"secrets-store.csi.k8s.io", "csi.sharedresource.openshift.io"}
-	switch {
-	case v.unknown:
-		return false
-	case v.VolumeSource == corev1.VolumeSource{}, v.EmptyDir != nil, v.Ephemeral != nil, c.isOwnClaim(v): // without a source, it is an emptyDir
-		return true
-	default:
-		return v.Secret != nil || v.ConfigMap != nil || v.Projected != nil || v.DownwardAPI != nil || v.Image != nil ||
-			v.CSI != nil && slices.Contains(secretDrivers, v.CSI.Driver)
-	}
+	return !v.unknown && (privatevolume.Is(v.VolumeSource) || c.isOwnClaim(v))
 }
 
 // volumesOf returns the volumes of a child run. Those of a nested pipeline are its tasks' volumes.

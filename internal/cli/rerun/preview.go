@@ -46,7 +46,11 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))
 		return p
 	}
-	plan, err := rerun.Decide(source, childGetter(ctx, api, source.Namespace))
+	get, children := childGetter(ctx, api, source.Namespace), map[string]*rerun.Record{}
+	plan, err := rerun.Decide(source, func(kind, name string) (_ *rerun.Record, err error) {
+		children[name], err = get(kind, name)
+		return children[name], err
+	})
 	if err == nil {
 		err = p.checkPVCsExist(ctx, api, source)
 	}
@@ -59,6 +63,7 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 	p.Steps = plan.Steps
 	p.warnIfPipelineChanged(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
 	p.checkLaterRuns(ctx, api, source)
+	p.checkSharedVolumes(plan, children)
 	return p
 }
 

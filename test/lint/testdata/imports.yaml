@@ -66,12 +66,13 @@ reconcile/internal/registryworkspaces: [crds]
 reconcile/internal/registryworkspaces/transfer: [crds, internal/base/pure, internal/network/plainhttp, reconcile/controls,
   reconcile/internal/registryworkspaces]
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/pure, internal/origin, reconcile,
-  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside, reconcile/internal/namespacedefaults,
-  reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children,
-  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/planner,
-  reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution, reconcile/variables, test/simulation/apiserver,
-  test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, test/util/transcript, test/util/verdicts, wire]
+reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/privatevolume, internal/base/pure,
+  internal/origin, reconcile, reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside,
+  reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check,
+  reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
+  reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution,
+  reconcile/variables, test/simulation/apiserver, test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, test/util/transcript,
+  test/util/verdicts, wire]
 reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
   reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
@@ -220,8 +221,9 @@ internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/vali
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
   internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency,
-  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
+internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/cli/terminal, internal/origin, reconcile/call,
+  reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest,
+  test/util/require]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, reconcile/rerun]
@@ -260,6 +262,7 @@ internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/caches
   workqueue]
 internal/base/pac: []
 internal/base/cachespec: []
+internal/base/privatevolume: []
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
 internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,

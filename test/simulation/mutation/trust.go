@@ -20,7 +20,7 @@ func trustMutations() []Mutation {
 		{
 			Name: "own-pvc-distrusted", Description: "a retest never reuses the files in its source's PVC", CaughtBy: "I35",
 			Dir: "reconcile/pipelinerun", Plans: history(1),
-			Old: `v.Ephemeral != nil, c.isOwnClaim(v):`, New: `v.Ephemeral != nil, c.isOwnClaim(v) && !mutated("own-pvc-distrusted"):`,
+			Old: `|| c.isOwnClaim(v))`, New: `|| c.isOwnClaim(v) && !mutated("own-pvc-distrusted"))`,
 		},
 	}
 }
