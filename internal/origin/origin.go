@@ -5,7 +5,7 @@
 //
 //  1. Only what the creator of the top-level run wrote can give a run trust. A Pipeline, a Task or a step cannot.
 //  2. The origin is decided once, and stored in the run's status. Later edits of the run do not change it.
-//  3. A run with an empty crds.AnnotationCacheBranch saves nothing, whoever created it.
+//  3. A run with an empty crds.AnnotationCacheBranch saves nothing, regardless of its creator.
 //  4. A run that can be recognised as a copy gets no more trust than the original.
 package origin
 

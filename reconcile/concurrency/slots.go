@@ -157,7 +157,7 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 }
 
 // mayStayCorrupt reports whether o is a pod whose state is unknown, and for which no further event may come. It must not keep a slot
-// for ever. If its TaskRun has been deleted, the pod's own deletion will free the slot.
+// indefinitely. If its TaskRun has been deleted, the pod's own deletion will free the slot.
 func (g *Groups) mayStayCorrupt(descendants *descendantIndex, o *wire.Object) bool {
 	if descendants != g.podIndex {
 		return false

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -50,7 +51,9 @@ func (r rerunSourceLoader) observe(ctx context.Context, o *observation) (err err
 	}
 	o.Snapshot = &planner.Snapshot{Annotations: map[string]string{}}
 	if rerun.NeedsRequester(o.Run) {
-		o.Snapshot.CopyOf, err = r.findDashboardOriginal(ctx, o.Run)
+		if o.Snapshot.CopyOf, err = r.findDashboardOriginal(ctx, o.Run); o.Snapshot.CopyOf == "" && err == nil {
+			o.Snapshot.CopyOf, err = r.findForeignSource(ctx, o)
+		}
 		return err
 	}
 	if errs := validation.Annotations(crds.KindPipelineRun, o.Run.Annotations); len(errs) > 0 {
@@ -82,6 +85,26 @@ func (r rerunSourceLoader) findDashboardOriginal(ctx context.Context, run *crds.
 	return "", nil
 }
 
+// findForeignSource returns the name of the source run if a run of Pipelines-as-Code must not reuse it, or else "". Such a run
+// executes every task, as a copy of a rerun does.
+func (r rerunSourceLoader) findForeignSource(ctx context.Context, o *observation) (string, error) {
+	own := o.Origin()
+	if own.Creator != origin.PAC || len(validation.Annotations(crds.KindPipelineRun, o.Run.Annotations)) > 0 {
+		return "", nil
+	}
+	source, _, err := r.getSourceRun(ctx, o.Run)
+	if source == nil {
+		return "", err
+	}
+	earlier := origin.Of(source, source.Status.Annotations)
+	if own.Source == earlier.Source {
+		return "", nil
+	}
+	r.definitions.recordEvent(o.Run, corev1.EventTypeWarning, "NotReused",
+		fmt.Sprintf("every task runs, because the origin of PipelineRun %q is %q, and this run's is %q", source.Name, earlier, own))
+	return source.Name, nil
+}
+
 // snapshotSourceRun records what a rerun takes from its source run. It reads from the API server,
 // because a stale cache could make the rerun repeat a task that succeeded.
 func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation) (problem string, err error) {
@@ -95,7 +118,7 @@ func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
 	own, earlier := o.Origin(), origin.Of(source, source.Status.Annotations)
-	if own.Creator == origin.PAC && own.Source != earlier.Source { // its check would pass on the work for other code
+	if own.Creator == origin.PAC && own.Source != earlier.Source { // the run was created with a request for reuse; see findForeignSource
 		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + "; remove the annotation", nil
 	}
 	plan, problem, err := r.decide(ctx, o, source, r.newChildGetter(ctx, source.Namespace), s)

@@ -20,7 +20,7 @@ type Snapshot struct {
 	Claims         []*metav1.PartialObjectMetadata // the PVCs that the source run created from volumeClaimTemplates
 	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
 	Failure        *failure.Failure                // why the source run cannot be reused
-	CopyOf         string                          // the rerun that the Dashboard copied to create this run
+	CopyOf         string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
 }
 
 // setReuseRequestAnnotation plans to write the annotation that tells a rerun from copies of it; see
