@@ -46,7 +46,7 @@ VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule W
 CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|test/stagetest
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
-CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/taskrun ./reconcile/taskrun/internal/pod ./webhook/... \
+CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/internal/taskrun ./reconcile/internal/taskrun/pod ./webhook/... \
 	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
 # make unit and .ci/run skip these tests. make unit WHAT=full runs all but the first, which is make sim WHAT=mutations.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|OneLargeMatrixAfterAnother
@@ -129,6 +129,7 @@ lint: ## run the static checks
 lint-all: lint-go lint-modules lint-docs interfaces apidiff rules lint-workflows ### lint all: every variant below, and golangci-lint on the other modules
 
 lint-modules: $(BUILD)/bin/golangci-lint
+	cd hack/tools/apidiff && $(LINT)
 	cd hack/tools/crdgen && $(LINT)
 	cd hack/tools/manifests && $(LINT)
 	cd internal/image && $(LINT)
@@ -149,19 +150,16 @@ interfaces: ### lint interfaces: compare flags, config keys, chart values, route
 MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
 MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simulation/apiserver\.Server) to \*millrace/test/\1$$,d
 # No module could import these two programs. The make targets that ran them still work.
-MERGED_PROGRAMS := \,^- package millrace/test/(acceptance|latency/pipeline): removed$$,d
+MERGED_PROGRAMS := \,: package millrace/test/(acceptance|latency/pipeline): removed$$,d
 
 # A release's API never changes, so all checkouts share its description. The format depends on the versions of Go and apidiff.
 RELEASED_APIS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/millrace/api-$(firstword $(shell { $(GO) version; cat hack/tools/apidiff/go.sum; } 2>&1 | cksum))
 
-apidiff: $(BUILD)/bin/apidiff $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) ### lint api: check that the exported Go API is compatible with each release
-	@$< -m -w $(BUILD)/api millrace
-	@cd crcache && ../$< -m -w ../$(BUILD)/api.crcache millrace/crcache
-	@for release in $(RELEASE_COMMITS); do for module in '' .crcache; do \
-		[ -e $(RELEASED_APIS)/$$release$$module ] || continue; \
-		changes=$$($< -m -incompatible $(RELEASED_APIS)/$$release$$module $(BUILD)/api$$module 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)'); \
-		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
-	done; done
+apidiff: $(BUILD)/bin/apicompare $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) ### lint api: check that the exported Go API is compatible with each release
+	@$< $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) >$(BUILD)/api-changes
+	@cd crcache && ../$< $(RELEASED_APIS)/*.crcache >>../$(BUILD)/api-changes
+	@changes=$$(sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)' $(BUILD)/api-changes); \
+		[ -z "$$changes" ] || { echo "Incompatible with these releases; keep the old API beside the new one:"; echo "$$changes"; exit 1; }
 
 $(RELEASED_APIS)/%: | $(BUILD)/bin/apidiff
 	@git cat-file -e $* || { echo "apidiff needs commit $*; run git fetch --unshallow"; exit 1; }
@@ -189,6 +187,7 @@ unit-race:
 	CGO_ENABLED=1 $(GO) $(UNIT) -race $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
 
 unit-modules:
+	$(GO) -C hack/tools/apidiff $(UNIT) ./...
 	$(GO) -C hack/tools/crdgen $(UNIT) -skip '$(SLOWEST)' ./...
 	$(GO) -C hack/tools/manifests $(UNIT) ./...
 	$(GO) -C internal/image $(UNIT) -skip '$(SLOWEST)' ./...
@@ -464,6 +463,9 @@ endef
 
 $(BUILD)/bin/actionlint: hack/tools/actionlint/go.mod hack/tools/actionlint/go.sum
 	$(BUILD_TOOL) github.com/rhysd/actionlint/cmd/actionlint
+
+$(BUILD)/bin/apicompare: hack/tools/apidiff/go.mod hack/tools/apidiff/go.sum hack/tools/apidiff/apicompare/main.go
+	$(BUILD_TOOL) ./apicompare
 
 $(BUILD)/bin/apidiff: hack/tools/apidiff/go.mod hack/tools/apidiff/go.sum
 	$(BUILD_TOOL) golang.org/x/exp/cmd/apidiff

@@ -18,8 +18,8 @@
 //	Pipeline, Task, StepAction,
 //	ServiceAccount, LimitRange         nothing: reconcilers only read these caches
 //
-// handlers.go has the event filters, workers.go the reconcilers, and
-// beside.go what Millrace needs to share a cluster with Tekton.
+// handlers.go has the event filters, and workers.go connects the reconcilers. The optional features are listed in
+// reconcile/internal/features/features.go. Those that need their own handlers get them in features.go and beside.go.
 // internal/controller/manager decides when to call start and runWorkers. It adds metrics,
 // tracing, leader election and sharding through hooks.
 package main
@@ -172,8 +172,7 @@ type app struct {
 
 // newApp connects all stages. It starts none of them.
 func newApp(scope *manager.Scope) *app {
-	a := &app{Scope: scope, concurrencyGroups: concurrency.Groups{ManagedBy: scope.Config.ManagedBy}}
-	a.concurrencyGroups.Selector = a.ownSelector("")
+	a := &app{Scope: scope}
 	a.conflicts = adopt.NewConflicts(scope.Config.ManagedBy, scope.API.Recorder)
 	a.taskRunController = a.newController("taskrun", crds.ResourceTaskRuns)
 	a.pipelineRunController = a.newController("pipelinerun", crds.ResourcePipelineRuns)
@@ -188,8 +187,9 @@ func newApp(scope *manager.Scope) *app {
 	a.watchNodes(nodeFacets)
 	a.watchReferences()
 
-	a.addTaskRunWorkers()
+	a.addConcurrencyGroups()
 	a.addPrestart()
+	a.addTaskRunWorkers()
 	a.addPipelineRunWorkers()
 	a.addAdoptionWorkers(succeeded)
 	return a
@@ -218,7 +218,6 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
 			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed"))),
 		a.enqueueParent(resource, a.pipelineRunFacets),
-		a.enqueueNextInConcurrencyGroup(a.pipelineRuns, a.pipelineRunController),
 		a.CloudEvents.Handler(crds.KindPipelineRun),
 		a.conflicts.Handler(crds.KindPipelineRun),
 	}
@@ -238,7 +237,6 @@ func (a *app) watchTaskRuns(succeeded wire.Facet) {
 	a.taskRuns.LeaderHandlers = []func(indexer.Change){
 		runs.Enqueue(resource, a.activeTaskRuns, a.taskRunController.queue),
 		a.newPipelineRunBatcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets)),
-		a.enqueueNextInConcurrencyGroup(a.taskRuns, a.taskRunController),
 		a.CloudEvents.Handler(crds.KindTaskRun),
 		a.conflicts.Handler(crds.KindTaskRun),
 	}
@@ -262,15 +260,13 @@ func (a *app) watchCustomRuns() {
 // watchPods enqueues the owning TaskRun on every event. A deleted or completed pod is
 // urgent: its run skips any backoff and goes ahead of runs that have not started.
 func (a *app) watchPods(phase, node wire.Facet) {
-	selector := a.ownSelector(taskrun.PodSelector)
 	a.pods = a.watch(a.API.Core, "pods", reflector.Config{
-		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase, node), LabelSelector: selector,
+		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase, node), LabelSelector: a.ownSelector(taskrun.PodSelector),
 	})
 	a.pods.Live = a.activeTaskRuns.OwnerRunning
 	a.pods.Handlers = []func(indexer.Change){handler.When(deleted, a.recordDeletedPod)}
 	a.pods.LeaderHandlers = []func(indexer.Change){
 		handler.EnqueueOwner("pods", tektonKind(crds.KindTaskRun), a.taskRunController.queue, deleted, podCompleted(phase)),
-		a.concurrencyGroups.WatchPods(a.pods.Indexer, a.API.Core, selector),
 		handler.When(podLeftPending(phase), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
 	}
 }

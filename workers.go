@@ -1,19 +1,15 @@
 package main
 
 import (
-	"context"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/config"
-	"millrace/internal/controller/manager"
 	"millrace/internal/remote/trust"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/prestart"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun"
 	"millrace/workqueue"
@@ -30,14 +26,6 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	hooks.NewVerify, hooks.Admit = verifier.ForOneRun, a.API.DryRuns.Admit
 	hooks.SharedPins = resolution.NewSharedPins(pipelinerun.NewAPIClient(a.API.Tekton, a.API.TektonBeta, a.API.CoreV1))
 	return hooks
-}
-
-// enqueueNextInConcurrencyGroup registers a cache of runs with the concurrency groups. It returns a handler
-// that enqueues a group's oldest waiting run when another run leaves the group.
-func (a *app) enqueueNextInConcurrencyGroup(cache *manager.Informer, c controller) func(indexer.Change) {
-	return a.concurrencyGroups.Watch(cache.Indexer, a.API.Tekton, func(key types.NamespacedName) {
-		c.queue.Add(key, workqueue.Cause{Source: "concurrency", Event: "generic"})
-	}, a.Metrics.Concurrency)
 }
 
 // isExternalResolver reports whether the named resolver is called through ResolutionRequests.
@@ -91,27 +79,6 @@ func (a *app) addTaskRunWorkers() {
 	})
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
-}
-
-// addPrestart connects the manager of waiting pods. It has no workers: its handlers enqueue
-// PipelineRuns, and it writes during their reconciles.
-func (a *app) addPrestart() {
-	parts := prestart.Parts{
-		Pods: a.pods.Indexer, TaskRuns: a.taskRuns.Indexer, PipelineRuns: a.pipelineRuns.Indexer,
-		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
-		Client: prestart.APIClient{Core: a.API.Core},
-		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
-			return a.taskRunReconciler.WaitingPod(ctx, run)
-		},
-		Count:     a.Metrics.Prestart(),
-		ManagedBy: a.Config.ManagedBy,
-	}
-	if a.Config.WatchNamespace == "" { // PriorityClasses are cluster-scoped
-		parts.PriorityClasses = prestart.PriorityClasses(a.API.Core)
-	}
-	a.waitingPods = prestart.New(parts)
-	a.pods.LeaderHandlers = append(a.pods.LeaderHandlers, a.waitingPods.HandlePod)
-	a.taskRuns.LeaderHandlers = append(a.taskRuns.LeaderHandlers, a.waitingPods.HandleTaskRun)
 }
 
 // addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile"
+	"millrace/reconcile/internal/rejection"
 )
 
 // Gate is the part of *reconcile.Gate that makes a reconcile wait for its previous writes.
@@ -52,7 +53,7 @@ func Failed(gate Gate, key types.NamespacedName, action string, err error) error
 	if InDoubt(err) {
 		gate.Doubt(key)
 	}
-	if IsAnswer(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !strings.Contains(err.Error(), tektonDenial) {
+	if IsAnswer(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !strings.Contains(err.Error(), rejection.TektonDenial) {
 		return reconcile.Terminal(err)
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile"
+	"millrace/reconcile/internal/rejection"
 )
 
 // An unreachable admission webhook causes a 500. Unlike other 500s, it counts as a temporary rejection of the request.
@@ -29,7 +30,7 @@ func TestOnlyTektonsValidationIsAPermanentDenial(t *testing.T) {
 }
 
 func TestStatusWriteThatTektonRejectsIsRetried(t *testing.T) {
-	denial := statusError(400, "BadRequest", "admission webhook "+tektonDenial+": feature flag enable-cel-in-whenexpression should be set to true")
+	denial := statusError(400, "BadRequest", "admission webhook "+rejection.TektonDenial+": feature flag enable-cel-in-whenexpression should be set to true")
 	if err := Failed(nil, types.NamespacedName{}, "patch status", denial); reconcile.IsTerminal(err) {
 		t.Errorf("%v is terminal, so the run would hang after the flag is restored", err)
 	}

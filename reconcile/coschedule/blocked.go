@@ -3,7 +3,6 @@ package coschedule
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,20 +11,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/reconcile/call"
+	"millrace/reconcile/internal/placement"
 )
-
-// Blocked reports whether an unschedulable pod needs [Unblock]. message is the scheduler's message.
-func Blocked(pod *corev1.Pod, message string) bool {
-	if !strings.Contains(message, "pod affinity rules") || colocatedPodLabels(pod) == nil {
-		return false
-	}
-	if pod.Annotations[AnnotationAssistant] != "" {
-		return strings.Contains(message, "were unschedulable")
-	}
-	// If a node lacked resources, Unblock is not needed: the scheduler retries when any pod
-	// completes.
-	return !strings.Contains(message, "Insufficient ") && !strings.Contains(message, "Too many pods")
-}
 
 // Unblock handles a pod that is unschedulable because of its pod affinity. If its affinity
 // assistant is on a cordoned node, Unblock deletes the assistant's pod. If the other pods of its
@@ -33,7 +20,7 @@ func Blocked(pod *corev1.Pod, message string) bool {
 // minutes. Unblock then returns true, and the caller must recreate the pod.
 func Unblock(ctx context.Context, core rest.Interface, pod *corev1.Pod) (recreate bool, err error) {
 	var peers corev1.PodList
-	selector := labels.Set(colocatedPodLabels(pod)).String()
+	selector := labels.Set(placement.ColocatedPodLabels(pod)).String()
 	if err := core.Get().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Param("labelSelector", selector).
 		Param("fieldSelector", "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed").Do(ctx).Into(&peers); err != nil {
 		return false, fmt.Errorf("list pods with %s: %w", selector, err)

@@ -16,7 +16,7 @@ import (
 func TestPodGetsAffinityToCoscheduledPodsOrTheAffinityAssistant(t *testing.T) {
 	own := &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
-			sameNodeTerm(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}),
+			{LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}, TopologyKey: corev1.LabelHostname},
 		},
 	}}
 	for _, tc := range []struct {

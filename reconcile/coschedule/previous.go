@@ -1,7 +1,6 @@
 package coschedule
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,12 +34,4 @@ func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 func compareByResourceVersionDescending(a, b *wire.Object) int {
 	order, _ := wire.CompareResourceVersions(b.ResourceVersion(), a.ResourceVersion()) // cached resourceVersions are well formed, so the comparison cannot fail
 	return order
-}
-
-func addPreferredNodeAffinity(affinity *corev1.Affinity, node string) {
-	affinity.NodeAffinity = cmp.Or(affinity.NodeAffinity, &corev1.NodeAffinity{})
-	preferred := &affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
-	*preferred = append(*preferred, corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
-		MatchFields: []corev1.NodeSelectorRequirement{{Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{node}}},
-	}})
 }

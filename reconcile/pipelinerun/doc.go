@@ -5,9 +5,8 @@
 //	                        ▲               │
 //	                        └─── lookups ───┘
 //
-// This package observes and acts. Planning is in the packages under internal, none of which
-// can import a client. The golden files in testdata/plans are its specification. The other
-// folders of testdata hold transcripts, which test the whole reconciler.
+// This package adds the optional features to the reconciler in reconcile/internal/pipelinerun.
+// Planning is in the packages below that one, none of which can import a client:
 //
 //	planner    an observation ──▶ a Plan
 //	check      validation before the start

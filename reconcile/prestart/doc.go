@@ -5,11 +5,7 @@
 // the TaskRuns, the TaskRun reconciler builds and adopts the pods, and this package decides which
 // waiting pods exist. The decisions are pure functions in plan.go, placement.go and shortage.go.
 //
-// # Call sites
-//
-//	predict TaskRuns      pipelinerun/prestart.go, and upcoming.go in its planner and dag
-//	build and adopt pods  taskrun/prestart.go, and its plan/adopt.go, pod/waiting.go and status/adopted.go
-//	hold back the steps   entrypoint/await.go
+// Package reconcile/internal/features/waiting holds the reconcilers' part.
 //
 // # Guarantees
 //

@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
-	"millrace/reconcile/internal/registryworkspaces"
+	"millrace/reconcile/internal/lostfiles"
 	"millrace/reconcile/variables"
 )
 
@@ -146,7 +146,7 @@ func (t *task) readChild(source *crds.PipelineRun, ref crds.ChildStatusReference
 		PipelineRun: source.Name, Name: ref.Name, Reason: r.Reason, Failed: r.Status != corev1.ConditionTrue,
 		Matrix: MatrixValues(t.Matrix, r.Params), Results: r.Results,
 	}
-	record, _ := registryworkspaces.RecordOf(r.Object)
+	record, _ := lostfiles.RecordOf(r.Object)
 	c.LostFiles = len(record.Lost) > 0 || record.Failure != ""
 	if c.Failed && r.Status != corev1.ConditionFalse {
 		if !r.Cancelled {

@@ -3,11 +3,11 @@ package rerun
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 )
 
 // These status annotations hold what a rerun took from its source. Package crds describes each.
@@ -40,12 +40,7 @@ type Child struct {
 func IsRerun(run *crds.PipelineRun) bool { return run.Status.Annotations[AnnotationOrigin] != "" }
 
 // Origin returns the first run in a series of reruns, which may be the run itself.
-func Origin(run *crds.PipelineRun) (string, types.UID) {
-	if name, uid, ok := strings.Cut(run.Status.Annotations[AnnotationOrigin], "/"); ok {
-		return name, types.UID(uid)
-	}
-	return run.Name, run.UID
-}
+func Origin(run *crds.PipelineRun) (string, types.UID) { return runinfo.Origin(run) }
 
 // Stored returns the plan in a rerun's status annotations. Steps holds only the Repeat steps.
 func Stored(run *crds.PipelineRun) (p Plan, err error) {

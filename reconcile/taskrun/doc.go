@@ -5,8 +5,8 @@
 //	                        ▲        │
 //	                        └────────┘ responses, logs and image lookups
 //
-// Planning is pure and has no access to clients. internal/plan uses internal/taskspec to resolve
-// the task, internal/pod to build the pod, and internal/status to interpret the pod.
+// This package adds the optional features to the reconciler in reconcile/internal/taskrun. There, planning is pure:
+// package plan uses taskspec to resolve the task, pod to build the pod, and status to interpret the pod.
 //
 // # Guarantees
 //

@@ -2,87 +2,27 @@ package taskrun
 
 import (
 	"context"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/klog/v2"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/imageconfig"
+	"millrace/internal/network/imagelookup"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
-	"millrace/reconcile/internal/shell"
+	"millrace/reconcile/internal/features"
+	core "millrace/reconcile/internal/taskrun"
+	"millrace/reconcile/internal/taskrun/layout"
+	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/resolution"
-	"millrace/reconcile/taskrun/internal/layout"
-	"millrace/reconcile/taskrun/internal/plan"
 )
 
 // PodSelector is the label selector for TaskRun pods. The pod cache needs no other pods.
 const PodSelector = layout.LabelTaskRun
-
-// Caches give a reconcile access to cached objects. The functions return a private copy, false for
-// a missing object, or an error for an object that cannot be decoded.
-type Caches struct {
-	TaskRun func(types.NamespacedName) (crds.TaskRun, bool, error)
-	Head    func(types.NamespacedName) (Head, bool, error)
-	// Known returns the UID and resource version of a TaskRun without decoding it.
-	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
-	Task  func(types.NamespacedName) (crds.Task, bool, error)
-	Pod   func(types.NamespacedName) (corev1.Pod, bool, error)
-	// KnownPod returns the UID and resource version of a pod without decoding it.
-	KnownPod func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
-
-	StepAction     func(types.NamespacedName) (crds.StepAction, bool, error)
-	LimitRanges    func(namespace string) ([]corev1.LimitRange, error)
-	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
-	// PreviousNode returns the node that a coscheduling group used last, or "". It may be nil.
-	PreviousNode func(namespace, group string) string
-	// NodeState describes a node that is not ready, such as "is unreachable", or returns "". It may be nil.
-	NodeState func(name string) string
-
-	// TaskRuns and Pods are the caches that must reflect a run's writes before its next reconcile.
-	TaskRuns reconcile.Cache
-	Pods     reconcile.Cache
-}
-
-// Head holds the fields that are needed to mark a TaskRun as failed if it cannot be fully decoded.
-type Head struct {
-	metav1.ObjectMeta `json:"metadata"`
-
-	Spec struct {
-		ManagedBy *string `json:"managedBy"`
-	} `json:"spec"`
-	Status struct {
-		Conditions crds.Conditions `json:"conditions"`
-	} `json:"status"`
-}
-
-// Trace holds optional hooks. The reconciling worker calls them synchronously.
-type Trace struct {
-	// Started is called once an attempt's start time is stored, but not again after a restart.
-	Started func(key types.NamespacedName)
-	// Done is called after this process has stored a run's completion.
-	Done func(Done)
-	// Planned is called before a plan is executed.
-	Planned func(key types.NamespacedName, p Plan)
-	// Noop is called for a plan without actions or reads.
-	Noop func(key types.NamespacedName)
-	// FellBack is called when a pod could not use the image volume.
-	FellBack func(key types.NamespacedName, because string)
-}
-
-// Done describes a completed run.
-type Done struct {
-	Key      types.NamespacedName
-	Task     string // name in spec.taskRef; empty for an embedded task
-	Status   corev1.ConditionStatus
-	Reason   string
-	Duration time.Duration // from start to completion
-
-	PipelineRun string // name of the parent PipelineRun; empty for a standalone run
-}
 
 // Parts are the dependencies of a Reconciler. Recorder, Trace and Settings are optional.
 type Parts struct {
@@ -106,91 +46,97 @@ type Parts struct {
 }
 
 // Reconciler executes TaskRuns.
-type Reconciler struct {
-	config       Config
-	deps         Parts
-	runClient    shell.Runs[crds.TaskRun, *crds.TaskRun]
-	runStates    runStore
-	inFlight     shell.InFlight
-	modeSelector modeSelector
-}
+type Reconciler core.Reconciler
 
-// New returns a Reconciler. It starts no goroutines.
+func (r *Reconciler) core() *core.Reconciler { return (*core.Reconciler)(r) }
+
+// New returns a Reconciler with all optional features. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
-	r := &Reconciler{config: config, deps: parts}
-	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known, Store: &r.runStates}
-	r.runClient = shell.Runs[crds.TaskRun, *crds.TaskRun]{
-		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readPartialRun,
-		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
-	}
-	if parts.Client != nil { // Client is nil for a Reconciler that is used only for PodGone and Forget
-		r.runClient.Get, r.runClient.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
-	}
-	return r
+	return (*Reconciler)(core.New(config, core.Parts{
+		Caches: parts.Caches, Client: parts.Client, Gate: parts.Gate, Images: parts.Images, Recorder: parts.Recorder, Trace: parts.Trace,
+		Settings: parts.Settings, Resolution: parts.Resolution, SidecarPolicyInstalled: parts.SidecarPolicyInstalled,
+	}, features.ForTaskRuns(features.Parts{Groups: parts.Groups, CountCaches: parts.CountCaches})))
 }
-
-// maxPlansPerReconcile limits how often one reconcile calls the planner. It plans again after each
-// new response: eight plans cover the image lookups, four creates, a pod read and the final write.
-const maxPlansPerReconcile = 8
 
 // Reconcile advances one run as far as possible. It is safe for concurrent use with different keys.
 // An error means that an API call failed and the key should be retried; an invalid run is reported
 // in the run's condition instead.
-func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
-	r.inFlight.Begin(key)
-	defer r.inFlight.End(key)
-	uid, version, _ := r.deps.Caches.Known(key)
-	if r.needsNoMoreWork(key, uid, version) {
-		return result, nil
-	}
-	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
-		return reconcile.Result{RequeueAfter: wait}, nil
-	}
-	o, err := r.observe(ctx, key)
-	if o == nil || err != nil {
-		return r.runClient.NotObserved(key, uid), err
-	}
-	defer func() { r.runStates.recordCreateBackoff(key, o, result) }()
-	for range maxPlansPerReconcile {
-		p := r.planAndTrace(ctx, key, o)
-		if replan, result, err := r.executePlan(ctx, key, o, p); !replan || err != nil {
-			return result, err
-		}
-	}
-	return reconcile.Result{Requeue: true}, nil
+func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+	return r.core().Reconcile(ctx, key)
 }
 
-// executePlan performs a plan's actions in order and then its read, and stops at the first failure.
-// replan is true if a response changed the observation, so that the caller must plan again.
-func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
-	uid := o.Run.UID
-	for _, action := range p.Actions {
-		if replan, err = r.executeAction(ctx, key, o, action); err != nil {
-			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
-			return false, result, err
-		}
-		if replan {
-			return true, result, nil
-		}
-	}
-	if plan.NeedsRead(p) {
-		return r.performPlannedRead(ctx, key, o, p)
-	}
-	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
+// PodGone records whether a deleted pod had started. Call it before enqueueing the run, even on a
+// standby replica. known is true if the pod's run is cached. It is safe for concurrent use.
+func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) { r.core().PodGone(pod, known) }
+
+// Forget frees the in-memory state of a completed or deleted run. Standby replicas must call it
+// too. A reconcile of the run that is in progress then starts no pod. Forget is safe for concurrent use.
+func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) { r.core().Forget(key, uid) }
+
+// RunEnded frees the in-memory state of every run with this name. Prefer [Reconciler.Forget], which
+// leaves the state of a recreated run intact.
+func (r *Reconciler) RunEnded(key types.NamespacedName) { r.core().RunEnded(key) }
+
+// WaitingPod builds the pod that waits for run, a TaskRun that does not exist yet and has
+// variables.Pending in place of each unknown value. The pod has no owner. WaitingPod returns nil if
+// the task cannot be prestarted. It resolves the Task as the real run will. To pass on the PipelineRun's
+// crds.PrestartSharedFiles, set crds.AnnotationPrestart on run.
+//
+// WaitingPod writes nothing, but may read Secrets and images. It is safe for concurrent use.
+func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
+	return features.WaitingPod(ctx, r.core(), run)
 }
 
-func (r *Reconciler) planAndTrace(ctx context.Context, key types.NamespacedName, o *observation) plan.Plan {
-	r.observeNode(o)
-	p := makePlan(*o, time.Now(), o.config)
-	if o.isFinalPlan(p) {
-		r.runStates.markFinished(key, o)
-	}
-	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
-	if r.deps.Trace.Planned != nil {
-		r.deps.Trace.Planned(key, exportPlan(p))
-	}
-	if len(p.Actions) == 0 && !plan.NeedsRead(p) && r.deps.Trace.Noop != nil {
-		r.deps.Trace.Noop(key)
-	}
-	return p
+// NewAPIClient returns an APIClient for tekton.dev/v1 and the core group. coreV1 may use protobuf.
+func NewAPIClient(tekton rest.Interface, coreV1 typedcorev1.CoreV1Interface) *APIClient {
+	return core.NewAPIClient(tekton, coreV1)
 }
+
+// NewRegistry returns a Registry, which implements Images, or an error if the mirror URL is invalid.
+func NewRegistry(config RegistryConfig) (*Registry, error) { return imagelookup.NewRegistry(config) }
+
+// ErrNoImage means that an image name is invalid, or that the image is missing or inaccessible.
+var ErrNoImage = imageconfig.ErrNoImage
+
+//nolint:revive // each type is documented where it is defined
+type (
+	Config         = core.Config
+	Mode           = core.Mode
+	ResultsFrom    = core.ResultsFrom
+	Caches         = core.Caches
+	Head           = core.Head
+	Images         = core.Images
+	Image          = imageconfig.Image
+	Registry       = imagelookup.Registry
+	RegistryConfig = imagelookup.RegistryConfig
+	Client         = core.Client
+	ReadyMarker    = core.ReadyMarker
+	Adopter        = core.Adopter
+	VolumeClient   = core.VolumeClient
+	CacheClient    = core.CacheClient
+	APIClient      = core.APIClient
+	Trace          = core.Trace
+	Done           = core.Done
+
+	Plan          = plan.Plan
+	Action        = plan.Action
+	PatchMetadata = plan.PatchMetadata
+	PatchStatus   = plan.PatchStatus
+	CreatePod     = plan.CreatePod
+	CreateClaim   = plan.CreateClaim
+	FindClaim     = plan.FindClaim
+	CreateRequest = plan.CreateRequest
+	DeletePod     = plan.DeletePod
+	StopPod       = plan.StopPod
+	MarkPodReady  = plan.MarkPodReady
+	FallBack      = plan.FallBack
+)
+
+// The values of Mode and ResultsFrom.
+const (
+	ModeAuto            = core.ModeAuto
+	ModeImageVolume     = core.ModeImageVolume
+	ModeInitContainer   = core.ModeInitContainer
+	ResultsFromMessages = core.ResultsFromMessages
+	ResultsFromLogs     = core.ResultsFromLogs
+)

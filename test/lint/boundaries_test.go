@@ -9,11 +9,11 @@ import (
 )
 
 // planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
-var planning = regexp.MustCompile(`^millrace/reconcile/((taskrun|pipelinerun)/internal/.*|rerun)$`)
+var planning = regexp.MustCompile(`^millrace/reconcile/(internal/((taskrun|pipelinerun)/.*|legacy|lostfiles|placement|rejection)|rerun)$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
-var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|registry)|` +
-	`reconcile(/(call|concurrency|coschedule|internal/shell))?))$`)
+var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|imagelookup|registry)|` +
+	`reconcile(/(call|concurrency|coschedule|prestart|internal/(shell|taskrun|pipelinerun)))?))$`)
 
 func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	checked := 0
@@ -28,6 +28,45 @@ func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	}
 	if checked < 5 {
 		t.Errorf("only %d planning packages were found", checked)
+	}
+}
+
+const featureList = "millrace/reconcile/internal/features"
+
+// The core must work without any feature, and each feature without the others.
+func TestOnlyTheListImportsAFeature(t *testing.T) {
+	core := regexp.MustCompile(`^millrace/reconcile/internal/(taskrun|pipelinerun)(/|$)`)
+	releasedFeature := regexp.MustCompile(`^millrace/reconcile/(concurrency|prestart|rerun)$`)
+	listed := 0
+	for _, p := range packages(t) {
+		for _, imported := range p.Imports {
+			switch isFeature := strings.HasPrefix(imported, featureList+"/"); {
+			case isFeature && p.ImportPath == featureList:
+				listed++
+			case isFeature, core.MatchString(p.ImportPath) && releasedFeature.MatchString(imported):
+				t.Errorf("%s imports %s; connect them in %s", p.ImportPath, imported, featureList)
+			}
+		}
+	}
+	if listed == 0 {
+		t.Error("the list imports no feature")
+	}
+}
+
+// An API call needs a context, so a feature's other files hold pure decisions.
+func TestFeaturesCallTheAPIServerOnlyInFilesNamedAPI(t *testing.T) {
+	inFeature, checked := regexp.MustCompile(`^reconcile/internal/features/\w+/\w+\.go$`), 0
+	for name, text := range productCode(t) {
+		if !inFeature.MatchString(name) || strings.HasSuffix(name, "api.go") {
+			continue
+		}
+		checked++
+		if strings.Contains(text, `"context"`) {
+			t.Errorf("%s imports context; move its API calls to a file whose name ends with api.go", name)
+		}
+	}
+	if checked == 0 {
+		t.Error("no feature files were found")
 	}
 }
 

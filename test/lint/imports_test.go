@@ -80,7 +80,8 @@ func TestPackagesImportOnlyAllowlistedPackages(t *testing.T) {
 		}
 		for _, i := range p.imports() {
 			ours, is := strings.CutPrefix(i, "millrace/")
-			if is && ours != name && !slices.Contains(allowed, ours) {
+			forExternalTests := slices.Contains(table[name+"_test"], ours) && !slices.Contains(p.Imports, i) && !slices.Contains(p.TestImports, i)
+			if is && ours != name && !slices.Contains(allowed, ours) && !forExternalTests {
 				t.Errorf("%s imports %s, but testdata/imports.yaml allows only %v", name, ours, allowed)
 			}
 		}
@@ -91,7 +92,8 @@ func TestImportAllowlistNamesOnlyExistingPackages(t *testing.T) {
 	table := allowedImports(t)
 	exists := map[string]bool{}
 	for _, p := range packages(t) {
-		exists[strings.TrimPrefix(p.ImportPath, "millrace/")] = true
+		name := strings.TrimPrefix(p.ImportPath, "millrace/")
+		exists[name], exists[name+"_test"] = true, len(p.XTestImports) > 0
 	}
 	for name, row := range table {
 		for _, each := range append(row, name) {

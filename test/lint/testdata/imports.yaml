@@ -1,4 +1,5 @@
 # Each entry names a package of this module, and the packages that it and its tests may import.
+# An entry that ends with _test adds to that, for the package's external tests alone.
 
 # The informer pipeline.
 fifo: [wire]
@@ -43,6 +44,7 @@ internal/files/archive: [test/util/filetest]
 internal/files/edits: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
 internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/require]
+internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
 internal/network/logins: []
 internal/network/plainhttp: []
 webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
@@ -53,79 +55,127 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
-reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile]
+reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, reconcile/internal/rejection]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
   reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
-reconcile/coschedule: [crds, crds/defaulting, fifo, indexer, reconcile/call, wire]
+reconcile/coschedule: [crds, fifo, indexer, reconcile/call, reconcile/internal/placement, wire]
 reconcile/frozen: [crds]
 reconcile/internal/beside: [crds, crds/validation]
 reconcile/internal/describe: [crds]
+reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/groups,
+  reconcile/internal/features/local, reconcile/internal/features/masking, reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces,
+  reconcile/internal/features/reserve, reconcile/internal/features/reuse, reconcile/internal/features/takeover, reconcile/internal/features/waiting,
+  reconcile/internal/pipelinerun, reconcile/internal/taskrun]
+reconcile/internal/features/caches: [crds, crds/validation, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
+  internal/origin, reconcile/call, reconcile/internal/features/masking, reconcile/internal/rejection, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
+  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, test/util/fixture, test/util/require]
+reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, reconcile/concurrency,
+  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
+  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
+  reconcile/variables]
+reconcile/internal/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/files/edits,
+  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/resolution]
+reconcile/internal/features/masking: [crds, crds/validation, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
+  test/util/fixture, test/util/require]
+reconcile/internal/features/memory: [crds, internal/retrymemory, reconcile/internal/features/reserve, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
+  reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/features/registryworkspaces: [crds, crds/reference, internal/base/notes, internal/base/pure, reconcile/controls, reconcile/internal/legacy,
+  reconcile/internal/lostfiles, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag,
+  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
+  reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout,
+  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
+  reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
+reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
+  reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/features/reuse: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/privatevolume,
+  internal/base/pure, internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
+  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
+  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/placement,
+  reconcile/internal/taskrun, reconcile/internal/taskrun/taskspec, reconcile/rerun, reconcile/resolution]
+reconcile/internal/features/takeover: [crds, internal/base/notes, internal/base/pure, reconcile/internal/beside, reconcile/internal/legacy,
+  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
+  reconcile/internal/placement, reconcile/internal/taskrun, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status,
+  reconcile/internal/taskrun/taskspec]
+reconcile/internal/features/waiting: [crds, crds/reference, crds/validation, internal/base/kubeletvars, internal/base/notes, reconcile/call,
+  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
+  reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/layout,
+  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec, reconcile/prestart,
+  reconcile/variables, test/util/fixture]
+reconcile/internal/legacy: [crds, crds/graph, reconcile/internal/pipelinerun/expand, reconcile/internal/taskrun/layout, reconcile/variables]
+reconcile/internal/lostfiles: [crds, reconcile/internal/legacy]
 reconcile/internal/namespacedefaults: [crds, crds/validation]
-reconcile/internal/registryworkspaces: [crds]
-reconcile/internal/registryworkspaces/transfer: [crds, internal/base/pure, internal/network/plainhttp, reconcile/controls,
-  reconcile/internal/registryworkspaces]
-reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/pac, internal/base/privatevolume, internal/base/pure,
-  internal/origin, reconcile, reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/coschedule, reconcile/internal/beside,
-  reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces, reconcile/internal/shell, reconcile/pipelinerun/internal/check,
-  reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
-  reconcile/pipelinerun/internal/planner, reconcile/pipelinerun/internal/runinfo, reconcile/prestart, reconcile/rerun, reconcile/resolution,
-  reconcile/variables, test/simulation/apiserver, test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, test/util/transcript,
+reconcile/internal/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/notes, internal/base/pac, internal/base/pure, reconcile,
+  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/internal/beside, reconcile/internal/namespacedefaults,
+  reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
+  reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/placement,
+  reconcile/internal/shell, reconcile/prestart, reconcile/resolution, reconcile/variables, test/util/golden, test/util/reconciletest, test/util/transcript,
   test/util/verdicts, wire]
-reconcile/pipelinerun/internal/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
-  reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pac, internal/origin, reconcile/controls,
-  reconcile/internal/registryworkspaces, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
-  reconcile/pipelinerun/internal/scope, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/dag: [crds, crds/expression, crds/graph, crds/reference, reconcile/controls, reconcile/internal/registryworkspaces,
-  reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo,
-  reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/variables]
-reconcile/pipelinerun/internal/expand: [crds, crds/reference, reconcile/variables]
-reconcile/pipelinerun/internal/failure: [crds]
-reconcile/pipelinerun/internal/matrix: [crds, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/variables]
-reconcile/pipelinerun/internal/planner: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, internal/origin, reconcile/controls,
-  reconcile/frozen, reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
-  reconcile/pipelinerun/internal/check, reconcile/pipelinerun/internal/children, reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand,
-  reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo, reconcile/pipelinerun/internal/runstatus,
-  reconcile/pipelinerun/internal/scope, reconcile/rerun, reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/pipelinerun/internal/expand, reconcile/rerun,
+reconcile/internal/pipelinerun/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
+  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo,
+  reconcile/internal/pipelinerun/scope, reconcile/resolution, reconcile/variables]
+reconcile/internal/pipelinerun/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/notes, internal/base/pac, internal/origin,
+  reconcile/controls, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/matrix,
+  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/scope, reconcile/internal/placement, reconcile/resolution, reconcile/variables]
+reconcile/internal/pipelinerun/dag: [crds, crds/expression, crds/graph, crds/reference, internal/base/notes, reconcile/controls, reconcile/internal/legacy,
+  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo,
+  reconcile/internal/pipelinerun/scope, reconcile/variables]
+reconcile/internal/pipelinerun/expand: [crds, crds/reference, reconcile/variables]
+reconcile/internal/pipelinerun/failure: [crds]
+reconcile/internal/pipelinerun/matrix: [crds, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/variables]
+reconcile/internal/pipelinerun/planner: [crds, crds/defaulting, internal/base/notes, internal/base/pure, internal/origin, reconcile/controls, reconcile/frozen,
+  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children,
+  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/runinfo,
+  reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/placement, reconcile/internal/rejection,
   reconcile/resolution, reconcile/variables]
-reconcile/pipelinerun/internal/runstatus: [crds, crds/reference, internal/base/pure, internal/origin, reconcile/internal/describe,
-  reconcile/pipelinerun/internal/dag, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure, reconcile/pipelinerun/internal/runinfo,
-  reconcile/rerun, reconcile/variables]
-reconcile/pipelinerun/internal/scope: [crds, crds/graph, crds/reference, reconcile/pipelinerun/internal/expand, reconcile/pipelinerun/internal/failure,
-  reconcile/pipelinerun/internal/matrix, reconcile/pipelinerun/internal/runinfo, reconcile/variables]
+reconcile/internal/pipelinerun/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand,
+  reconcile/resolution, reconcile/variables]
+reconcile/internal/pipelinerun/runstatus: [crds, crds/reference, internal/base/pure, internal/origin, reconcile/internal/describe,
+  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/runinfo,
+  reconcile/variables]
+reconcile/internal/pipelinerun/scope: [crds, crds/graph, crds/reference, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand,
+  reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo, reconcile/variables]
+reconcile/internal/pipelinerun_test: [reconcile/internal/features]
+reconcile/internal/placement: [crds, crds/defaulting]
+reconcile/internal/rejection: []
+reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
+reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/notes, internal/network/imagelookup,
+  internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
+  reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
+  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
+  reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest,
+  test/util/transcript, test/util/verdicts]
+reconcile/internal/taskrun/failure: [crds]
+reconcile/internal/taskrun/layout: [crds, internal/base/pure]
+reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
+  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/rejection,
+  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
+  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables]
+reconcile/internal/taskrun/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/imageconfig, internal/base/kubeletvars,
+  internal/base/notes, internal/base/pure, reconcile/internal/legacy, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout,
+  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables, test/util/cputime, test/util/fixture]
+reconcile/internal/taskrun/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/taskrun/failure,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/taskrun/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure,
+  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
+  test/util/cputime, test/util/fixture]
+reconcile/internal/taskrun/transfer: [crds, internal/network/plainhttp, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod, test/util/fixture]
+reconcile/internal/taskrun/workspace: [crds, crds/validation, reconcile/internal/taskrun/layout, reconcile/variables]
+reconcile/internal/taskrun_test: [reconcile/internal/features]
+reconcile/pipelinerun: [crds, indexer, reconcile, reconcile/call, reconcile/concurrency, reconcile/internal/features, reconcile/internal/pipelinerun,
+  reconcile/internal/pipelinerun/planner, reconcile/prestart, reconcile/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
   workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/registryworkspaces, reconcile/variables]
+reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo,
+  reconcile/variables]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, internal/origin, reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
-reconcile/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/cachespec, internal/base/pure, internal/buildcache, internal/network/egress,
-  internal/network/registry, internal/origin, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
-  reconcile/internal/namespacedefaults, reconcile/internal/shell, reconcile/resolution, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/plan,
-  reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace,
-  reconcile/variables, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts]
-reconcile/taskrun/internal/failure: [crds]
-reconcile/taskrun/internal/layout: [crds, internal/base/pure, internal/buildcache, reconcile/internal/registryworkspaces/transfer]
-reconcile/taskrun/internal/plan: [crds, internal/base/pure, internal/buildcache, internal/origin, internal/retrymemory, reconcile, reconcile/controls,
-  reconcile/frozen, reconcile/internal/beside, reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/registryworkspaces,
-  reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/retrywait, reconcile/taskrun/internal/failure,
-  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/pod, reconcile/taskrun/internal/status, reconcile/taskrun/internal/taskspec,
-  reconcile/taskrun/internal/workspace, reconcile/variables]
-reconcile/taskrun/internal/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/cachespec, internal/buildcache, internal/files/edits,
-  internal/retrymemory, reconcile/internal/registryworkspaces/transfer, reconcile/resolution, reconcile/taskrun/internal/failure,
-  reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime,
-  test/util/fixture, test/util/require]
-reconcile/taskrun/internal/status: [crds, internal/base/cachespec, internal/base/pure, internal/buildcache, reconcile/controls, reconcile/internal/describe,
-  reconcile/internal/registryworkspaces/transfer, reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/taskspec,
-  test/util/fixture]
-reconcile/taskrun/internal/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure, reconcile/resolution,
-  reconcile/taskrun/internal/failure, reconcile/taskrun/internal/layout, reconcile/taskrun/internal/workspace, reconcile/variables, test/util/cputime,
-  test/util/fixture]
-reconcile/taskrun/internal/workspace: [crds, crds/validation, reconcile/internal/registryworkspaces, reconcile/taskrun/internal/failure,
-  reconcile/taskrun/internal/layout, reconcile/variables]
+reconcile/taskrun: [crds, internal/base/imageconfig, internal/network/imagelookup, reconcile, reconcile/call, reconcile/concurrency,
+  reconcile/internal/features, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/resolution]
 reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/base/jsontree, test/util/cputime]
 
 # Test support.
@@ -247,6 +297,7 @@ internal/base/externalqueue: []
 internal/base/fastjson: []
 internal/controller/guard: [test/util/require]
 internal/base/hook: []
+internal/base/imageconfig: []
 internal/base/jsontree: [crds, test/util/require]
 internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, test/util/require, wire, workqueue]
 internal/controller/leader: [internal/controller/config, reconcile, shard, test/util/race, test/util/require]
@@ -260,6 +311,8 @@ internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/caches
   internal/controller/runs, internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart,
   reconcile/taskrun, reflector, shard, test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire,
   workqueue]
+internal/base/kubeletvars: []
+internal/base/notes: []
 internal/base/pac: []
 internal/base/cachespec: []
 internal/base/privatevolume: []

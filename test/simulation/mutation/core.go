@@ -22,20 +22,20 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "already-exists-fatal", Description: "AlreadyExists for its own TaskRun fails the PipelineRun", CaughtBy: "I16",
-			Dir: "reconcile/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
+			Dir: "reconcile/internal/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
 			Old: `	case apierrors.IsAlreadyExists(err):
-		return true, r.adoptExistingChild(ctx, key, o, c, err)
+		return true, p.adoptExistingChild(ctx, c, err)
 `,
 			New: `	case apierrors.IsAlreadyExists(err) && mutated("already-exists-fatal"):
-		o.recordRejectedCreate(c.Name, fmt.Errorf("%v", err)) // not wrapped: AlreadyExists would fail only the task
+		p.Rejected[c.Name] = fmt.Errorf("%v", err) // not wrapped: AlreadyExists would fail only the task
 		return true, nil
 	case apierrors.IsAlreadyExists(err):
-		return true, r.adoptExistingChild(ctx, key, o, c, err)
+		return true, p.adoptExistingChild(ctx, c, err)
 `,
 		},
 		{
 			Name: "adopt-by-name", Description: "a run adopts a pod by the owner's name and ignores the owner's UID", CaughtBy: "I1",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("run made again under its name"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("run made again under its name"),
 			Old: `	case controller != nil && controller.UID == run.UID:
 `,
 			New: `	case controller != nil && (controller.UID == run.UID || mutated("adopt-by-name") && controller.Name == run.Name):
@@ -75,15 +75,15 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "restless-start", Description: "every reconcile of a run with a pod resets startTime", CaughtBy: "I4",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
-			Old: `		runStatus.StartTime = pl.clock.podCreationTime(pl.Pod)
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Old: `		runStatus.StartTime = pl.Clock.podCreationTime(pl.Pod)
 	}
 `,
-			New: `		runStatus.StartTime = pl.clock.podCreationTime(pl.Pod)
+			New: `		runStatus.StartTime = pl.Clock.podCreationTime(pl.Pod)
 	}
 	if mutated("restless-start") {
 		start := *runStatus.StartTime
-		start.Time = pl.clock.now.Truncate(time.Second)
+		start.Time = pl.Clock.Now.Truncate(time.Second)
 		runStatus.StartTime = &start
 	}
 `,
@@ -137,7 +137,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "delete-whoever", Description: "a pod is deleted without a UID precondition", CaughtBy: "I8",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("cancel"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("cancel"),
 			Old: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
 `,
 			New: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
@@ -160,18 +160,18 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
-			Old: `	created, err := submitPod(ctx, &r.deps, pod)
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Old: `	created, err := p.submitPod(ctx, pod)
 `,
 			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
 		pod.Name += fmt.Sprint("-", n)
 	}
-	created, err := submitPod(ctx, &r.deps, pod)
+	created, err := p.submitPod(ctx, pod)
 `,
 		},
 		{
 			Name: "pod-of-nobody", Description: "a pod has no owner reference", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
 			Old: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
 `,
 			New: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)}[:map[bool]int{false: 1}[mutated("pod-of-nobody")]],
@@ -179,15 +179,15 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "unwitnessed", Description: "the controller forgets that a deleted pod had started", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
-			Old: `	o.StartObserved = slices.Contains(a.startedAttempts, attempt)
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
+			Old: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt)
 `,
-			New: `	o.StartObserved = slices.Contains(a.startedAttempts, attempt) && !mutated("unwitnessed")
+			New: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt) && !mutated("unwitnessed")
 `,
 		},
 		{
 			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("a claim that is lost"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("a claim that is lost"),
 			Old: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse
 `,
 			New: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse && !mutated("claim-made-anew")
@@ -195,44 +195,44 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "trusting-restart", Description: "the controller trusts a stale cache that shows a run without a pod as not started", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
-			Old: `	if !bypassCache && isMissingPod(o) {
+			Dir: "reconcile/internal/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
+			Old: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil:
 `,
-			New: `	if !bypassCache && isMissingPod(o) && !mutated("trusting-restart") {
+			New: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil && !mutated("trusting-restart"):
 `,
 		},
 		{
 			Name: "secret-logged", Description: "the controller logs a run's params", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("params from a Task"),
-			Old: `	o.Pod = created
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("params from a Task"),
+			Old: `	p.Pod = created
 `,
-			New: `	o.Pod = created
+			New: `	p.Pod = created
 		if mutated("secret-logged") {
-			klog.FromContext(ctx).Info("Reconciling", "params", o.Run.Spec.Params)
+			klog.FromContext(ctx).Info("Reconciling", "params", p.Run.Spec.Params)
 		}
 `,
 		},
 		{
 			Name: "secret-in-event", Description: "an Event contains a run's results", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
-			Old: `	o.Run.Status = action.Status
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
+			Old: `	p.Run.Status = action.Status
 `,
-			New: `	o.Run.Status = action.Status
+			New: `	p.Run.Status = action.Status
 		if mutated("secret-in-event") {
-			r.runClient.Event(o.Run, "Normal", "Results", fmt.Sprint(action.Status.Results))
+			p.Event("Normal", "Results", fmt.Sprint(action.Status.Results))
 			<-time.After(time.Millisecond) // events at the same virtual time would share a name
 		}
 `,
 		},
 		{
 			Name: "secret-in-status", Description: "a run's condition message contains its results", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
-			Old: `	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
+			Old: `	return pl.PatchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 `,
 			New: `	if mutated("secret-in-status") {
 		condition.Message += failure.Invalid("%v", runStatus.Results).Message
 	}
-	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
+	return pl.PatchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 `,
 		},
 		{
@@ -319,29 +319,30 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "written-again", Description: "a completed run gets a new completionTime", CaughtBy: "I5",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("burst of 50"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("burst of 50"),
 			Old: `		return pl.cleanUpCompletedRun()
 `,
 			New: `		if mutated("written-again") {
-			return pl.completeRun(run.Status, run.Succeeded())
+			return pl.CompleteRun(pl.Run.Status, pl.Run.Succeeded())
 		}
 		return pl.cleanUpCompletedRun()
 `,
 		},
 		{
 			Name: "resync-writes", Description: "a resync patches a run that completed long ago", CaughtBy: "I6",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
-			Old: `	uid, version, _ := r.deps.Caches.Known(key)
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Old: `	uid, version, _ := r.parts.Caches.Known(key)
 `,
 			New: `	if mutated("resync-writes") && mutationCount() < 50 {
-		o, err := r.readClusterState(ctx, key)
-		if err == nil && o != nil && o.Run.IsDone() && time.Since(o.Run.Status.CompletionTime.Time) > 6*time.Minute {
-			_, err := r.deps.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+
+		o := r.newPass(key)
+		err := o.observe(ctx)
+		if err == nil && o.Run != nil && o.Run.IsDone() && time.Since(o.Run.Status.CompletionTime.Time) > 6*time.Minute {
+			_, err := r.parts.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+
 			"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
 			return reconcile.Result{}, err
 		}
 	}
-	uid, version, _ := r.deps.Caches.Known(key)
+	uid, version, _ := r.parts.Caches.Known(key)
 `,
 		},
 		{
@@ -352,7 +353,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "quota-is-fatal", Description: "an exceeded quota fails the run", CaughtBy: "fault 17",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("quota refuses at first"),
 			Old: `		return pl.awaitQuota(runStatus, err)
 `,
 			New: `		if mutated("quota-is-fatal") {
@@ -363,18 +364,18 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "timeout-from-creation", Description: "a run's timeout counts from its creation instead of its start", CaughtBy: "I4b",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
-			Old: `	deadline := c.deadline(c.run.Status.StartTime)
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Old: `	deadline := c.Deadline(c.run.Status.StartTime)
 `,
-			New: `	deadline := c.deadline(c.run.Status.StartTime)
+			New: `	deadline := c.Deadline(c.run.Status.StartTime)
 	if mutated("timeout-from-creation") {
-		deadline = c.run.CreationTimestamp.Add(c.timeout)
+		deadline = c.run.CreationTimestamp.Add(c.Timeout)
 	}
 `,
 		},
 		{
 			Name: "early-results", Description: "a run reports results before it completes", CaughtBy: "I4b",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
 			Old: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
 `,
 			New: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
@@ -385,33 +386,33 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "pod-outlives-run", Description: "the pod of a cancelled run keeps running", CaughtBy: "I5b",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("cancel of a long run"),
-			Old: `	return !ended && !hasStopDeadline(pod) &&`,
-			New: `	return !mutated("pod-outlives-run") && !ended && !hasStopDeadline(pod) &&`,
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("cancel of a long run"),
+			Old: `	return !ended && !HasStopDeadline(pod) &&`,
+			New: `	return !mutated("pod-outlives-run") && !ended && !HasStopDeadline(pod) &&`,
 		},
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("sidecars"),
-			Old: "StopPod{pl.Pod.Name, pl.Pod.UID}\n\t}\n\tp := pl.completeAttempt(",
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("sidecars"),
+			Old: "StopPod{pl.Pod.Name, pl.Pod.UID}\n\t}\n\tp := pl.CompleteAttempt(",
 			New: `map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
 	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")]
 	}
-	p := pl.completeAttempt(`,
+	p := pl.CompleteAttempt(`,
 		},
 		{
 			Name: "invalid-ends-early", Description: "an invalid task completes its PipelineRun while other tasks run", CaughtBy: "I5",
-			Dir: "reconcile/pipelinerun", Plans: workloadOnly("pipeline: a result is too short"),
-			Old: `func (p *planner) scheduleTasks() Plan {
+			Dir: "reconcile/internal/pipelinerun", Plans: workloadOnly("pipeline: a result is too short"),
+			Old: `func (p *Planner) scheduleTasks() Plan {
 `,
-			New: `func (p *planner) scheduleTasks() Plan {
-	if mutated("invalid-ends-early") && slices.ContainsFunc(p.dag.Tasks, func(t *dag.Task) bool { return t.State == dag.Invalid }) {
-		return p.writeStatus("", p.statusBuilder().Failed(failure.Invalid("a task is invalid"), p.Run.Status.ChildReferences))
+			New: `func (p *Planner) scheduleTasks() Plan {
+	if mutated("invalid-ends-early") && slices.ContainsFunc(p.DAG.Tasks, func(t *dag.Task) bool { return t.State == dag.Invalid }) {
+		return p.WriteStatus("", p.StatusBuilder().Failed(failure.Invalid("a task is invalid"), p.Run.Status.ChildReferences))
 	}
 `,
 		},
 		{
 			Name: "lists-secrets", Description: "the controller lists a namespace's Secrets before it creates a pod", CaughtBy: "I13",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
 			Old: `	created := &corev1.Pod{}
 `,
 			New: `	if mutated("lists-secrets") {
@@ -422,13 +423,13 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "busy", Description: "a waiting run is reconciled ten times per second", CaughtBy: "I6b",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
-			Old: `	if o.isFinalPlan(p) {
+			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Old: `	if p.isFinalPlan(next) {
 `,
-			New: `	if mutated("busy") && p.Requeue > 0 {
-		p.Requeue = 100 * time.Millisecond
+			New: `	if mutated("busy") && next.Requeue > 0 {
+		next.Requeue = 100 * time.Millisecond
 	}
-	if o.isFinalPlan(p) {
+	if p.isFinalPlan(next) {
 `,
 		},
 		{

@@ -12,16 +12,16 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("prestart: results"),
-			Old: `	adopted, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
+			Dir: "reconcile/internal/features/waiting", Plans: workloadOnly("prestart: results"),
+			Old: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
 `,
-			New: `	adopted, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
+			New: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
 	if mutated("adopted-pod-replaced") && err == nil {
 		<-mutatedAfter("adopted-pod-replaced", 3e9)
-		podKey := types.NamespacedName{Namespace: key.Namespace, Name: a.Name}
-		if current, err := r.deps.Client.GetPod(ctx, podKey); err == nil && client.DiscardPod(ctx, podKey, a.UID, current.ResourceVersion) == nil {
+		podKey := p.Named(a.Name)
+		if current, err := p.API.GetPod(ctx, podKey); err == nil && p.API.Adopter.DiscardPod(ctx, podKey, a.UID, current.ResourceVersion) == nil {
 			adopted.UID, adopted.ResourceVersion, adopted.Spec.NodeName = "", "", ""
-			_, err = r.deps.Client.CreatePod(ctx, adopted)
+			_, err = p.API.CreatePod(ctx, adopted)
 			return false, err
 		}
 	}
@@ -41,13 +41,13 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "late-value-escaped", Description: "a late value keeps the $$ that a kubelet would change to $", CaughtBy: "I22",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("prestart: results"),
+			Dir: "internal/base/kubeletvars", Plans: workloadOnly("prestart: results"),
 			Old: "			length = 2\n",
 			New: "			length = 2\nif mutated(\"late-value-escaped\") { piece = \"$$\" }\n",
 		},
 		{
 			Name: "deadline-from-pod-start", Description: "an adopted pod's deadline ignores the time that it waited", CaughtBy: "I21",
-			Dir: "reconcile/taskrun", Plans: []simulation.Plan{
+			Dir: "reconcile/internal/features/waiting", Plans: []simulation.Plan{
 				{Seed: 1, Workload: simulation.Prestart}, {Seed: 2, Workload: simulation.Prestart}, {Seed: 3, Workload: simulation.Prestart},
 			},
 			Old: `+int64(waited/time.Second)+`,

@@ -6,19 +6,19 @@ func rerunMutations() []Mutation {
 	return []Mutation{
 		{
 			Name: "reserved-wrongly", Description: "a retest changes another annotation of the run that it continues", CaughtBy: "I5",
-			Dir: "reconcile/pipelinerun", Plans: workloadOnly("reuse key"),
+			Dir: "reconcile/internal/features/reuse", Plans: workloadOnly("reuse key"),
 			Old: `crds.AnnotationContinuedBy, a.Source.UID`,
 			New: `map[bool]string{false: crds.AnnotationContinuedBy, true: "other"}[mutated("reserved-wrongly")], a.Source.UID`,
 		},
 		{
 			Name: "continued-twice", Description: "two retests continue the same run", CaughtBy: "I19",
-			Dir: "reconcile/pipelinerun", Plans: []simulation.Plan{{Seed: 1, Workload: "reuse key", Registry: true}}, // a PVC has a second guard
+			Dir: "reconcile/internal/features/reuse", Plans: []simulation.Plan{{Seed: 1, Workload: "reuse key", Registry: true}}, // a PVC has a second guard
 			Old: `ok && types.UID(uid) != o.Run.UID {`, New: `ok && types.UID(uid) != o.Run.UID && !mutated("continued-twice") {`,
 		},
 		{
 			Name: "matrix-not-reused", Description: "a rerun repeats succeeded matrix combinations", CaughtBy: "I19",
-			Dir: "reconcile/pipelinerun", Plans: workloadOnly("rerun"),
-			Old: `|| t.reusedRuns != nil {`, New: `|| t.reusedRuns != nil || t.Matrix != nil && mutated("matrix-not-reused") {`,
+			Dir: "reconcile/internal/pipelinerun", Plans: workloadOnly("rerun"),
+			Old: `|| t.earlierRuns != nil {`, New: `|| t.earlierRuns != nil || t.Matrix != nil && mutated("matrix-not-reused") {`,
 		},
 		{
 			Name: "repeat-after-ignored", Description: "a rerun repeats the tasks that follow an ignored failure", CaughtBy: "I19",

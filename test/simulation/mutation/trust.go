@@ -9,7 +9,7 @@ func trustMutations() []Mutation {
 	return []Mutation{
 		{
 			Name: "any-volume-reused", Description: "a retest reuses files in a volume that other runs can change", CaughtBy: "I33",
-			Dir: "reconcile/pipelinerun", Plans: history(4),
+			Dir: "reconcile/internal/features/reuse", Plans: history(4),
 			Old: `if !c.isKnownSafe(v) {`, New: `if !c.isKnownSafe(v) && !mutated("any-volume-reused") {`,
 		},
 		{
@@ -19,7 +19,7 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "own-pvc-distrusted", Description: "a retest never reuses the files in its source's PVC", CaughtBy: "I35",
-			Dir: "reconcile/pipelinerun", Plans: history(1),
+			Dir: "reconcile/internal/features/reuse", Plans: history(1),
 			Old: `|| c.isOwnClaim(v))`, New: `|| c.isOwnClaim(v) && !mutated("own-pvc-distrusted"))`,
 		},
 	}

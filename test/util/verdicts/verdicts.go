@@ -28,7 +28,7 @@ func Play(t *testing.T, tables []string, except map[string]string, judge func(t 
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}
 	for _, name := range tables {
-		table, err := os.ReadFile("../../crds/validation/testdata/" + name + ".txt")
+		table, err := os.ReadFile("../../../crds/validation/testdata/" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

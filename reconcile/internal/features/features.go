@@ -1,0 +1,65 @@
+// Package features lists the optional features of the reconcilers. README.md says how to add one, and which affect each other.
+package features
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/concurrency"
+	"millrace/reconcile/internal/features/caches"
+	"millrace/reconcile/internal/features/groups"
+	"millrace/reconcile/internal/features/local"
+	"millrace/reconcile/internal/features/masking"
+	"millrace/reconcile/internal/features/memory"
+	"millrace/reconcile/internal/features/registryworkspaces"
+	"millrace/reconcile/internal/features/reserve"
+	"millrace/reconcile/internal/features/reuse"
+	"millrace/reconcile/internal/features/takeover"
+	"millrace/reconcile/internal/features/waiting"
+	"millrace/reconcile/internal/pipelinerun"
+	"millrace/reconcile/internal/taskrun"
+)
+
+// Parts holds what features need from outside the reconcilers. The released types taskrun.Parts and pipelinerun.Parts describe the fields.
+type Parts struct {
+	Groups        *concurrency.Groups
+	Prestart      waiting.Manager
+	CountCaches   func(reports string)
+	RegistryLacks func(ctx context.Context, run *crds.PipelineRun, digests []string) bool
+}
+
+// ForTaskRuns returns the features of TaskRuns, in the order in which their hooks are called.
+func ForTaskRuns(parts Parts) []taskrun.Feature {
+	return []taskrun.Feature{
+		takeover.TaskRuns(),
+		local.TaskRuns(),
+		groups.TaskRuns(parts.Groups),
+		registryworkspaces.TaskRuns(),
+		memory.TaskRuns(),
+		reserve.TaskRuns(),                               // after memory, whose raises it must see
+		caches.TaskRuns(parts.CountCaches, masking.Scan), // a cache that holds a secret is not saved
+		masking.TaskRuns(),
+		reuse.TaskRuns(),
+		waiting.TaskRuns(),
+	}
+}
+
+// ForPipelineRuns returns the features of PipelineRuns, in the order in which their hooks are called.
+func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
+	return []pipelinerun.Feature{
+		takeover.PipelineRuns(),
+		reuse.Reruns(), // before groups, so that a rerun copies its source before it queues
+		local.PipelineRuns(),
+		groups.PipelineRuns(parts.Groups),
+		reuse.Keys(registryworkspaces.FilesAreGone(parts.RegistryLacks)), // after groups, so that it finds the run that it queued behind
+		registryworkspaces.PipelineRuns(),                                // after reuse, because a run that reuses tasks keeps their registry
+		waiting.PipelineRuns(parts.Prestart),
+	}
+}
+
+// WaitingPod implements the released method taskrun.Reconciler.WaitingPod.
+func WaitingPod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1.Pod, error) {
+	return waiting.Pod(ctx, r, run)
+}

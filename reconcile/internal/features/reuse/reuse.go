@@ -1,0 +1,32 @@
+// Package reuse lets a PipelineRun take the successful tasks of an earlier one. A rerun names that run, and a run with a
+// reuse key finds it. The released package rerun decides which tasks are reused.
+package reuse
+
+import (
+	"millrace/crds"
+	"millrace/reconcile/internal/pipelinerun"
+	"millrace/reconcile/internal/pipelinerun/dag"
+	"millrace/reconcile/internal/pipelinerun/planner"
+	"millrace/reconcile/internal/pipelinerun/scope"
+	"millrace/reconcile/internal/taskrun"
+)
+
+// Reruns attaches crds.AnnotationRerunOf to the PipelineRun reconciler. It also has the hooks that apply the reused children of Keys.
+func Reruns() pipelinerun.Feature {
+	return pipelinerun.Feature{
+		Plan:  planner.Feature{Override: nameRequester, Hold: storeSnapshot, Prepare: dropSourcePipeline, Revise: withSigningDisabled},
+		Tasks: dag.Feature{Load: loadRerun, Supply: supplyChildren}, Report: report, LoadPipeline: observeRerun,
+	}
+}
+
+// Keys attaches crds.AnnotationReuseKey to the PipelineRun reconciler. filesAreGone reports whether the files that
+// these results of a run's children refer to are known to be missing.
+func Keys(filesAreGone FilesAreGone) pipelinerun.Feature {
+	start := func(p *planner.Planner, s *scope.Scope, written *crds.PipelineSpec) (planner.Plan, bool) {
+		return prepareReuse(p, query{Key: s.Vars.Text(s.Run.Annotations[crds.AnnotationReuseKey]), Run: s.Run, Pipeline: written, filesAreGone: filesAreGone})
+	}
+	return pipelinerun.Feature{Plan: planner.Feature{Prepare: storeAnswer, Start: start}}
+}
+
+// TaskRuns attaches the feature to the TaskRun reconciler, which marks the PVCs that can no longer be reused.
+func TaskRuns() taskrun.Feature { return taskrun.Feature{BeforePodStarts: markForeignClaims} }

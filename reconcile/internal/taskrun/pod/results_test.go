@@ -1,0 +1,50 @@
+package pod
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/test/util/fixture"
+)
+
+// A result name must appear only once in the results sidecar's args. Otherwise its value would be printed twice and concatenated.
+func TestResultsSidecarArgsListEachResultOnce(t *testing.T) {
+	const spec = `
+taskSpec:
+  results: [{name: replicas}, {name: replicas}]
+  steps: [{name: count, image: x, script: x, results: [{name: shard}, {name: shard}]}]`
+	args := strings.Join(podBuilder{Input{Spec: fixture.TaskRun(t, spec).Spec.TaskSpec}}.resultsSidecar(crds.PodTemplate{}, corev1.Container{}).Args, " ")
+	if strings.Count(args, "replicas") != 1 || strings.Count(args, "step-count/shard") != 1 {
+		t.Errorf("collector arguments: %s", args)
+	}
+}
+
+func TestWorkspaceCanReplaceTheResultsOrArtifactsVolume(t *testing.T) {
+	for workspaceDir, want := range map[string]string{
+		"/other":            "/tekton/results=tekton-internal-results /tekton/artifacts=tekton-internal-artifacts",
+		"/tekton/results":   "/tekton/results=workspace /tekton/artifacts=tekton-internal-artifacts",
+		"/tekton/artifacts": "/tekton/artifacts=workspace /tekton/results=tekton-internal-results",
+	} {
+		run := fixture.TaskRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {results: [{name: r}], workspaces: [{name: w, mountPath: "+
+			workspaceDir+"}], steps: [{image: x, script: x}]}")
+		for _, config := range []Config{{}, {Artifacts: true, ResultsFromLogs: true}} {
+			for _, c := range fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Config: config})).Pod.Spec.Containers {
+				var got []string
+				for _, mount := range c.VolumeMounts {
+					if strings.HasPrefix(mount.Name, "ws-") {
+						mount.Name = "workspace"
+					}
+					if mount.MountPath == "/tekton/results" || mount.MountPath == "/tekton/artifacts" {
+						got = append(got, mount.MountPath+"="+mount.Name)
+					}
+				}
+				if strings.Join(got, " ") != want {
+					t.Errorf("workspace at %s: %s mounts %q, want %q", workspaceDir, c.Name, got, want)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// A container runtime reports reasonRuntimeLost, with exit code 255, for a container that it did not
+// see exit. The kubelet reports reasonNotFound for one that the runtime does not know.
+const (
+	reasonRuntimeLost = "Unknown"
+	reasonNotFound    = "ContainerStatusUnknown"
+)
+
+// podCondition returns the zero value if the pod has no such condition.
+func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind })
+	return condition
+}
+
+// DisruptionTarget returns the reason and message of the pod's DisruptionTarget condition if its status is True, and otherwise "".
+func DisruptionTarget(pod *corev1.Pod) string {
+	if c := podCondition(pod, corev1.DisruptionTarget); c.Status == corev1.ConditionTrue {
+		return strings.TrimSuffix(c.Reason+": "+c.Message, ": ")
+	}
+	return ""
+}
+
+// WasDisrupted reports whether the cluster stopped the pod, as in a node shutdown. It is false if a step had already failed by itself.
+func WasDisrupted(pod *corev1.Pod) bool {
+	nodeStopped := slices.Contains([]string{"NodeShutdown", "Terminated", "NodeLost"}, pod.Status.Reason)
+	return (nodeStopped || DisruptionTarget(pod) != "" || LostContainer(pod)) && !stepFailedByItself(pod)
+}
+
+// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet. It reads the step's
+// termination message instead of comparing timestamps, because the clocks of the node and the API server may differ.
+func stepFailedByItself(pod *corev1.Pod) bool {
+	step := firstFailedStep(pod)
+	if step == nil || step.Reason == reasonNotFound {
+		return false
+	}
+	report := parseStepReport(step.Message)
+	return step.Reason == ReasonOOMKilled || !ranBeforeTerminating(step) ||
+		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
+}
+
+// LostContainer reports whether the first failed container vanished, as it does in a node reboot. The reason ContainerStatusUnknown does not
+// count if the kubelet stopped the pod, because it then means that the container never started.
+func LostContainer(pod *corev1.Pod) bool {
+	for _, status := range slices.Concat(InitContainerStatuses(pod), stepStatuses(pod)) {
+		if t := status.State.Terminated; StepFailed(t) {
+			return t.Reason == reasonRuntimeLost || t.Reason == reasonNotFound && pod.Status.Reason == ""
+		}
+	}
+	return false
+}
+
+// NodeProblem describes the pod's node if that node is not ready, and otherwise returns "". nodeState is a phrase from the Node's status, such as
+// "is unreachable". If it is empty, the controller may be unable to watch Nodes, so NodeProblem checks the pod's conditions instead.
+// On a lost node, a pod that was ready has Ready=false but still has ContainersReady=true.
+func NodeProblem(pod *corev1.Pod, nodeState string) string {
+	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
+		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {
+		nodeState = "is not ready"
+	}
+	if nodeState == "" {
+		return ""
+	}
+	return fmt.Sprintf("node %q %s", pod.Spec.NodeName, nodeState)
+}
+
+// MayRunSteps reports whether the pod is bound to a node and has not completed. Even a terminating or pending pod may
+// be running steps, because an unreachable node does not update the pod's status.
+func MayRunSteps(pod *corev1.Pod) bool { return pod.Spec.NodeName != "" && !IsComplete(pod) }

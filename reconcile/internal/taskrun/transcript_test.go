@@ -1,0 +1,69 @@
+package taskrun
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/test/util/reconciletest"
+	"millrace/test/util/transcript"
+)
+
+// CONTRIBUTING.md explains how to add a transcript, and commands_test.go lists the commands.
+func TestTranscripts(t *testing.T) {
+	transcript.Run(t, "testdata/transcripts/*.txt", func(t *testing.T) transcript.Player {
+		t.Helper()
+		return newWorld(t).play
+	})
+}
+
+// Guarantees 3 and 11: failing any single API call must not change the run's outcome, the number of pods created, or which pod is kept.
+func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
+	start := func(t *testing.T) *reconciletest.Cluster {
+		t.Helper()
+		w := newWorld(t)
+		w.parts.Client = conflictReporter{w.parts.Client.(*APIClient), w}
+		waitOutCreateBackoff(w)
+		t.Cleanup(func() {
+			if status := w.run().Status; status.CompletionTime == nil || status.CompletionTime.Before(status.StartTime) {
+				t.Errorf("got startTime %v and completionTime %v, want them in order", status.StartTime, status.CompletionTime)
+			}
+		})
+		return w.Cluster
+	}
+	reconciletest.PlayWithFaults(t, "testdata/transcripts/outcomes*.txt", start, "lost-request", "lost-response", "conflict", "overloaded", "internal")
+}
+
+// A conflictReporter is a client whose DeletePod passes Conflict errors on. APIClient ignores a Conflict, because it assumes that the pod was
+// replaced. But after a Conflict that the test injects, the same pod still exists.
+type conflictReporter struct {
+	*APIClient
+
+	w *world
+}
+
+func (c conflictReporter) DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (string, error) {
+	resourceVersion, err := c.APIClient.DeletePod(ctx, key, uid, version)
+	if last := c.w.Requests[len(c.w.Requests)-1]; apierrors.IsConflict(last.Err) {
+		return "", last.Err
+	}
+	return resourceVersion, err
+}
+
+// waitOutCreateBackoff makes the transcript command "reconcile" wait and retry after a rejected pod creation, as the work queue would.
+func waitOutCreateBackoff(w *world) {
+	handler := w.Commands["reconcile"]
+	settle := handler.Run
+	handler.Run = func(command transcript.Command) error {
+		err := settle(command)
+		if wait := time.Until(w.reconciler().store.getActiveState(runKey(w.run())).retryCreateAt); err == nil && wait > 0 {
+			time.Sleep(wait)
+			return settle(command)
+		}
+		return err
+	}
+	w.Commands["reconcile"] = handler
+}
