@@ -113,8 +113,10 @@ func describeAction(action plan.Action) string {
 		return "create ResolutionRequest"
 	case plan.DeletePod:
 		return "delete pod"
-	case plan.MarkPodReady, plan.RefreshPod:
+	case plan.MarkPodReady:
 		return "mark pod ready"
+	case plan.RefreshPod:
+		return "refresh pod"
 	case plan.StopPod:
 		return "stop pod"
 	case plan.UnblockPod:

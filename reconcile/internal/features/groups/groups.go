@@ -58,10 +58,9 @@ func joinTaskRun(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
 	return plan.Plan{Why: whyJoin, Actions: []plan.Action{patch}, Requeue: time.Millisecond}, labels != nil
 }
 
-// holdTaskRun leaves a run in its retry backoff alone, so that the queue does not shorten the backoff.
 func holdTaskRun(pl *plan.Planner) (plan.Plan, bool) {
 	wait := notes.Get[*concurrency.Wait](pl.Notes)
-	if wait == nil || pl.State == plan.RetryBackoff {
+	if wait == nil {
 		return plan.Plan{}, false
 	}
 	p := plan.Plan{Why: whyWait}

@@ -26,14 +26,24 @@ type snapshot struct {
 	CopyOf         string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
 }
 
-// nameRequester writes the annotation that tells a rerun from copies of it; see rerun.NeedsRequester.
-func nameRequester(p *planner.Planner) (planner.Plan, bool) {
-	if !rerun.NeedsRequester(p.Run) {
+// copySource makes the writes that precede a rerun's start.
+func copySource(p *planner.Planner) (planner.Plan, bool) {
+	s := notes.Get[*snapshot](p.Notes)
+	switch {
+	case rerun.NeedsRequester(p.Run):
+		return nameRequester(p, cmp.Or(s, &snapshot{})), true
+	case s == nil, rerun.IsRerun(p.Run), p.State == planner.CancelledEarly:
 		return planner.Plan{}, false
+	default:
+		return storeSnapshot(p, s), true
 	}
-	name := cmp.Or(cmp.Or(notes.Get[*snapshot](p.Notes), &snapshot{}).CopyOf, p.Run.Name)
+}
+
+// nameRequester writes the annotation that tells a rerun from copies of it; see rerun.NeedsRequester.
+func nameRequester(p *planner.Planner, s *snapshot) planner.Plan {
+	name := cmp.Or(s.CopyOf, p.Run.Name)
 	patch := planner.PatchMetadata{Annotations: map[string]string{crds.AnnotationReuseRequest: name + "/" + p.Run.Annotations[crds.AnnotationRerunOf]}}
-	return planner.Plan{Why: "copies of the rerun must run every task", Actions: []planner.Action{patch}, Requeue: time.Millisecond}, true
+	return planner.Plan{Why: "copies of the rerun must run every task", Actions: []planner.Action{patch}, Requeue: time.Millisecond}
 }
 
 func dropSourcePipeline(_ *planner.Planner, started *crds.PipelineRun) *failure.Failure {
@@ -41,13 +51,9 @@ func dropSourcePipeline(_ *planner.Planner, started *crds.PipelineRun) *failure.
 	return nil
 }
 
-func storeSnapshot(p *planner.Planner) (planner.Plan, bool) {
-	s := notes.Get[*snapshot](p.Notes)
-	if s == nil || rerun.IsRerun(p.Run) {
-		return planner.Plan{}, false
-	}
+func storeSnapshot(p *planner.Planner, s *snapshot) planner.Plan {
 	if s.Failure != nil {
-		return p.FailEarly(s.Failure), true
+		return p.FailEarly(s.Failure)
 	}
 	next := p.AddStatusAnnotations("the rerun copies its source", s.Annotations)
 	// If the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again.
@@ -59,7 +65,7 @@ func storeSnapshot(p *planner.Planner) (planner.Plan, bool) {
 			next.Actions = slices.Insert(next.Actions, 0, planner.Action(shareClaim{claim}))
 		}
 	}
-	return next, true
+	return next
 }
 
 // withSigningDisabled stops Tekton Chains from signing a rerun in which a TaskRun built an artifact

@@ -5,14 +5,15 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/reconcile/internal/pipelinerun/dag"
 	"millrace/reconcile/internal/pipelinerun/failure"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 	"millrace/reconcile/internal/pipelinerun/scope"
 )
 
 // A Feature holds the planning hooks of an optional feature. A hook may be nil. The planner asks the features in the order
 // of their list. If a hook returns a Plan and true, that plan replaces Tekton's, and no later feature is asked.
 type Feature struct {
-	// Hold keeps a run from starting. Cancellation comes first, but a graceful stop does not. The PipelineRun's event filter
-	// ignores most changes to its metadata, so a hold that waits for one must set Plan.Requeue.
+	// Hold keeps a run from starting. It is asked only while the run is Unresolved or Pending. Any request to stop a held run cancels it.
+	// The PipelineRun's event filter ignores most changes to its metadata, so a hold that waits for one must set Plan.Requeue.
 	Hold func(*Planner) (Plan, bool)
 	// Prepare adds to the first status of a run that may be about to start.
 	Prepare func(*Planner, *crds.PipelineRun) *failure.Failure
@@ -42,7 +43,11 @@ func (p *Planner) askFeatures() (Plan, bool) {
 	if p.State != Unresolved && p.State != Pending {
 		return Plan{}, false
 	}
-	return p.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Hold })
+	plan, held := p.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Hold })
+	if held && runinfo.IsEndingGracefully(p.Run) {
+		return p.FailEarly(p.StatusBuilder().Cancelled()), true
+	}
+	return plan, held
 }
 
 func (p *Planner) firstPlan(hookOf func(*Feature) func(*Planner) (Plan, bool)) (Plan, bool) {

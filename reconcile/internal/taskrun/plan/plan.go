@@ -82,7 +82,7 @@ type Planner struct {
 	Retried bool        // the plan ends an attempt that another follows
 }
 
-// planForState holds Tekton's rules. A plain run passes through the first four cases.
+// planForState holds Tekton's rules. A plain run needs only the first four cases.
 func (pl *Planner) planForState() Plan {
 	switch pl.State {
 	case Unresolved:

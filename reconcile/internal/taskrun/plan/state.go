@@ -14,7 +14,7 @@ import (
 // A State says where a run is in its life. Besides Run and PodLookup, its Observation has the fields that are named here.
 type State int
 
-// A plain run passes through these states in order.
+// A plain run is Unresolved, HasPod and Done in turn. It is NeedsPod for a retry, or if its pod was rejected.
 const (
 	Unresolved State = iota // the run has no status.taskSpec yet; it has Definitions and PodInputs
 	NeedsPod                // the attempt has not started a step, and has no pod; it has PodInputs

@@ -33,7 +33,7 @@ type Draft struct {
 // An Addition is what one feature adds to a pod.
 type Addition struct {
 	Volumes     []corev1.Volume      // features that add a volume with the same name share it
-	Mounts      []corev1.VolumeMount // for every step
+	Mounts      []corev1.VolumeMount // for every step; the API server rejects the pod if a step already mounts that path
 	Init        []corev1.Container   // run before the steps
 	Trailing    []corev1.Container   // run after the steps; list their names in layout.IsTrailing
 	Steps       []StepAddition       // empty, or one for each step
