@@ -9,7 +9,7 @@ import (
 // A Feature holds the pure hooks of an optional feature. A hook may be nil. The planner asks the features in the order of
 // their list. If a hook returns a Plan and true, that plan replaces Tekton's, and no later feature is asked.
 type Feature struct {
-	// Hold keeps a run from starting. It is asked only while the run is Unresolved or Pending, so a held run can still be cancelled.
+	// Hold keeps a run from starting. It is asked only before the run has a task or a pod, and a held run can still be cancelled.
 	Hold func(*Planner) (Plan, bool)
 	// Start is asked when the task is resolved, before each pod is built. It may change the status that is about to be written.
 	Start func(*Planner, *crds.TaskRunStatus) (Plan, bool)
@@ -49,7 +49,8 @@ func (pl *Planner) askFeatures() (Plan, bool) {
 	if p, ok := pl.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Override }); ok {
 		return p, true
 	}
-	if pl.State != Unresolved && pl.State != Pending {
+	looksUnstarted := pl.State == PodLost && pl.Run.Status.TaskSpec == nil // the cached run is stale, so Observe may have held it
+	if pl.State != Unresolved && pl.State != Pending && !looksUnstarted {
 		return Plan{}, false
 	}
 	return pl.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Hold })
