@@ -24,6 +24,7 @@ func (a *app) addConcurrencyGroups() {
 		}
 		runs.LeaderHandlers = append(runs.LeaderHandlers, groups.Watch(runs.Indexer, a.API.Tekton, enqueue, a.Metrics.Concurrency))
 	}
+	a.OnStepDown(groups.StepDown)
 	watch(a.pipelineRuns, a.pipelineRunController)
 	watch(a.taskRuns, a.taskRunController)
 	a.pods.LeaderHandlers = append(a.pods.LeaderHandlers, groups.WatchPods(a.pods.Indexer, a.API.Core, a.ownSelector(taskrun.PodSelector)))
@@ -46,6 +47,7 @@ func (a *app) addPrestart() {
 		parts.PriorityClasses = prestart.PriorityClasses(a.API.Core)
 	}
 	a.waitingPods = prestart.New(parts)
+	a.OnStepDown(a.waitingPods.StepDown)
 	a.pods.LeaderHandlers = append(a.pods.LeaderHandlers, a.waitingPods.HandlePod)
 	a.taskRuns.LeaderHandlers = append(a.taskRuns.LeaderHandlers, a.waitingPods.HandleTaskRun)
 }

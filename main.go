@@ -75,7 +75,7 @@ func main() {
 var wiring = manager.Wiring{Start: start, NewInformer: newInformer, StartInformer: startInformer} //nolint:gochecknoglobals // It is never modified.
 
 // start wires the controller and starts its informers, which run on every replica until ctx is
-// cancelled. The manager calls the returned function only on the leader.
+// cancelled. The manager calls the returned function when this replica first becomes the leader.
 func start(ctx context.Context, group *errgroup.Group, scope *manager.Scope) func(context.Context) error {
 	a := newApp(scope)
 	for _, informer := range a.Informers() {

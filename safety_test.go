@@ -141,6 +141,7 @@ var everyPool = map[string]struct{ flag, resource string }{
 }
 
 // A leader that loses its Lease must cancel its reconciles without waiting for the 25-second drain timeout, because another replica may take over.
+// It then keeps its caches, and continues when it has the Lease again.
 func TestLosingTheLeaseCancelsReconcilesInFlight(t *testing.T) {
 	for name, pool := range everyPool {
 		t.Run(name, func(t *testing.T) {
@@ -160,8 +161,18 @@ func TestLosingTheLeaseCancelsReconcilesInFlight(t *testing.T) {
 				time.Sleep(time.Minute)
 				i.createRun(pool.resource, "ci", runSpecs[pool.resource])
 				leasesFail.Store(true)
-				i.wantFailure("the Lease was lost")
+				time.Sleep(10 * time.Minute)
 				stalled.wantCancelled(i.t, 8*time.Second, 10*time.Second)
+				i.wants("/readyz", "200")
+				i.wants("/healthz", "200")
+				i.wantPods(0)
+
+				leasesFail.Store(false)
+				time.Sleep(5 * time.Second)
+				i.wantPods(1)
+				if lists := len(i.sent("/pods?", "sendInitialEvents=true")); lists != 1 {
+					i.t.Errorf("the pods were listed %d times, want 1", lists)
+				}
 			})
 		})
 	}

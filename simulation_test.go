@@ -304,6 +304,7 @@ func checkCoverage(t *testing.T, workload string, s simulation.Summary) {
 		}
 	}
 	fmt.Printf("workload=%s effects=%v\n", workload, s.Counts)
+	want(simulation.Random, fewQuotaSeeds, "leases_regained")
 	want(simulation.Prestart, fewPrestartSeeds, "adopted", "replaced", "discarded", "crashes", "failovers")
 	want(simulation.Controls, fewControlsSeeds, "failed_fast", "run_full", "matrix_full", "delayed_retries", "not_retried", "crashes", "failovers")
 	want(simulation.Trust, manyTrustSeeds, "verdicts", "clones_reused", "caches_restored", "must_reuse", "must_restore", "crashes")
@@ -353,7 +354,7 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=400777233 workload="features" chaos=1`,
 		// No pod events arrive while a timed-out TaskRun pushes its workspace files to the registry. The controller must not report the files as lost.
 		`seed=1161067988 workload="prestart" chaos=1 registry=true`,
-		// A network stall delays a Lease renewal. The check for unexpected exits (invariant I9b) must count RenewDeadline from the start of the stall.
+		// A network stall delays a Lease renewal, so the leader steps down early.
 		`seed=982187276 workload="storm" chaos=1`,
 		// Another client keeps editing a run whose Task is missing, and each edit causes a Task lookup. The retry rate check (invariant I11b) must allow that.
 		`seed=1781754523 workload="storm" chaos=1`,

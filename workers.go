@@ -77,6 +77,7 @@ func (a *app) addTaskRunWorkers() {
 		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
 		CountCaches:            a.Metrics.BuildCaches(),
 	})
+	a.OnStepDown(a.taskRunReconciler.StepDown)
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
 }
@@ -125,6 +126,7 @@ func (a *app) addPipelineRunWorkers() {
 		ConcurrentCancels: 16,
 	})
 	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
+	a.OnStepDown(a.pipelineRunReconciler.StepDown)
 	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,
 		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks,
 		a.pods, a.stepActions, a.serviceAccounts, a.limitRanges) // these four are for waiting pods

@@ -75,6 +75,17 @@ func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(
 	}
 }
 
+// StepDown forgets what another leader could make untrue. Call it after losing the Lease, when no reconcile is in progress.
+func (g *Groups) StepDown() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	clear(g.members)
+	clear(g.syncStates)
+	g.unjoinedRuns.mu.Lock()
+	defer g.unjoinedRuns.mu.Unlock()
+	clear(g.unjoinedRuns.byUID)
+}
+
 // groupOfRemovedLabel returns a run's old group if the change removed or replaced its group label.
 func groupOfRemovedLabel(c indexer.Change) (group groupKey, lost bool) {
 	if c.Old == nil || c.New == nil {

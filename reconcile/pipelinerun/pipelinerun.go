@@ -76,6 +76,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	return r.core().Reconcile(ctx, key)
 }
 
+// StepDown forgets what another leader could make untrue. Call it after losing the Lease, when no reconcile is in progress.
+func (r *Reconciler) StepDown() { r.core().StepDown() }
+
 // HasUnended reports whether a run has a cached child that has not completed.
 func (r *Reconciler) HasUnended(run types.UID) bool { return r.core().HasUnended(run) }
 

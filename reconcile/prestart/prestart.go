@@ -80,6 +80,15 @@ func New(parts Parts) *Manager {
 	}
 }
 
+// StepDown forgets what another leader could make untrue. Call it after losing the Lease, when no reconcile is in progress.
+func (m *Manager) StepDown() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	clear(m.runs)
+	clear(m.deleting)
+	clear(m.backoffs)
+}
+
 // HasPods reports whether the PipelineRun with that UID has waiting pods.
 func (m *Manager) HasPods(run types.UID) bool { return m.caches.podsByRunUID.Len(run) > 0 }
 

@@ -77,6 +77,9 @@ func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) { r.core().
 // leaves the state of a recreated run intact.
 func (r *Reconciler) RunEnded(key types.NamespacedName) { r.core().RunEnded(key) }
 
+// StepDown forgets what another leader could make untrue. Call it after losing the Lease, when no reconcile is in progress.
+func (r *Reconciler) StepDown() { r.core().StepDown() }
+
 // WaitingPod builds the pod that waits for run, a TaskRun that does not exist yet and has
 // variables.Pending in place of each unknown value. The pod has no owner. WaitingPod returns nil if
 // the task cannot be prestarted. It resolves the Task as the real run will. To pass on the PipelineRun's

@@ -85,8 +85,8 @@ func (s *testEnv) checkExits() {
 			}
 		}
 	}
-	if len(exits) > s.allowedExits {
-		s.t.Errorf("%d controller processes exited unexpectedly, want at most %d: %q", len(exits), s.allowedExits, exits)
+	if len(exits) > 0 {
+		s.t.Errorf("controller processes exited unexpectedly: %q (I9b)", exits)
 	}
 }
 

@@ -11,9 +11,8 @@ import (
 	"millrace/test/faultproxy"
 )
 
-// refused is a scenario in which the API server refuses connections for a minute. The controller loses its Lease, and cannot restart until the outage ends.
+// refused is a scenario in which the API server refuses connections for a minute. The controller loses its Lease meanwhile.
 func refused(s *testEnv) {
-	s.allowedExits = manyExits
 	s.start()
 	s.createRunning("a", sleeps(15))
 	s.must(s.proxy.RefuseConnections())
@@ -43,16 +42,13 @@ func (s *testEnv) checkHalfOpen(limit time.Duration) {
 	s.succeeds("a")
 }
 
-// blackHole drops all traffic for a minute, on both existing and new connections. The leader must exit meanwhile.
+// blackHole drops all traffic for a minute, on both existing and new connections. The leader loses its Lease meanwhile.
 func blackHole(s *testEnv) {
-	s.allowedExits = 10
 	s.start()
 	s.createRunning("a", sleeps(15))
-	leader, from := s.current(), time.Now()
 	s.proxy.BlackHole()
 	s.create("b", quick)
-	s.awaitExit(leader)
-	time.Sleep(time.Until(from.Add(time.Minute)))
+	time.Sleep(time.Minute)
 	s.must(s.proxy.AcceptConnections())
 	s.proxy.Reset()
 	s.succeeds("a", "b")
@@ -93,7 +89,6 @@ func (s *testEnv) podCreation() faultproxy.Request {
 // certificateExpired checks that the controller rejects an expired API server certificate and recovers once it is
 // renewed. The controller may lose its Lease in the meantime.
 func certificateExpired(s *testEnv) {
-	s.allowedExits = manyExits
 	s.start()
 	s.createRunning("a", sleeps(15))
 	s.must(s.proxy.Present(s.proxy.CA, time.Now().Add(-time.Minute)))

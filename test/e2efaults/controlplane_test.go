@@ -6,19 +6,37 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"time"
 )
 
-// restarts returns a scenario that stops a control plane component during a run and then starts it again. The controller may lose its Lease and exit.
+// restarts returns a scenario that stops a control plane component during a run and then starts it again. The controller may lose its Lease.
 func restarts(component string, signal syscall.Signal) func(*testEnv) {
 	return func(s *testEnv) {
-		s.allowedExits = manyExits
 		s.start()
 		s.createRunning("a", sleeps(15))
 		s.create("b", quick)
 		s.stopComponent(component, signal)
 		s.restartComponents()
+		s.succeeds("a", "b")
+	}
+}
+
+// apiServerSuspended returns a scenario in which the API server answers nothing for a while, as during the upgrade of a managed control plane.
+func apiServerSuspended(lasts time.Duration) func(*testEnv) {
+	return func(s *testEnv) {
+		s.start()
+		s.createRunning("a", sleeps(15))
+		s.create("b", quick)
+		pid, err := s.cluster.Process("kube-apiserver")
+		s.must(err)
+		s.must(syscall.Kill(int(pid), syscall.SIGSTOP))
+		resume := sync.OnceFunc(func() { s.must(syscall.Kill(int(pid), syscall.SIGCONT)) })
+		defer resume()
+		time.Sleep(lasts)
+		s.wantHealthy()
+		resume()
 		s.succeeds("a", "b")
 	}
 }

@@ -33,10 +33,9 @@ type testEnv struct {
 	replicas []*replica
 	started  time.Time
 
-	wantPods     map[string]int // the expected number of pods, by run name
-	allowedExits int            // how many times the controller may exit without being signalled
-	leaseless    bool           // leader election is disabled
-	restoredAt   time.Time      // when the etcd backup was restored
+	wantPods   map[string]int // the expected number of pods, by run name
+	leaseless  bool           // leader election is disabled
+	restoredAt time.Time      // when the etcd backup was restored
 }
 
 const (
@@ -44,9 +43,6 @@ const (
 	waitLimit = 4 * time.Minute
 	// propagationDelay is how long the API server may take to enforce a new role, LimitRange or webhook configuration.
 	propagationDelay = 2 * time.Second
-	// manyExits is an effectively unlimited number of allowed controller exits. During an outage the controller can exit very often,
-	// because the test restarts it without the kubelet's backoff.
-	manyExits = 1000
 )
 
 // logDirectory returns the directory of a scenario's logs, relative to the repository's root.

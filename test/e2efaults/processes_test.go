@@ -4,6 +4,7 @@ package e2efaults
 
 import (
 	"os"
+	"strconv"
 	"syscall"
 	"time"
 )
@@ -32,12 +33,11 @@ func sigtermAtWrite(s *testEnv) {
 // leaderSuspended suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT, the old leader may resume its
 // reconciles before it notices that it has lost the Lease. Even so, it must not write anything.
 func leaderSuspended(s *testEnv) {
-	s.allowedExits = 1
 	s.start()
 	standby := s.startStandby()
 	s.createRunning("a", sleeps(30))
 	s.create("b", quick) // this run is in flight when the leader is suspended
-	leader, suspended := s.current(), time.Now()
+	suspended := time.Now()
 	s.signal(syscall.SIGSTOP)
 	s.awaitLeader(standby)
 	s.create("c", quick)
@@ -45,9 +45,8 @@ func leaderSuspended(s *testEnv) {
 	time.Sleep(time.Until(suspended.Add(time.Minute)))
 	resumed := time.Now()
 	s.signal(syscall.SIGCONT)
-	if s.awaitExit(leader) == 0 {
-		s.t.Error("the controller lost its Lease and exited with code 0, want a failure")
-	}
+	time.Sleep(renewDeadline)
+	s.wantHealthy()
 	for _, x := range s.exchangesSince(resumed) {
 		if isWorkloadWrite(x) && x.Committed() {
 			s.t.Errorf("the resumed controller sent %s, want no write without the Lease (I8)", x)
@@ -55,8 +54,24 @@ func leaderSuspended(s *testEnv) {
 	}
 }
 
+// starved gives the controller too little CPU time to renew its Lease: it runs for one second in every 13.
+func starved(s *testEnv) {
+	s.start()
+	s.createRunning("a", sleeps(15))
+	var runs []string
+	for i := range 6 {
+		s.signal(syscall.SIGSTOP)
+		runs = append(runs, "b"+strconv.Itoa(i))
+		s.create(runs[i], quick)
+		time.Sleep(renewDeadline + 2*time.Second)
+		s.signal(syscall.SIGCONT)
+		time.Sleep(time.Second)
+	}
+	s.wantHealthy()
+	s.succeeds(append(runs, "a")...)
+}
+
 func leaseDeleted(s *testEnv) {
-	s.allowedExits = 1
 	s.start()
 	s.createRunning("a", sleeps(15))
 	s.kubectl("", "delete", "lease", leaseName, "--wait=false")

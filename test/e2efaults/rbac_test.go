@@ -104,10 +104,8 @@ func tokenRotated(s *testEnv) {
 	s.awaitWatch(crds.ResourceTaskRuns, from, waitLimit)
 }
 
-// tokenRevoked revokes the controller's token, and provides a new one only after a delay. During the delay, the controller loses its
-// Lease, exits, and fails to start again.
+// tokenRevoked revokes the controller's token, and provides a new one only after a delay. During the delay, the controller loses its Lease.
 func tokenRevoked(s *testEnv) {
-	s.allowedExits = manyExits
 	revoke := s.useRevocableToken()
 	s.start()
 	s.createRunning("a", sleeps(15))

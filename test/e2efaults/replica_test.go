@@ -114,7 +114,7 @@ func (s *testEnv) start() {
 	s.awaitLeader(s.replica)
 }
 
-// startWithoutLease starts the first replica without leader election, so that a long outage cannot make it exit by losing its Lease.
+// startWithoutLease starts the first replica without leader election, so that it keeps trying to work during a long outage.
 func (s *testEnv) startWithoutLease() {
 	s.t.Helper()
 	s.leaseless = true
@@ -234,6 +234,16 @@ func (r *replica) fetch(path string) ([]byte, error) {
 		return nil, fmt.Errorf("GET %s returned %s, want 200", path, response.Status)
 	}
 	return io.ReadAll(response.Body)
+}
+
+// wantHealthy checks that a kubelet would neither restart the first replica nor take it out of the webhook's Service.
+func (s *testEnv) wantHealthy() {
+	s.t.Helper()
+	for _, probe := range []string{"/healthz", "/readyz"} {
+		if _, err := s.fetch(probe); err != nil {
+			s.t.Error(err)
+		}
+	}
 }
 
 func (s *testEnv) metrics() testcluster.Metrics {

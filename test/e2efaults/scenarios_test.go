@@ -2,7 +2,10 @@
 
 package e2efaults
 
-import "syscall"
+import (
+	"syscall"
+	"time"
+)
 
 // A scenario injects a fault. The controller must then pass checkRecovery.
 // The fault catalogue in test/simulation/README.md must list the scenario's name.
@@ -19,6 +22,9 @@ var exclusiveScenarios = []scenario{
 	{"api-server-is-killed", restarts("kube-apiserver", syscall.SIGKILL), "a real server serves errors while it starts"},
 	{"etcd-is-killed", restarts("etcd", syscall.SIGKILL), "the model has no etcd connection to lose"},
 	{"api-server-and-etcd-down-for-60-s", controlPlaneDown, "the real HTTP client adds its own retries during an outage"},
+	{"api-server-suspended-for-25-s", apiServerSuspended(25 * time.Second), "a real server then answers the requests that the client gave up on"},
+	{"api-server-suspended-for-90-s", apiServerSuspended(90 * time.Second), "the real HTTP/2 client also gives up on its connection"},
+	{"api-server-suspended-for-10-min", apiServerSuspended(10 * time.Minute), "real watches reach their longest backoff"},
 	{"etcd-compacted-while-the-watches-are-cut", compacted, "a real etcd and watch cache decide when a version has expired"},
 	{"backup-restored-with-its-versions-raised", restored, "the simulation restores no backup that would roll back a run"},
 	{"crd-deleted-and-applied-again", crdDeleted, "a real server deletes the runs, ends the watches and updates discovery in stages"},
@@ -38,6 +44,7 @@ var parallelScenarios = []scenario{
 
 	{"sigterm-at-write", sigtermAtWrite, "a simulated process has no signal handler or exit code"},
 	{"leader-stopped-for-60-s-beside-a-second-replica", leaderSuspended, "the simulation cannot suspend all goroutines of a process"},
+	{"only-replica-starved-of-cpu", starved, "the simulation cannot suspend all goroutines of a process"},
 	{"lease-deleted", leaseDeleted, "no simulated fault deletes a Lease"},
 	{"nobody-reads-standard-error-any-more", stderrBroken, "a simulated process gets no SIGPIPE"},
 	{"standard-error-is-closed", stderrClosed, "a simulated process has no file descriptors"},

@@ -253,15 +253,12 @@ func (e episode) partition() (heal func()) {
 
 // stallNetwork delays all data between a random controller process and the API server.
 func (e episode) stallNetwork() (resume func()) {
-	p, from := e.anyProcess(e.name), time.Now()
+	p := e.anyProcess(e.name)
 	if p == nil {
 		return nil
 	}
 	p.link.Stall()
-	return func() {
-		e.record(func(f *Facts) { f.stalls = append(f.stalls, period{from, time.Now()}) })
-		p.link.Resume()
-	}
+	return p.link.Resume
 }
 
 // causeConflicts simulates another API client that annotates a run every 50 ms.

@@ -42,14 +42,14 @@ type Facts struct {
 	samples        []sample
 
 	outages       []outage
-	stalls        []period // the times during which one replica's network delayed all data
 	silentWatches []silentWatch
 
-	writer string          // the replica that most recently wrote a run, pod or PVC
-	gone   map[string]bool // the controller processes that were killed or have exited
-	exits  []exit
-	leaks  string // stacks of leaked goroutines
-	logs   lockedBuffer
+	writer  string               // the replica that most recently wrote a run, pod or PVC
+	gone    map[string]bool      // the controller processes that were killed or have exited
+	renewed map[string]time.Time // when each controller process last wrote a Lease
+	exits   []exit
+	leaks   string // stacks of leaked goroutines
+	logs    lockedBuffer
 }
 
 type period struct{ from, to time.Time }
@@ -83,7 +83,7 @@ func newFacts(p Plan, c Config) *Facts {
 		Faults: map[string]int{}, Counts: map[string]int{}, Used: map[Grant]int{},
 		config: c, start: time.Now(), faultless: p.Chaos == 0 && p.Crash == nil && p.StaleRestart == nil && p.MissedEvent == nil,
 		runs: map[types.UID]*Run{}, podsByUID: map[types.UID]*Pod{}, pvcExists: map[types.NamespacedName]bool{},
-		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, gone: map[string]bool{},
+		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, gone: map[string]bool{}, renewed: map[string]time.Time{},
 	}
 }
 
@@ -93,6 +93,12 @@ func (f *Facts) see(e apiserver.Exchange) {
 	f.seeQuotaRejection(e)
 	if !e.Committed() {
 		return
+	}
+	if isController(e.Actor) && e.Resource == "leases" {
+		if last, ok := f.renewed[e.Actor]; ok && e.At.Sub(last) > f.config.RenewDeadline {
+			f.Counts["leases_regained"]++
+		}
+		f.renewed[e.Actor] = e.At
 	}
 	if isController(e.Actor) && work(e.Request) {
 		if f.writer != "" && f.writer != replicaOf(e.Actor) {

@@ -67,14 +67,14 @@ func Invariants() []Invariant {
 		{"I5b", "the pod of a completed run stops", completedRunPodStops},
 		{"I5c", "a started pod and its logs are kept unless the run is cancelled or times out", podLogsAreKept},
 		{"I6b", "without faults, an attempt takes at most 20 reconciles", reconcilesAreBounded},
-		{"I9b", "a process exits only on request or after losing its Lease", noUnexpectedExit},
+		{"I9b", "a process exits only on request", noUnexpectedExit},
 		{"I11b", "a rejected request is retried at most once per second", retriesAreRateLimited},
 	}
 }
 
 // ShardedInvariants returns the invariants for sharded replicas, which have no leader and each cache only their own namespaces.
 func ShardedInvariants() []Invariant {
-	needsLeader := func(i Invariant) bool { return slices.Contains([]string{"I7", "I8", "I9b"}, i.ID) }
+	needsLeader := func(i Invariant) bool { return slices.Contains([]string{"I7", "I8"}, i.ID) }
 	return append(slices.DeleteFunc(Invariants(), needsLeader),
 		Invariant{"I7s", "the caches of all replicas together have as many objects as the server, and the queues are empty", shardCachesConverge},
 		Invariant{"I8s", "only the shard that owns a namespace writes to it, using UID or resourceVersion preconditions",

@@ -103,36 +103,14 @@ func shardsWriteOwnNamespaces(c checker) {
 	})
 }
 
-// noUnexpectedExit checks invariant I9b: a controller process exits only on SIGTERM, after losing its Lease, or during startup. An API error must
-// never cause an exit.
+// noUnexpectedExit checks invariant I9b: a controller process exits only on SIGTERM or during startup. Neither an API error nor the loss of its
+// Lease may cause an exit.
 func noUnexpectedExit(c checker) {
-	type renewal struct {
-		at     time.Time
-		holder string
-	}
-	var renewals []renewal
-	renewed := map[string]time.Time{} // when each controller process last sent a Lease renewal
-	begun := map[string]bool{}        // processes that have sent a list or watch
+	begun := map[string]bool{} // processes that have sent a list or watch
 	c.on(func(e apiserver.Exchange) bool { return listsOrWatches(e.Request) }, func(e apiserver.Exchange) { begun[e.Actor] = true })
-	c.onLeaseWrite(leaseName, func(e apiserver.Exchange, holder string) {
-		if holder != "" && !e.Lost { // count only renewals: skip a release of the Lease, and a write whose response was lost
-			renewals, renewed[e.Actor] = append(renewals, renewal{e.At, holder}), e.Sent
-		}
-	})
 	c.onEnd(func() {
 		for _, x := range filtered(c.exits, func(x exit) bool { return x.terminated.IsZero() && begun[x.actor] }) {
-			sent, earlier := renewed[x.actor], filtered(renewals, func(r renewal) bool { return r.at.Before(x.at) })
-			for _, stall := range c.stalls {
-				if stall.to.Equal(renewed[x.actor]) { // a network stall delayed this renewal, so the leader may have sent it as early as the stall's start
-					sent = stall.from
-				}
-			}
-			// The leader may exit RenewDeadline after its last renewal. Tolerate an exit that is early by up to RetryPeriod plus one second. After a delayed
-			// request or a lost response, the leader's own timer starts before the renewal time recorded here.
-			held := len(earlier) > 0 && earlier[len(earlier)-1].holder == replicaOf(x.actor)
-			if age := x.at.Sub(sent); held && age < c.config.RenewDeadline-c.config.RetryPeriod-time.Second {
-				c.reportf("%s exited %s while it held the Lease, %s after its last renewal", x.actor, exitStatus(x.err), age)
-			}
+			c.reportf("%s exited %s, although it was not told to", x.actor, exitStatus(x.err))
 		}
 	})
 }

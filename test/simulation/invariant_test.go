@@ -114,11 +114,8 @@ var scripts = map[string][]string{
 		"taskrun a; assign blue; {|standby:} assign blue; wait 1s; pod a",
 		"taskrun a; assign blue; wait {1s|31s}; pod a",
 	},
-	"I9": {"{stop 1s|leak}", "stop {1s|31s}"},
-	"I9b": {
-		"list-pipelines; wait {1m|0s}; exit",
-		"list-pipelines; wait 1m; stall {0s|1s}; wait 17s; exit",
-	},
+	"I9":  {"{stop 1s|leak}", "stop {1s|31s}"},
+	"I9b": {"list-pipelines; wait 1m; {stop 1s|exit}"},
 	"I10": {
 		"exist 1 taskruns; scrape queue={1|2}",
 		"exist 1 pipelineruns; scrape pipeline-queue={1|2}",

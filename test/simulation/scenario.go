@@ -34,6 +34,8 @@ func Scenarios() []Workload {
 		{Name: hangs, Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
 		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
 		lostFiles(),
+		{Name: "the only replica loses its Lease", Duration: 5 * time.Minute, Users: onlyReplicaLosesLease, check: leaseIsRegained},
+		{Name: "a leader returns with a stale cache", Replicas: 2, Duration: 7 * time.Minute, Users: leaderReturnsStale, check: leaseIsRegained},
 		{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
 	}
 }

@@ -269,11 +269,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"grant": func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
 		"lease": func() { s.lease(leaseName, "") },
 		// "assign" acquires a shard Lease. Only "assign blue" puts the namespace blue in that shard.
-		"assign": func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
-		"stall": func() { // records a 20 s network stall and renews the Lease; "stall 5s" means that the stall ended 5 s ago
-			s.stalls = []period{{time.Now().Add(-d - 20*time.Second), time.Now().Add(-d)}}
-			s.lease(leaseName, "")
-		},
+		"assign":  func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
 		"crash":   func() { s.gone[s.actor()] = true },
 		"exit":    func() { s.exits = []exit{{actor: s.actor(), at: time.Now()}} },

@@ -10,7 +10,6 @@ import (
 	"os"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/tools/leaderelection"
@@ -18,7 +17,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/controller/config"
-	"millrace/reconcile"
 	"millrace/shard"
 )
 
@@ -27,9 +25,22 @@ const LeaseName = "millrace-controller"
 
 var errLeaseLost = errors.New("the Lease was lost to another replica or could not be renewed")
 
+// Repeat calls elect, which must call [Run] with onLost, again each time that the Lease is lost. held is cancelled only by onLost.
+func Repeat(ctx context.Context, elect func(held context.Context, onLost context.CancelCauseFunc) error) error {
+	for {
+		held, onLost := context.WithCancelCause(context.WithoutCancel(ctx))
+		err := elect(held, onLost)
+		onLost(nil)
+		if ctx.Err() != nil || !errors.Is(err, errLeaseLost) {
+			return err
+		}
+		klog.FromContext(ctx).Error(err, "Stopped reconciling until this replica acquires a Lease again")
+	}
+}
+
 // Run acquires the Lease, calls work once and returns its error. It releases the Lease only after
 // work returns. If the Lease is lost, a successor may already be running: Run calls onLost, cancels
-// work and returns an error, and the process should exit.
+// work and returns an error.
 func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
 	// The elector ignores ctx's cancellation, so that it renews the Lease until work has returned.
 	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
@@ -81,16 +92,6 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 		return errLeaseLost
 	}
 	return err
-}
-
-// While wraps fn so that cancelling ctx also cancels every reconcile in flight.
-func While(ctx context.Context, fn reconcile.Func) reconcile.Func {
-	return func(reconcileCtx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-		reconcileCtx, cancel := context.WithCancelCause(reconcileCtx)
-		defer cancel(nil)
-		defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
-		return fn(reconcileCtx, key)
-	}
 }
 
 // watchForLeaseLoss calls stop if the elector exits or the Lease expires. It returns a func that

@@ -287,13 +287,19 @@ func TestStandbyStopsWithoutError(t *testing.T) {
 func TestLeaseLossCancelsReconciles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mayWork, lose := context.WithCancelCause(t.Context())
-		fn := While(mayWork, func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
+		var term Term
+		term.Begin(mayWork)
+		fn := term.Guard(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
 			<-ctx.Done()
 			return reconcile.Result{}, context.Cause(ctx)
 		})
 		time.AfterFunc(time.Second, func() { lose(errLeaseLost) })
 		if _, err := fn(t.Context(), types.NamespacedName{}); !errors.Is(err, errLeaseLost) {
 			t.Errorf("ended by %v", err)
+		}
+		term.End()
+		if _, err := fn(t.Context(), types.NamespacedName{}); err != nil {
+			t.Errorf("a reconcile ran between two terms, and ended by %v", err)
 		}
 	})
 }

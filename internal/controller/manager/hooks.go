@@ -55,9 +55,9 @@ func (h *ControllerHooks) Queue(cfg workqueue.Config[types.NamespacedName]) work
 // out, so that `millrace why` can show the reason.
 func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debugHooks.Dropped(reason) }
 
-// Func wraps fn to trace each reconcile, and to cancel it if the Lease is lost.
+// Func wraps fn to trace each reconcile, and to run it only while this replica holds its Lease.
 func (h *ControllerHooks) Func(fn reconcile.Func) reconcile.Func {
-	return h.tracing.Func(h.scope.cancelOnLeaseLoss(fn))
+	return h.tracing.Func(h.scope.term.Guard(fn))
 }
 
 // Pool adds the hooks to a worker pool's configuration.

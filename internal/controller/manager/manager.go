@@ -73,9 +73,9 @@ type process struct {
 	settingsInformers []settingsInformer
 	webhook           webhookServer
 
-	currentScope    atomic.Pointer[Scope] // nil while this replica has no namespaces assigned
-	shardMember     *shard.Member         // nil unless sharding is on
-	unshardedLeader *shard.Leader         // detects sharded replicas; nil if sharding is on
+	currentScope    atomic.Pointer[Scope]        // nil while this replica has no namespaces assigned
+	shardMember     atomic.Pointer[shard.Member] // nil unless sharding is on
+	unshardedLeader *shard.Leader                // detects sharded replicas; nil if sharding is on
 
 	electionStart    atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
 	shardBecameReady atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
@@ -99,8 +99,6 @@ func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host H
 	if p.metricsListener, err = p.host.Listen(ctx, "tcp", cfg.Bind); err != nil {
 		return fmt.Errorf("--bind-address=%s: %w", cfg.Bind, err)
 	}
-	leaseCtx, onLeaseLost := context.WithCancelCause(context.WithoutCancel(ctx))
-	defer onLeaseLost(nil)
 	if p.webhook, err = p.newWebhookServer(ctx); err != nil {
 		return err
 	}
@@ -112,7 +110,7 @@ func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host H
 		mode = p.shardedMode
 		p.inspector.Shared(p.ownedNamespaceFraction)
 	}
-	return p.run(ctx, mode(leaseCtx, onLeaseLost))
+	return p.run(ctx, mode())
 }
 
 func newProcess(cfg config.Config, restConfig *rest.Config, host Host, wiring Wiring) (p *process, err error) {
@@ -172,24 +170,27 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 }
 
 // unshardedMode caches all namespaces at all times, and runs the workers while this replica leads.
-func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
+func (p *process) unshardedMode() runMode {
 	p.unshardedLeader = shard.NewLeader(p.shardLeases(), p.cfg.RetryPeriod/2)
 	setLeaderMetric := func(bool) {}
 	if p.cfg.LeaderElect {
 		setLeaderMetric = p.registry.Leader(leader.LeaseName) // the gauge is 0 until the workers start
 	}
 	return func(cacheCtx context.Context, group *errgroup.Group) func(context.Context) error {
-		lead := newScope(leaseCtx, p, shard.Range{}).start(cacheCtx, group)
+		s := newScope(p, shard.Range{})
+		s.start(cacheCtx, group)
 		return func(ctx context.Context) error {
-			if !p.cfg.LeaderElect {
-				return leader.UnlessStopped(ctx, lead)(ctx)
-			}
-			work := func(ctx context.Context) error {
-				setLeaderMetric(true)
-				defer setLeaderMetric(false)
-				return lead(ctx)
-			}
-			return leader.Run(ctx, p.cfg, p.clients.leaderLock, leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader, work)), onLeaseLost)
+			return leader.Repeat(ctx, func(held context.Context, onLost context.CancelCauseFunc) error {
+				lead := func(ctx context.Context) error {
+					setLeaderMetric(true)
+					defer setLeaderMetric(false)
+					return s.lead(ctx, held)
+				}
+				if !p.cfg.LeaderElect {
+					return leader.UnlessStopped(ctx, lead)(ctx)
+				}
+				return leader.Run(ctx, p.cfg, p.clients.leaderLock, leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader, lead)), onLost)
+			})
 		}
 	}
 }
@@ -228,7 +229,7 @@ func (p *process) isLeading() bool {
 // ownedNamespaceFraction returns the fraction of the namespace hash space that this replica owns.
 func (p *process) ownedNamespaceFraction() float64 {
 	s := p.currentScope.Load()
-	if s == nil {
+	if s == nil || !p.isLeading() {
 		return 0
 	}
 	return s.namespaceRange.Fraction()
@@ -258,7 +259,7 @@ func (p *process) checkReady(ctx context.Context) error {
 		shardingErr = p.checkShardingReady()
 	}
 	err := errors.Join(readinessCheck(ctx, informers...)(), shardingErr, invalidSettingError(p.clients.Settings), p.webhook.checkReady())
-	if err == nil && p.shardMember != nil && (s != nil || p.shardMember.Led()) {
+	if member := p.shardMember.Load(); err == nil && member != nil && (s != nil || member.Led()) {
 		p.shardBecameReady.Store(true)
 	}
 	return err

@@ -2,7 +2,6 @@ package manager
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 
@@ -14,6 +13,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/leader"
 	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/prune"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/tracing"
@@ -31,7 +31,7 @@ type Wiring struct {
 
 	// Start builds the informers and controllers of a scope, and starts the informers. Without sharding, the manager calls Start once.
 	// With sharding, it calls Start whenever the replica's namespace range changes. The manager calls runWorkers
-	// when this replica becomes the leader. To drain the workers, it cancels the context that it passed to runWorkers.
+	// once, when this replica first becomes the leader. To drain the workers, it cancels the context that it passed to runWorkers.
 	Start func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
 }
 
@@ -46,34 +46,34 @@ type Scope struct {
 	// OthersSendCloudEvents reports whether Tekton's events controller sends the runs' CloudEvents instead of Millrace. [Wiring.Start] may set it.
 	OthersSendCloudEvents func() bool
 
-	process           *process
-	namespaceRange    shard.Range
-	transform         transform.Func // strips the fields that no reconciler reads
-	cancelOnLeaseLoss func(reconcile.Func) reconcile.Func
-	standby           runs.Standby
-	informers         []*Informer
-	controllers       []*ControllerHooks
-	otherPools        []*reconcile.Pool
-	onTakeOver        []func()
+	process        *process
+	namespaceRange shard.Range
+	transform      transform.Func // strips the fields that no reconciler reads
+	term           leader.Term
+	workers        *workers
+	pruneTrace     func() prune.Trace // registers the metrics in the first term
+	standby        runs.Standby
+	informers      []*Informer
+	controllers    []*ControllerHooks
+	otherPools     []*reconcile.Pool
+	onTakeOver     []func()
+	onStepDown     []func()
 }
 
-// newScope returns an empty Scope. Cancelling leaseCtx cancels the scope's reconciles.
-func newScope(leaseCtx context.Context, p *process, hashRange shard.Range) *Scope {
+// newScope returns an empty Scope.
+func newScope(p *process, hashRange shard.Range) *Scope {
 	s := &Scope{
 		Config: p.cfg, API: p.clients, Metrics: p.registry.Part(), Tracer: p.tracer,
 		process: p, namespaceRange: hashRange, transform: p.clients.Settings.Now().Transform(),
-		cancelOnLeaseLoss: func(fn reconcile.Func) reconcile.Func { return leader.While(leaseCtx, fn) },
 	}
-	s.CloudEvents = s.newCloudEventSender()
+	s.CloudEvents, s.pruneTrace = s.newCloudEventSender(), sync.OnceValue(s.Metrics.Pruner)
 	return s
 }
 
-// start calls Wiring.Start, which builds the scope's informers and controllers. The informers run until cacheCtx is
-// cancelled. start returns the function to run while this replica is the leader.
-func (s *Scope) start(cacheCtx context.Context, group *errgroup.Group) (lead func(context.Context) error) {
-	runWorkers := s.process.wiring.Start(cacheCtx, group, s)
+// start calls Wiring.Start, which builds the scope's informers and controllers. The informers run until cacheCtx is cancelled.
+func (s *Scope) start(cacheCtx context.Context, group *errgroup.Group) {
+	s.workers = newWorkers(cacheCtx, group, s.process.wiring.Start(cacheCtx, group, s))
 	s.process.currentScope.Store(s)
-	return func(ctx context.Context) error { return s.lead(ctx, runWorkers) }
 }
 
 // NewTestScope returns an empty scope with default settings, so that a test can build
@@ -85,10 +85,12 @@ func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Confi
 	}
 	context.AfterFunc(ctx, p.clients.close)
 	p.clients.Settings = settings.New(settings.Trace{})
-	return newScope(ctx, p, shard.Range{}), nil
+	s := newScope(p, shard.Range{})
+	s.term.Begin(ctx)
+	return s, nil
 }
 
-// Leading is a predicate that is true once this replica is the leader.
+// Leading is a predicate that is true while this replica is the leader.
 func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsOver(c) }
 
 // Informers returns the registered informers.
@@ -106,35 +108,6 @@ func (s *Scope) Pools() []*reconcile.Pool {
 // AddPool registers an extra worker pool, besides those for TaskRuns and PipelineRuns. Like every pool, it cancels its reconciles if the
 // leader Lease is lost. The function takeOver is called when this replica becomes the leader, and must fill the queue.
 func (s *Scope) AddPool(queue *Queue, fn reconcile.Func, cfg reconcile.PoolConfig, takeOver func()) {
-	s.otherPools = append(s.otherPools, reconcile.NewPool(queue.Name(), queue, s.cancelOnLeaseLoss(fn), cfg))
+	s.otherPools = append(s.otherPools, reconcile.NewPool(queue.Name(), queue, s.term.Guard(fn), cfg))
 	s.onTakeOver = append(s.onTakeOver, takeOver)
-}
-
-// TakeOver switches this replica from standby to leader, and enqueues every cached run.
-func (s *Scope) TakeOver() {
-	for _, c := range s.controllers {
-		s.standby.TakeOver(c.activeRuns, c.queue)
-	}
-	for _, takeOver := range s.onTakeOver {
-		takeOver()
-	}
-}
-
-// lead does the leader's work. It calls TakeOver, and then runs the workers until ctx is cancelled and they have drained.
-// Meanwhile it runs the pruner and the CloudEvents sender. The sender stops only after the last worker.
-func (s *Scope) lead(ctx context.Context, runWorkers func(context.Context) error) error {
-	s.TakeOver()
-	sending, stopSending := context.WithCancel(context.WithoutCancel(ctx))
-	var sender errgroup.Group
-	sender.Go(func() error { return s.CloudEvents.Run(sending) })
-	pruning, stopPruning := context.WithCancel(ctx)
-	var pruner sync.WaitGroup
-	pruner.Go(func() { s.runPruner(pruning) })
-
-	err := runWorkers(ctx)
-
-	stopPruning()
-	pruner.Wait()
-	stopSending()
-	return errors.Join(err, sender.Wait())
 }

@@ -72,7 +72,8 @@ func (s *Scope) markSynced(t *testing.T) {
 // A rebalance affects all replicas at once. If it made them unready, the webhook Service would have no endpoints.
 func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
-	p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
+	p := &process{clients: &Clients{Settings: settings.New(settings.Trace{})}}
+	p.shardMember.Store(shard.NewMember(nil, shard.MemberConfig{}))
 	p.electionStart.Store(&time.Time{})
 	ready := p.probes(ctx).checkReady
 	wantProbe(t, "on a standby replica", ready, "")
@@ -96,7 +97,8 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 // A new replica is unready until it owns a shard or one lease duration has passed. Otherwise a rolling update would move on before the replica has any work.
 func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
+		p := &process{clients: &Clients{Settings: settings.New(settings.Trace{})}}
+		p.shardMember.Store(shard.NewMember(nil, shard.MemberConfig{}))
 		p.cfg.LeaseDuration = 15 * time.Second
 		ready := p.probes(t.Context()).checkReady
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {

@@ -54,7 +54,7 @@ func (s *Scope) runPruner(ctx context.Context) {
 	pruner := prune.Pruner{
 		Cluster: prune.Cluster{Client: s.API.CoreV1, SystemNamespace: s.Config.Namespace, Namespace: s.Config.WatchNamespace},
 		Caches:  caches, Interval: s.Config.PruneInterval, Rate: s.Config.PruneRate,
-		Recorder: s.API.Recorder, Trace: s.Metrics.Pruner(),
+		Recorder: s.API.Recorder, Trace: s.pruneTrace(),
 	}
 	for _, informer := range s.informers {
 		if informer.Name() == "pods" {

@@ -14,20 +14,27 @@ import (
 
 // shardedMode reconciles this replica's namespace range while it holds a shard Lease. It builds new
 // informers for each range. Reused informers would report objects outside the new range as deleted.
-func (p *process) shardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
-	leases := p.shardLeases()
-	p.shardMember = shard.NewMember(leases, shard.MemberConfig{
-		Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.namespaceWeights, Trace: p.registry.Sharding(),
-	})
-	runRange := func(ctx context.Context, hashRange shard.Range) error {
-		return p.runNamespaceRange(leaseCtx, ctx, hashRange)
+func (p *process) shardedMode() runMode {
+	trace := p.registry.Sharding()
+	newMember := func() *shard.Leases { // for each election, so that it trusts nothing that it saw in an earlier term
+		leases := p.shardLeases()
+		p.shardMember.Store(shard.NewMember(leases, shard.MemberConfig{
+			Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.namespaceWeights, Trace: trace,
+		}))
+		return leases
 	}
+	newMember()
 	return func(context.Context, *errgroup.Group) func(context.Context) error {
 		return func(ctx context.Context) error {
 			now := time.Now()
 			p.electionStart.Store(&now)
-			run := func(ctx context.Context) error { return p.shardMember.Run(ctx, runRange) }
-			return leader.Run(ctx, p.cfg, leases, run, onLeaseLost)
+			scopes := &shardScopes{process: p}
+			err := leader.Repeat(ctx, func(held context.Context, onLost context.CancelCauseFunc) error {
+				lock := watchedLock{newMember(), scopes.dropIdle}
+				runRange := func(ctx context.Context, r shard.Range) error { return scopes.run(ctx, held, r) }
+				return leader.Run(ctx, p.cfg, lock, func(ctx context.Context) error { return p.shardMember.Load().Run(ctx, runRange) }, onLost)
+			})
+			return errors.Join(err, scopes.dropIdle())
 		}
 	}
 }
@@ -39,39 +46,20 @@ func (p *process) shardLeases() *shard.Leases {
 	})
 }
 
-// runNamespaceRange runs the informers and workers for one range, until ctx is cancelled.
-func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange shard.Range) error {
-	defer func() {
-		p.currentScope.Store(nil)
-		p.registry.Part() // Part discards the previous child registry, which holds this range's metrics
-	}()
-	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
-	defer stopCaches()
-	group, cacheCtx := errgroup.WithContext(cacheCtx)
-	lead := newScope(leaseCtx, p, hashRange).start(cacheCtx, group)
-	group.Go(func() error {
-		defer stopCaches()
-		workCtx, stop := context.WithCancel(ctx)
-		defer stop()
-		defer context.AfterFunc(cacheCtx, stop)() // stop when any component fails
-		return leader.UnlessStopped(ctx, lead)(workCtx)
-	})
-	return group.Wait()
-}
-
 var errNoShardAssignment = errors.New("waiting for a shard assignment")
 
 // checkShardingReady returns an error while this replica waits for a namespace range. A new replica
 // stays unready for up to one Lease duration, in case a stopping replica releases a range to it.
 func (p *process) checkShardingReady() error {
-	if p.shardMember == nil {
+	member := p.shardMember.Load()
+	if member == nil {
 		return p.unshardedLeader.Ready()
 	}
 	since := p.electionStart.Load()
 	if p.currentScope.Load() == nil && (since == nil || time.Since(*since) < p.cfg.LeaseDuration) {
 		return errNoShardAssignment
 	}
-	return p.shardMember.Ready()
+	return member.Ready()
 }
 
 // namespaceWeights returns the cached bytes per namespace, or false until the caches have synced.

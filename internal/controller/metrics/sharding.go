@@ -16,7 +16,7 @@ func (r *Registry) Sharding() shard.Trace {
 	ratio := gauge("sharding_share_ratio", "This replica's fraction of all namespace hashes. The sum over all replicas is 1, except during rebalancing.")
 	assignments := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "sharding_shares_total",
-		Help: "Times this replica was assigned a range of namespaces and started with empty caches.",
+		Help: "Times this replica started work on a range of namespaces.",
 	})
 	return shard.Trace{
 		Looked: func(n, v int) { members.Set(float64(n)); version.Set(float64(v)) },

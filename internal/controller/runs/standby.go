@@ -15,8 +15,11 @@ import (
 // the queue would otherwise grow without bound.
 type Standby struct{ isLeader atomic.Bool }
 
-// IsOver is a predicate that is true once this replica has taken over.
+// IsOver is a predicate that is true from TakeOver to StepDown.
 func (s *Standby) IsOver(indexer.Change) bool { return s.isLeader.Load() }
+
+// StepDown disables the handlers again.
+func (s *Standby) StepDown() { s.isLeader.Store(false) }
 
 // TakeOver enables the handlers and enqueues every cached run. Completed runs get low priority. No
 // key is missed, because the cache is updated before the handlers run.

@@ -116,3 +116,17 @@ func (r *Reconciler) HasControls(key types.NamespacedName) (has bool) {
 	r.runStates.with(key, func(record *runRecord) { has = record.hasControls })
 	return has
 }
+
+// StepDown drops all that the reconciler remembers, except which children were created. Another leader may
+// change a run, or add children, before the caches show it.
+func (r *Reconciler) StepDown() {
+	s := &r.runStates
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for key, record := range s.records {
+		*record = runRecord{unrecorded: record.unrecorded}
+		if len(record.unrecorded) == 0 {
+			delete(s.records, key)
+		}
+	}
+}

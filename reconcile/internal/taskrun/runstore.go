@@ -276,6 +276,20 @@ func (r *Reconciler) RunEnded(key types.NamespacedName) {
 	r.store.freeActiveState(key, "")
 }
 
+// StepDown drops all that the reconciler remembers, except what the watch events of a standby would also have shown.
+func (r *Reconciler) StepDown() {
+	m := &r.store
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for key, record := range m.records {
+		var kept runRecord
+		if a := record.active; a != nil && len(a.startedAttempts) > 0 {
+			kept.active = &activeRun{missingFromRunCache: a.missingFromRunCache, startedAttempts: a.startedAttempts, deletedPod: a.deletedPod}
+		}
+		m.putLocked(key, kept)
+	}
+}
+
 func runKey(run *crds.TaskRun) types.NamespacedName {
 	return types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 }

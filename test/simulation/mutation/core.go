@@ -121,6 +121,27 @@ func Mutations() []Mutation {
 	}`,
 		},
 		{
+			Name: "writes-between-terms", Description: "a timer starts a reconcile after the Lease was lost", CaughtBy: "I8",
+			Dir: "internal/controller/leader", Plans: workloadOnly("the only replica loses its Lease"),
+			Old: `		held, ok := t.enter()
+`,
+			New: `		if mutated("writes-between-terms") {
+			return fn(ctx, key)
+		}
+		held, ok := t.enter()
+`,
+		},
+		{
+			Name: "remembers-last-term", Description: "a returning leader trusts what it knew in its last term", CaughtBy: "I16",
+			Dir: "internal/controller/manager", Plans: workloadOnly("a leader returns with a stale cache"),
+			Old: `		forget()
+`,
+			New: `		if !mutated("remembers-last-term") {
+			forget()
+		}
+`,
+		},
+		{
 			Name: "standby-works", Description: "a standby starts reconciling after 20 s without the Lease", CaughtBy: "I8",
 			Dir: "internal/controller/leader", Plans: workloadOnly("two replicas"),
 			Old: `	case <-leading:

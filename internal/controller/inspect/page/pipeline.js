@@ -353,7 +353,7 @@ function renderReport(r) {
 // replicaRole describes this replica. With sharding, "leads" means that its caches have synced.
 function replicaRole() {
   if (snapshot.share === undefined) return snapshot.leads ? "is the leader" : "is a standby with warm caches and empty queues";
-  if (snapshot.share === 0) return "has no shard assignment and empty caches";
+  if (snapshot.share === 0) return "has no shard assignment";
   return `${snapshot.leads ? "reconciles" : "is syncing"} its shard, ${(100 * snapshot.share).toFixed(1)} % of the namespace hash space`;
 }
 

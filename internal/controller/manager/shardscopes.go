@@ -1,0 +1,104 @@
+package manager
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"millrace/internal/controller/leader"
+	"millrace/shard"
+)
+
+// shardScopes starts a Scope for each namespace range of a sharded replica. If the Lease is lost, it keeps that
+// Scope's caches, because the replica usually gets the same range back.
+type shardScopes struct {
+	process *process
+
+	mu   sync.Mutex
+	idle *startedScope // nil during work
+}
+
+type startedScope struct {
+	*Scope
+
+	cacheCtx context.Context // ends if an informer fails
+	stop     func() error
+}
+
+// run works on one range until ctx is cancelled. held is as for Scope.lead.
+func (ss *shardScopes) run(ctx, held context.Context, hashRange shard.Range) error {
+	s, err := ss.take(ctx, hashRange)
+	if err != nil {
+		return err
+	}
+	workCtx, stop := context.WithCancel(ctx)
+	defer stop()
+	defer context.AfterFunc(s.cacheCtx, stop)()
+	err = leader.UnlessStopped(ctx, func(ctx context.Context) error { return s.lead(ctx, held) })(workCtx)
+	if s.workers.haveExited() {
+		return cmp.Or(s.stop(), err)
+	}
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
+	ss.idle = s
+	return err
+}
+
+// take returns the idle scope if it has this range, and otherwise replaces it.
+func (ss *shardScopes) take(ctx context.Context, hashRange shard.Range) (*startedScope, error) {
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
+	if s := ss.idle; s != nil && s.namespaceRange == hashRange {
+		ss.idle = nil
+		return s, nil
+	}
+	if err := ss.dropIdleLocked(); err != nil {
+		return nil, err
+	}
+	p := ss.process
+	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
+	group, cacheCtx := errgroup.WithContext(cacheCtx)
+	s := newScope(p, hashRange)
+	s.start(cacheCtx, group)
+	return &startedScope{s, cacheCtx, func() error {
+		stopCaches()
+		err := group.Wait()
+		p.currentScope.Store(nil)
+		p.registry.Part() // Part discards the previous child registry, which holds this range's metrics
+		return err
+	}}, nil
+}
+
+func (ss *shardScopes) dropIdle() error {
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
+	return ss.dropIdleLocked()
+}
+
+func (ss *shardScopes) dropIdleLocked() error {
+	s := ss.idle
+	if s == nil {
+		return nil
+	}
+	ss.idle = nil
+	return s.stop()
+}
+
+// A watchedLock calls onTaken whenever it finds that other replicas hold the Leases that this one could have.
+type watchedLock struct {
+	resourcelock.Interface
+
+	onTaken func() error
+}
+
+// Get implements resourcelock.Interface.
+func (l watchedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	record, raw, err := l.Interface.Get(ctx)
+	if err == nil && record.HolderIdentity != "" && record.HolderIdentity != l.Identity() {
+		err = l.onTaken()
+	}
+	return record, raw, err
+}
