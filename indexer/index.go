@@ -1,6 +1,7 @@
 package indexer
 
 import (
+	"hash/maphash"
 	"maps"
 	"slices"
 
@@ -19,6 +20,11 @@ type Index[V comparable] struct {
 	buckets         map[V]bucket
 	peakBucketCount int
 
+	// checksums holds a hash of the values that each objectID is indexed under, to detect an impure indexFunc.
+	// An object without values has the checksum 0, or lies beyond the end.
+	checksums []uint32
+	seed      maphash.Seed
+
 	// errorsByID holds the objects on which indexFunc panicked. They are in no bucket.
 	errorsByID map[objectID]error
 	hasFailed  bool // indexFunc has panicked at least once
@@ -33,12 +39,13 @@ type Index[V comparable] struct {
 // AddIndex adds an index to x, and panics if the name is taken. It may be called while x runs, but
 // it locks the cache until every object has been decompressed and indexed.
 //
-// values calls add for each value to index an object under; duplicates count once. It must be a
-// pure function of the object, because it is called again to remove the object. It runs with x
+// values calls add for each value to index an object under; duplicates count once. It should be a
+// pure function of the object, because it is called again to remove the object. If it then gives other
+// values, the removal searches the whole index. It runs with x
 // locked, so it must be fast and must not call x. The index retains the values, so clone a string
 // that is part of a large buffer. If values panics, see IndexFailure.
 func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object, add func(V))) *Index[V] {
-	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, errorsByID: map[objectID]error{}}
+	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, errorsByID: map[objectID]error{}, seed: maphash.MakeSeed()}
 	i.appendValue = func(v V) { *i.appendTarget = append(*i.appendTarget, v) }
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -118,6 +125,7 @@ func (i *Index[V]) add(id objectID, o *wire.Object) {
 	for _, v := range values {
 		i.addToBucket(v, id)
 	}
+	i.setChecksum(id, values)
 }
 
 func (i *Index[V]) remove(id objectID, o *wire.Object) {
@@ -125,11 +133,13 @@ func (i *Index[V]) remove(id objectID, o *wire.Object) {
 		i.removeFromBucket(v, id)
 	}
 	delete(i.errorsByID, id)
+	i.setChecksum(id, nil)
 }
 
 func (i *Index[V]) update(id objectID, old, updated *wire.Object) {
 	before := i.previouslyIndexedValues(id, old)
 	after, err := i.computeValues(updated, &i.newValues)
+	i.setChecksum(id, after)
 	if err == nil && i.errorsByID[id] == nil && slices.Equal(before, after) {
 		return
 	}
@@ -185,6 +195,13 @@ func (i *Index[V]) remapIDs(newIDs []objectID) {
 		failed[newIDs[id]] = err
 	}
 	i.errorsByID = failed
+	old := i.checksums
+	i.checksums = nil
+	for id, sum := range old {
+		if sum != 0 {
+			i.storeChecksum(newIDs[id], sum)
+		}
+	}
 }
 
 // OwnerUID indexes objects by the UID of every owner, not only the controller.

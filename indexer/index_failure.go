@@ -3,6 +3,7 @@ package indexer
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"sync/atomic"
 
@@ -56,7 +57,7 @@ func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err erro
 }
 
 // previouslyIndexedValues calls the index function again to find the values that o is indexed under. If
-// the function panics this time, those values are unknown. It then removes o from every bucket itself.
+// the function panics or gives other values this time, those values are unknown. It then removes o from every bucket itself.
 func (i *Index[V]) previouslyIndexedValues(id objectID, o *wire.Object) []V {
 	if i.errorsByID[id] != nil {
 		return nil
@@ -64,11 +65,40 @@ func (i *Index[V]) previouslyIndexedValues(id objectID, o *wire.Object) []V {
 	values, err := i.computeValues(o, &i.oldValues)
 	if err != nil {
 		i.reportFailure(o, err)
-		for v := range i.buckets {
-			i.removeFromBucket(v, id)
-		}
+	} else if i.checksum(values) == i.storedChecksum(id) {
+		return values
 	}
-	return values
+	for v := range i.buckets {
+		i.removeFromBucket(v, id)
+	}
+	return nil
+}
+
+// checksum ignores the order of the values, which may come from a map.
+func (i *Index[V]) checksum(values []V) (sum uint32) {
+	for _, v := range values {
+		sum += uint32(maphash.Comparable(i.seed, v))
+	}
+	return sum
+}
+
+func (i *Index[V]) setChecksum(id objectID, values []V) { i.storeChecksum(id, i.checksum(values)) }
+
+func (i *Index[V]) storedChecksum(id objectID) uint32 {
+	if int(id) < len(i.checksums) {
+		return i.checksums[id]
+	}
+	return 0
+}
+
+func (i *Index[V]) storeChecksum(id objectID, sum uint32) {
+	if sum == i.storedChecksum(id) {
+		return
+	}
+	if missing := int(id) + 1 - len(i.checksums); missing > 0 {
+		i.checksums = append(i.checksums, make([]uint32, missing)...)
+	}
+	i.checksums[id] = sum
 }
 
 func (i *Index[V]) recordFailure(id objectID, o *wire.Object, err error) {

@@ -105,6 +105,26 @@ func TestDeletedObjectIsRemovedFromIndexEvenIfIndexFunctionPanics(t *testing.T) 
 }
 
 // An update with unchanged index values does not touch the index, but lookups must still return the new version.
+// Otherwise the index would keep the object's ID, which the next new object reuses.
+func TestImpureIndexFunctionLeavesNoStaleEntry(t *testing.T) {
+	x, values := indexer.New("pods"), []string{"old", "both"}
+	index := indexer.AddIndex(x, "impure", func(_ *wire.Object, add func(string)) {
+		for _, v := range values {
+			add(v)
+		}
+	})
+	put(x, obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"), obj(t, "c", "u3", "3"))
+	values = []string{"both", "new"}
+	remove(x, obj(t, "a", "u1", "4"))
+	x.Apply(entry("b", "", updated(obj(t, "b", "u2", "5"))))
+	values = nil
+	remove(x, obj(t, "c", "u3", "6"))
+	put(x, obj(t, "d", "u4", "7"), obj(t, "e", "u5", "8"))
+	for value, want := range map[string]string{"old": "", "both": "b", "new": "b"} {
+		wantKeys(t, index, value, want)
+	}
+}
+
 func TestIndexReturnsLatestVersion(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
