@@ -322,7 +322,7 @@ func (g *randomRun) decide(f *modelTask, stopping bool) bool {
 	waits, parent, parentFailed := false, false, false
 	for _, name := range f.needs {
 		p := g.by[name]
-		waits = waits || !p.over()
+		waits = waits || !p.over() || p.state == "invalid" && !f.final
 		parent = parent || p.state == "skipped" && p.reason != crds.SkippingReasonWhen && !f.final
 		parentFailed = parentFailed || p.bad() && p.OnError == "" && !f.final
 	}

@@ -60,7 +60,7 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	}
 	t.State, t.SkipReason, t.EvaluatedWhen = Waiting, "", nil
 	stopReason := d.StopReason(t)
-	if !d.AnyDependency(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
+	if !d.AnyDependency(t, func(parent *Task) bool { return !parent.State.Done() || parent.stopsRun() }) {
 		f := d.evaluateAfterDependencies(t)
 		if stopReason == "" || t.State == Invalid {
 			return f

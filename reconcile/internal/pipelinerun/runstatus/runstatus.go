@@ -120,6 +120,9 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	for i, skip := range status.SkippedTasks {
 		status.SkippedTasks[i].Reason = cmp.Or(b.DAG.StopReason(b.DAG.Task(skip.Name)), skip.Reason)
 	}
+	if condition := b.finalCondition(n); condition.Reason == string(crds.PipelineRunReasonCreateRunFailed) {
+		return b.completedStatus(status, condition, true) // as in Tekton, such a run has no results
+	}
 	results, f := b.pipelineResults()
 	if len(results) > 0 {
 		status.Results = results
