@@ -38,6 +38,28 @@ rules:
   resourceNames: [millrace-caches]
   verbs: [patch]
 ---
+# The component migrated leaves out the two roles above, so the next two repeat their rules for caches.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: millrace-caches-view
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+- {apiGroups: [resolution.tekton.dev], resources: [resolutionrequests], resourceNames: [millrace-caches], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: millrace-caches-edit
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+- {apiGroups: [resolution.tekton.dev], resources: [resolutionrequests], resourceNames: [millrace-caches], verbs: [patch]}
+---
 # The Tekton Dashboard binds the next two roles by name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -21,7 +21,7 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [taskruns/status, pipelineruns/status]
   verbs: [patch]
-# Settings of the built-in resolvers, read on demand.
+# Settings of the built-in resolvers.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [resolvers-feature-flags, resolver-cache-config, git-resolver-config, bundleresolver-config,

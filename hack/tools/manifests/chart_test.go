@@ -194,14 +194,22 @@ monitoring: {enabled: true, labels: {release: prometheus}}`))
 }
 
 func (c chartTest) checkBadValues(t *testing.T) {
+	c.render(t, defaultNamespace, `{flags: {workers: $(WORKERS), drain-timeout: 1m30s, resync-period: 0, leader-elect: "False"},
+settings: {feature-flags: {enable-api-fields: Alpha, coschedule: "", enable-artifacts: 1}, config-defaults: {default-timeout-minutes: " 90"}}}`)
 	for values, want := range map[string]string{
-		"{replica: 2}":                         "replica",
-		"{mode: tiral}":                        "controller-only",
-		"{image: {tga: x}}":                    "tga",
-		"{resources: {limits: {memroy: 1Gi}}}": "memroy",
-		"{flags: {wrokers: 1}}":                "wrokers",
-		"{settings: {feature-flags: {disable-cred-init: true}}}":                             "disable-cred-init",
-		"{mode: trial, settings: {feature-flags: {enable-artifacts: true}}}":                 "settings.feature-flags is not allowed in mode trial",
+		"{replica: 2}":                                                       "replica",
+		"{mode: tiral}":                                                      "controller-only",
+		"{image: {tga: x}}":                                                  "tga",
+		"{resources: {limits: {memroy: 1Gi}}}":                               "memroy",
+		"{flags: {workers: many}}":                                           "workers",
+		"{flags: {logging-format: jsn}}":                                     "logging-format",
+		"{flags: {drain-timeout: 30}}":                                       "drain-timeout",
+		"{settings: {feature-flags: {enable-api-fields: alfa}}}":             "enable-api-fields",
+		"{settings: {feature-flags: {disable-creds-init: ture}}}":            "disable-creds-init",
+		"{settings: {config-defaults: {default-timeout-minutes: 1h}}}":       "default-timeout-minutes",
+		"{flags: {wrokers: 1}}":                                              "wrokers",
+		"{settings: {feature-flags: {disable-cred-init: true}}}":             "disable-cred-init",
+		"{mode: trial, settings: {feature-flags: {enable-artifacts: true}}}": "settings.feature-flags is not allowed in mode trial",
 		"{mode: controller-only, settings: {config-defaults: {default-timeout-minutes: 1}}}": "settings.config-defaults is not allowed in mode controller-only",
 		"{flags: {mode: trial}}":              "flags.mode is not allowed; set the value mode instead",
 		`{env: [{name: SHARDS, value: "4"}]}`: "env SHARDS is not allowed",

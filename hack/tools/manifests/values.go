@@ -1,17 +1,19 @@
 package main
 
 import (
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 )
 
 // interfaceLists is the directory whose text files list the controller's flags and ConfigMap keys. "make lint" checks that the lists are complete.
 const interfaceLists = "../../../test/util/released/lists"
 
-// writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names of the controller's flags and ConfigMap keys.
+// writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names and types of the controller's flags and ConfigMap keys.
 func writeValuesSchema(chart string) error {
 	source := filepath.Join(chart, "values.schema.yaml")
 	var schema object
@@ -30,7 +32,7 @@ func writeValuesSchema(chart string) error {
 		}
 		properties := object{}
 		for _, match := range regexp.MustCompile(`(?m)^`+d.prefix+`(\S+)$`).FindAllSubmatch(list, -1) {
-			properties[string(match[1])] = object{"type": []string{"string", "number", "boolean", "array", "object"}}
+			properties[string(match[1])] = valueSchema(d.name, string(match[1]))
 		}
 		definitions[d.name] = object{"type": "object", "additionalProperties": false, "properties": properties}
 	}
@@ -40,4 +42,47 @@ func writeValuesSchema(chart string) error {
 		return err
 	}
 	return errors.Join(os.WriteFile(filepath.Join(chart, "values.schema.json"), text, 0o644), os.Remove(source))
+}
+
+// valueTypes has a line of group, name, type and allowed words for each value that the controller parses at its start.
+// A test in internal/controller/config writes it.
+//
+//go:embed valuetypes.txt
+var valueTypes string
+
+// valueSchema checks the syntax of a flag or setting. It leaves ranges to the controller.
+func valueSchema(group, name string) object {
+	var kind, words string
+	for line := range strings.Lines(valueTypes) {
+		if f := append(strings.Split(strings.TrimSpace(line), "\t"), ""); f[0] == group && f[1] == name {
+			kind, words = f[2], f[3]
+		}
+	}
+	schema := func(pattern string, otherTypes ...string) object {
+		if group == "flags" { // the kubelet expands $(VARIABLE) in an argument
+			pattern = `^(` + pattern + `)$|\$\(`
+		} else { // an empty setting has its default
+			pattern = `^\s*(` + pattern + `)?\s*$`
+		}
+		return object{"type": append(otherTypes, "string"), "pattern": pattern}
+	}
+	switch kind {
+	case "boolean":
+		s := schema("true|false|True|False|TRUE|FALSE|[tfTF01]", "boolean", "integer")
+		s["minimum"], s["maximum"] = 0, 1
+		return s
+	case "integer", "minutes":
+		return schema("[-+]?[0-9]+", "integer")
+	case "duration":
+		s := schema("[-+]?(0|([0-9.]+(ns|us|µs|μs|ms|s|m|h))+)", "integer")
+		s["minimum"], s["maximum"] = 0, 0
+		return s
+	case "word":
+		if group != "flags" {
+			words = "(?i)" + words
+		}
+		return schema(words)
+	default:
+		return object{"type": []string{"string", "number", "boolean", "array", "object"}}
+	}
 }

@@ -59,6 +59,9 @@ func (k Key) Text() string { return k.value.String() }
 // Type names the setting's type.
 func (k Key) Type() string { return k.value.Type() }
 
+// Words returns the allowed values, or nil if the type is not an enumeration.
+func (k Key) Words() []string { return k.value.Words() }
+
 // Keys returns the supported settings, with their default values.
 func Keys() []Key { return new(Values).bindKeys() }
 

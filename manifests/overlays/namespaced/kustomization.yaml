@@ -26,7 +26,7 @@ patches:
 - target: {kind: .*, name: millrace-cluster}
   patch: *delete
 # The aggregated view and edit roles are cluster-scoped too.
-- target: {kind: ClusterRole, name: (millrace|tekton-aggregate)-(view|edit)}
+- target: {kind: ClusterRole, name: (millrace|millrace-caches|tekton-aggregate)-(view|edit)}
   patch: *delete
 # Only a cluster-wide installation uses Tekton's names for its version and metrics.
 - target: {kind: .*, name: (pipelines|millrace)-info|tekton-pipelines-controller}
