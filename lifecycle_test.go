@@ -6,8 +6,10 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,6 +18,7 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -335,5 +338,36 @@ func TestStartupCreatesMissingConfigMapsAndWritesVersionToPipelinesInfo(t *testi
 				i.t.Errorf("ConfigMap %s has the data %s, want %s", name, got.Data, want)
 			}
 		}
+	})
+}
+
+func TestTypoInAResolversConfigMapIsReportedAlthoughNoRunUsesIt(t *testing.T) {
+	const series = `settings_invalid{configmap="cluster-resolver-config",key="blocked-namespace"}`
+	configMap := func(key string) *corev1.ConfigMap {
+		meta := metav1.ObjectMeta{Namespace: "tekton-pipelines-resolvers", Name: "cluster-resolver-config"}
+		return &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{key: "team-b"}}
+	}
+	setup := func(i *installation) {
+		i.create("configmaps", configMap("blocked-namespaces"))
+	}
+	installWith(t, apiserver.Config{}, setup, func(i *installation) {
+		time.Sleep(time.Minute)
+		i.server.Put("configmaps", configMap("blocked-namespace"))
+		time.Sleep(15 * time.Second)
+		i.wantMetric(series, "1")
+		time.Sleep(time.Minute)
+		var messages []string
+		for _, o := range i.server.Objects("events") {
+			if e := apiserver.As[corev1.Event](o); e.Reason == "InvalidSetting" {
+				messages = append(messages, fmt.Sprintf("%d %s", e.Count, e.Message))
+			}
+		}
+		if want := []string{"1 blocked-namespace: the key is not known and has no effect; did you mean blocked-namespaces?"}; !slices.Equal(messages, want) {
+			i.t.Errorf("got the Events %q, want %q", messages, want)
+		}
+
+		i.server.Put("configmaps", configMap("blocked-namespaces"))
+		time.Sleep(15 * time.Second)
+		i.wantMetric(series, "")
 	})
 }

@@ -32,14 +32,6 @@ func unused() map[string]string {
 		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 
-		"get configmaps resolvers-feature-flags": "simulations use no built-in resolver: test/e2e and internal/remote/resolver do",
-		"get configmaps resolver-cache-config":   "likewise",
-		"get configmaps git-resolver-config":     "likewise",
-		"get configmaps bundleresolver-config":   "likewise",
-		"get configmaps http-resolver-config":    "likewise",
-		"get configmaps hubresolver-config":      "likewise",
-		"get configmaps cluster-resolver-config": "likewise",
-
 		"get persistentvolumes": "the model has no PersistentVolumes: TestPrestartedStepsSeeTheSameFiles needs the permission",
 
 		"create stepactions.tekton.dev": "a dry run of a remote StepAction: test/e2e has one",
@@ -130,7 +122,7 @@ const watchedNamespace = "blue"
 
 // namespacedGrants returns the RBAC permissions of manifests/overlays/namespaced: the Role millrace-install, plus the ClusterRole
 // millrace-controller limited to the watched namespace. A test in hack/tools/manifests checks that the overlay grants exactly these.
-// The result also allows Events on the controller's own ConfigMaps, because the simulated controller runs outside the watched namespace.
+// The simulated controller runs outside the watched namespace, so the result allows the resolvers' ConfigMaps, and Events, in its own.
 func namespacedGrants(t *testing.T) []simulation.Grant {
 	t.Helper()
 	raw, err := os.ReadFile("manifests/base/rbac.yaml")
@@ -146,7 +138,11 @@ func namespacedGrants(t *testing.T) []simulation.Grant {
 		t.Fatalf("%d roles: %v", len(kept), err)
 	}
 	for i := range grants {
-		if grants[i].Namespace == "" {
+		switch {
+		case grants[i].Namespace != "":
+		case grants[i].Resource == "configmaps":
+			grants[i].Namespace = "tekton-pipelines"
+		default:
 			grants[i].Namespace = watchedNamespace
 		}
 	}

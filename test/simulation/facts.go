@@ -106,7 +106,8 @@ func (f *Facts) see(e apiserver.Exchange) {
 		}
 		f.writer = replicaOf(e.Actor)
 	}
-	if e.After != nil && f.Metrics == nil { // caches are not checked after the final scrape
+	unwatched := e.Resource == "pods" && e.After != nil && e.After.GetLabels()[labelTaskRun] == "" // only a bookmark brings its version to a cache
+	if e.After != nil && !unwatched && f.Metrics == nil {                                          // caches are not checked after the final scrape
 		f.latestVersions[e.Resource] = e.After.Version()
 	}
 	switch {

@@ -57,8 +57,9 @@ func crdVersions() map[string][]string {
 
 // partialCRD holds the CustomResourceDefinition fields that preflight checks.
 type partialCRD struct {
-	Spec   struct{ Versions []crdVersion }
-	Status struct{ StoredVersions []string }
+	Metadata struct{ Labels map[string]string }
+	Spec     struct{ Versions []crdVersion }
+	Status   struct{ StoredVersions []string }
 }
 
 type crdVersion struct {
@@ -75,6 +76,10 @@ func (c *checker) checkCRDs(ctx context.Context) {
 		}
 		if !slices.Contains(crd.Spec.Versions, crdVersion{supported[0], true}) {
 			c.report.addFinding(Blocker, "CRD "+name, "objects could not be checked because this Tekton does not serve "+supported[0], "upgrade Tekton first")
+		}
+		if c.hasReplacedTekton() && crd.Metadata.Labels["app.kubernetes.io/part-of"] == "tekton-pipelines" {
+			c.report.add(impact{blocks: step3}, "CRD "+name, "the CRD is still Tekton's, so runs can get no status without Tekton's webhook",
+				"repeat the apply or the Helm upgrade of step 3 until it reports no error")
 		}
 		for _, stored := range crd.Status.StoredVersions {
 			switch {

@@ -129,9 +129,13 @@ func (c *checker) checkInstallation(ctx context.Context) {
 	c.Namespace = cmp.Or(c.Namespace, defaultNamespace)
 }
 
+func (c *checker) hasReplacedTekton() bool {
+	return c.report.current == full && !c.tektonWebhook.running() && !c.tekton.running()
+}
+
 // checkIncompleteStep reports what a skipped or unfinished command of the current step has left.
 func (c *checker) checkIncompleteStep(ctx context.Context) {
-	if c.report.current != full || c.tektonWebhook.running() || c.tekton.running() {
+	if !c.hasReplacedTekton() {
 		return
 	}
 	if c.millrace.Status.UnavailableReplicas > 0 {

@@ -12,6 +12,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/settings"
+	"millrace/internal/remote/resolver"
 )
 
 const resolverFlags = "resolvers-feature-flags"
@@ -36,6 +37,13 @@ func (c *checker) checkSettings(ctx context.Context) {
 	c.admissionOptions = manager.AdmissionOptions(planned, s.Now())
 	c.nativeSidecars = s.Now().NativeSidecars
 	c.gitResolverConfig = c.configMapData(ctx, planned.ResolversNamespace(), "git-resolver-config")
+
+	for _, name := range resolver.ConfigMaps() {
+		namespace := planned.ResolversNamespace()
+		for _, mistake := range resolver.CheckSettings(name, c.configMapData(ctx, namespace, name)) {
+			c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+name, mistake.Key+": "+mistake.Problem, "correct or remove the key")
+		}
+	}
 
 	prefix := "ConfigMap " + c.Namespace + "/"
 	if resolvers := planned.ResolversNamespace(); c.isAbsent(ctx, configMapPath(resolvers, resolverFlags)) &&

@@ -89,6 +89,9 @@ type Step struct {
 }
 
 func (s Step) status(current step) string {
+	if step(s.Number) < current {
+		return "not needed"
+	}
 	var parts []string
 	if step(s.Number) == current {
 		parts = append(parts, "current")

@@ -111,6 +111,11 @@ func TestEachProblemBlocksOnlyItsSteps(t *testing.T) {
 				"/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/webhook.pipeline.tekton.dev: {webhooks: [{}]}",
 			current: "full", blocked: all,
 		},
+		"a CRD was not applied": {
+			cluster: deployments(millraceIn("full")) + `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/taskruns.tekton.dev:
+  {metadata: {labels: {app.kubernetes.io/part-of: tekton-pipelines}}, spec: {versions: [{name: v1, served: true}]}}`,
+			current: "full", blocked: all,
+		},
 		"variable":       {cluster: tektonWith(1, millraceWorkload("containers: [{env: [{name: MILLRACE_MODE, value: trial}]}]")), current: "trial"},
 		"separate value": {cluster: tektonWith(1, millraceWorkload("containers: [{args: [--mode, trial]}]")), current: "trial"},
 	} {
@@ -281,4 +286,13 @@ func TestDryRunFindsTheRunsThatAdmissionRejects(t *testing.T) {
 			t.Errorf("%s: got %d blockers and no finding %q", denial, report.Blockers, want)
 		}
 	}
+}
+
+func TestTypoInAResolversConfigMapIsAWarning(t *testing.T) {
+	const typo = "/api/v1/namespaces/tekton-pipelines-resolvers/configmaps/cluster-resolver-config: {data: {blocked-namespace: b}}"
+	report := check(t, tektonWith(1)+typo, Options{})
+	if len(report.Findings) != 1 {
+		t.Fatalf("got %d findings, want 1", len(report.Findings))
+	}
+	require.Contains(t, report.Findings[0].Problem, "did you mean blocked-namespaces?")
 }

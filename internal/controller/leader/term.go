@@ -12,7 +12,7 @@ import (
 // A Term lets reconciles run only while this replica holds its Lease. The zero value has not begun.
 type Term struct {
 	mu       sync.Mutex
-	held     context.Context // nil between terms
+	held     context.Context //nolint:containedctx // it lasts as long as the term, and is nil between terms
 	inFlight sync.WaitGroup
 }
 

@@ -51,11 +51,12 @@ type Clients struct {
 
 	apiSuccessSignal *reflector.Pulse // tells the reflectors that an API request succeeded
 
-	Images    taskrun.Images
-	Resolvers *resolver.Service
-	DryRuns   *dryrun.Admitter
-	Recorder  *events.Recorder
-	close     func() // stops the resolvers and the recorder
+	Images             taskrun.Images
+	Resolvers          *resolver.Service
+	DryRuns            *dryrun.Admitter
+	Recorder           *events.Recorder
+	markInvalidSetting func(configMap, key string, invalid bool)
+	close              func() // stops the resolvers and the recorder
 
 	// The startup steps set the fields below.
 	Settings          *settings.Settings
@@ -126,26 +127,23 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 		return nil, fmt.Errorf("--resolver-allowed-hosts: %w", err)
 	}
 	transport := egress.NewTransport(hosts, egress.System())
-	override := ""
-	if cfg.Mode != config.ModeFull { // Tekton's operator keeps the resolvers' ConfigMaps in Tekton's own namespace
-		override = cfg.Namespace
-	}
+	c.Recorder, c.markInvalidSetting = events.Start(c.Core, registry.Events()), registry.Settings()
 	c.Resolvers = resolver.New(resolver.Config{
 		Core: core, Transport: transport, Dial: transport.Dial, SSH: resolver.DefaultSSHFiles(),
-		Namespace: cfg.ResolversNamespace(), OverrideNamespace: override, ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
+		Namespace: cfg.ResolversNamespace(), OverrideNamespace: resolverOverrideNamespace(cfg), ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
+		Loaded: reportResolverMistakes(c.markInvalidSetting, c.Recorder),
 	})
 	c.DryRuns = dryrun.New(c.Tekton)
-	c.Recorder = events.Start(c.Core, registry.Events())
 	c.close = func() { c.Resolvers.Close(); c.Recorder.Close() }
 	return c, nil
 }
 
 // startupSteps returns the API reads that must succeed before the informers can be built.
-func (c *Clients) startupSteps(cfg config.Config, registry *metrics.Registry) []startupStep {
+func (c *Clients) startupSteps(cfg config.Config) []startupStep {
 	return []startupStep{
 		{"the settings", func(ctx context.Context) (err error) {
 			if c.initialConfigMaps, err = GetConfigMaps(ctx, cfg.Namespace, c.CoreV1); err == nil {
-				c.Settings = newSettings(ctx, cfg.Namespace, c.initialConfigMaps, registry, c.Recorder)
+				c.Settings = newSettings(ctx, cfg.Namespace, c.initialConfigMaps, c.markInvalidSetting, c.Recorder)
 				c.RegistryCertificates = registryCertificates(ctx)
 			}
 			return err

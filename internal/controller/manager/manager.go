@@ -130,7 +130,7 @@ func (p *process) run(ctx context.Context, mode runMode) error {
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
 	group, cacheCtx := errgroup.WithContext(cacheCtx)
-	start := newStartupRunner(p.clients.startupSteps(p.cfg, p.registry))
+	start := newStartupRunner(p.clients.startupSteps(p.cfg))
 	p.currentProbes.Store(start.probes(ctx))
 	group.Go(func() error {
 		return serveMetricsAndProbes(cacheCtx, p.metricsListener, p.registry.Handler(), p.currentProbes.Load)
@@ -165,6 +165,10 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 	for _, c := range p.settingsInformers {
 		p.startSettingsInformer(cacheCtx, group, c)
 	}
+	group.Go(func() error {
+		p.clients.Resolvers.CheckSettingsUntil(cacheCtx)
+		return nil
+	})
 	p.webhook.run(cacheCtx, group, p.wiring)
 	return runWorkers
 }

@@ -13,7 +13,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/indexer"
-	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/reconcile/call"
 	"millrace/reflector"
@@ -38,8 +37,8 @@ func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV
 
 // newSettings loads the initial settings, with hooks that report to logs, metrics and Events.
 func newSettings(ctx context.Context, namespace string, found map[string]*corev1.ConfigMap,
-	registry *metrics.Registry, recorder call.Recorder) *settings.Settings {
-	s := settings.New(settingsTrace(klog.FromContext(ctx), namespace, registry.Settings(), recorder))
+	gauge func(configMap, key string, invalid bool), recorder call.Recorder) *settings.Settings {
+	s := settings.New(settingsTrace(klog.FromContext(ctx), namespace, gauge, recorder))
 	for _, name := range settings.Names() {
 		if configMap := found[name]; configMap != nil {
 			s.Take(name, configMap.UID, configMap.Data)

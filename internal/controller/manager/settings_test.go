@@ -27,7 +27,7 @@ func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	found := map[string]*corev1.ConfigMap{"config-defaults": {
 		ObjectMeta: metav1.ObjectMeta{UID: "u1"}, Data: map[string]string{"default-timeout-minutes": "1h", "default-timeout-minuets": "5"},
 	}}
-	s := newSettings(ctx, "tekton-pipelines", found, registry, events)
+	s := newSettings(ctx, "tekton-pipelines", found, registry.Settings(), events)
 
 	const gauge = `settings_invalid{configmap="config-defaults",key="default-timeout-minutes"} 1`
 	require.Contains(t, log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled",

@@ -24,8 +24,8 @@ type shardScopes struct {
 type startedScope struct {
 	*Scope
 
-	cacheCtx context.Context // ends if an informer fails
-	stop     func() error
+	onFailure func(func()) (stop func() bool) // registers a callback for when an informer fails
+	stop      func() error
 }
 
 // run works on one range until ctx is cancelled. held is as for Scope.lead.
@@ -36,7 +36,7 @@ func (ss *shardScopes) run(ctx, held context.Context, hashRange shard.Range) err
 	}
 	workCtx, stop := context.WithCancel(ctx)
 	defer stop()
-	defer context.AfterFunc(s.cacheCtx, stop)()
+	defer s.onFailure(stop)()
 	err = leader.UnlessStopped(ctx, func(ctx context.Context) error { return s.lead(ctx, held) })(workCtx)
 	if s.workers.haveExited() {
 		return cmp.Or(s.stop(), err)
@@ -63,7 +63,8 @@ func (ss *shardScopes) take(ctx context.Context, hashRange shard.Range) (*starte
 	group, cacheCtx := errgroup.WithContext(cacheCtx)
 	s := newScope(p, hashRange)
 	s.start(cacheCtx, group)
-	return &startedScope{s, cacheCtx, func() error {
+	onFailure := func(f func()) func() bool { return context.AfterFunc(cacheCtx, f) }
+	return &startedScope{s, onFailure, func() error {
 		stopCaches()
 		err := group.Wait()
 		p.currentScope.Store(nil)

@@ -80,7 +80,7 @@ func newStartup(t *testing.T, server http.RoundTripper, flags ...string) (*Clien
 	api, err := newClients(cfg, &rest.Config{Host: "http://apiserver", Transport: server}, registry, nil)
 	must(t, err)
 	t.Cleanup(api.close)
-	return api, newStartupRunner(api.startupSteps(cfg, registry))
+	return api, newStartupRunner(api.startupSteps(cfg))
 }
 
 // Any startup error may be temporary: RBAC can be applied late, a token rotated, or the API server down. Exiting would not help.

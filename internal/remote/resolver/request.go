@@ -45,7 +45,7 @@ func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request,
 	}
 	r.kind = strings.ToLower(cmp.Or(r.params["kind"], q.Kind))
 	r.settings, err = s.loadSettings(ctx, map[string]string{
-		"git": "git-resolver-config", "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
+		"git": gitConfigMap, "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
 	}[r.resolver])
 	if err != nil {
 		return nil, err

@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -50,6 +51,8 @@ type Config struct {
 	OverrideNamespace string
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
 	ArtifactHub, TektonHub string
+	// Loaded is told of each read of one of the ConfigMaps. found is nil if it does not exist. Optional.
+	Loaded func(name string, found *corev1.ConfigMap)
 }
 
 // A Service resolves references for all runs of the process.

@@ -11,15 +11,17 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/reconcile/resolution"
 )
 
-// settingsTTL is how long a resolver ConfigMap is cached. The seven ConfigMaps are read on demand
-// and not watched, so that installations without resolvers pay nothing for them.
+// settingsTTL is how long a resolver ConfigMap is cached. The seven ConfigMaps are not watched,
+// so that installations without them pay almost nothing.
 const settingsTTL = 10 * time.Second
 
 const featureFlagsConfigMap = "resolvers-feature-flags"
@@ -37,25 +39,64 @@ func (s *Service) loadSettings(ctx context.Context, name string) (settings, erro
 		return found, nil
 	}
 	found := settings{configMapName: name}
-	for _, namespace := range slices.Compact([]string{cmp.Or(s.config.OverrideNamespace, s.config.Namespace), s.config.Namespace}) {
-		configMap, err := s.config.Core.ConfigMaps(namespace).Get(ctx, name, metav1.GetOptions{})
-		if err == nil {
-			found.data, found.namespace = configMap.Data, namespace
-			break
-		}
-		if !apierrors.IsNotFound(err) { // do not fall back to the defaults, which could be more permissive
-			return found, apiError("ConfigMap", namespace+"/"+name, err)
-		}
+	configMap, err := ReadConfigMap(ctx, s.config.Core, name, cmp.Or(s.config.OverrideNamespace, s.config.Namespace), s.config.Namespace)
+	if err != nil {
+		return found, err
+	}
+	if configMap != nil {
+		found.data, found.namespace = configMap.Data, configMap.Namespace
+	}
+	if s.config.Loaded != nil {
+		s.config.Loaded(name, configMap)
 	}
 	s.configMaps.Set(name, found, settingsTTL)
 	return found, nil
 }
 
+// missingRecheck is how often CheckSettingsUntil looks for a ConfigMap that did not exist.
+const missingRecheck = 5 * time.Minute
+
+// CheckSettingsUntil reads the ConfigMaps until ctx ends, so that Config.Loaded gets their changes even while no run needs them.
+func (s *Service) CheckSettingsUntil(ctx context.Context) {
+	due := map[string]time.Time{}
+	for ctx.Err() == nil {
+		for _, name := range ConfigMaps() {
+			if time.Now().Before(due[name]) {
+				continue
+			}
+			limited, cancel := context.WithTimeout(ctx, apiTimeout)
+			found, err := s.loadSettings(limited, name)
+			cancel()
+			if err != nil || found.namespace == "" {
+				due[name] = time.Now().Add(missingRecheck)
+			}
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(settingsTTL):
+		}
+	}
+}
+
+// ReadConfigMap returns one of the ConfigMaps from the first namespace that has it, or nil.
+func ReadConfigMap(ctx context.Context, core typedcorev1.CoreV1Interface, name string, in ...string) (*corev1.ConfigMap, error) {
+	for _, namespace := range slices.Compact(in) {
+		configMap, err := core.ConfigMaps(namespace).Get(ctx, name, metav1.GetOptions{})
+		if err == nil {
+			return configMap, nil
+		}
+		if !apierrors.IsNotFound(err) { // do not fall back to the defaults, which could be more permissive
+			return nil, apiError("ConfigMap", namespace+"/"+name, err)
+		}
+	}
+	return nil, nil //nolint:nilnil // a missing ConfigMap is no error
+}
+
 func (s settings) get(key string) string { return strings.TrimSpace(s.data[key]) }
 
-func (s settings) getList(key string) []string {
-	return strings.Fields(strings.ReplaceAll(s.get(key), ",", " "))
-}
+func (s settings) getList(key string) []string { return splitList(s.get(key)) }
+
+func splitList(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
 
 // profile returns the settings of one git configKey, which are the keys with the prefix "NAME.".
 // Keys without a prefix belong to the profile "default".

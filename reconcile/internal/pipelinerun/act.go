@@ -23,7 +23,6 @@ import (
 // Adjacent actions that cancel children run concurrently, and all finish before the next action starts.
 // The result replan is true if an API response changed the observation, so that a new plan is needed.
 func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result reconcile.Result, err error) {
-	uid := p.Run.UID
 	for actions := next.Actions; len(actions) > 0; {
 		action, cancels := actions[0], leadingCancels(actions)
 		if len(cancels) > 0 {
@@ -36,7 +35,7 @@ func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result 
 		}
 		actions = actions[max(len(cancels), 1):]
 		if err != nil {
-			result, err = p.r.runClient.WriteFailed(p.Key, uid, describeAction(action), err)
+			result, err = p.r.runClient.ActionFailed(p.Key, p.Run, describeAction(action), err)
 			return false, result, err
 		}
 		if replan {

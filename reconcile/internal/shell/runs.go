@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/internal/beside"
 )
@@ -121,6 +122,14 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 	if !before.IsDone() && after.IsDone() {
 		s.Completed(key, after)
 	}
+}
+
+// ActionFailed is like WriteFailed. If a webhook is missing, it also says so in an Event, because the run's status may be the write that fails.
+func (s *Runs[T, R]) ActionFailed(key types.NamespacedName, run R, verb string, err error) (reconcile.Result, error) {
+	if call.WebhookAway(err) {
+		s.Event(run, corev1.EventTypeWarning, "WriteBlocked", fmt.Sprintf("cannot %s: %v", verb, err))
+	}
+	return s.WriteFailed(key, run.GetUID(), verb, err)
 }
 
 // Event emits a Kubernetes event about a run.

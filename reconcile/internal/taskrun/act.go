@@ -27,11 +27,10 @@ import (
 // act performs a plan's actions in order and then its read, and stops at the first failure.
 // replan is true if a response changed the observation, so that the caller must plan again.
 func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result reconcile.Result, err error) {
-	uid := p.Run.UID
 	for _, action := range next.Actions {
 		replan, err = p.perform(ctx, action)
 		if err != nil {
-			result, err = p.r.runClient.WriteFailed(p.Key, uid, describeAction(action), err)
+			result, err = p.r.runClient.ActionFailed(p.Key, p.Run, describeAction(action), err)
 			return false, result, err
 		}
 		if replan {

@@ -224,7 +224,7 @@ internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, inter
   reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
-  internal/controller/manager, internal/controller/settings]
+  internal/controller/manager, internal/controller/settings, internal/remote/resolver]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
@@ -269,7 +269,7 @@ internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/vali
   internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
   reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
-  internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
+  internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git]
 internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/cli/terminal, internal/origin, reconcile/call,
   reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest,
@@ -318,8 +318,8 @@ internal/base/cachespec: []
 internal/base/privatevolume: []
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
-internal/remote/resolver: [crds, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git, reconcile/resolution,
-  test/util/remotes]
+internal/remote/resolver: [crds, crds/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,
+  reconcile/resolution, test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
 internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, reconcile/pipelinerun,
   test/util/require, wire, workqueue]

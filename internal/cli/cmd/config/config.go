@@ -19,6 +19,7 @@ import (
 	"millrace/internal/controller/config/option"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/settings"
+	"millrace/internal/remote/resolver"
 )
 
 // New returns the command.
@@ -37,11 +38,11 @@ func New(streams command.Streams) *cobra.Command {
 				return command.UsageError{Err: err}
 			}
 			report := configReport{Options: flagReports(origins)}
-			found, err := readConfigMaps(c.Context(), cfg, streams.Err)
+			found, ofResolvers, err := readConfigMaps(c.Context(), cfg, streams.Err)
 			if err != nil {
 				report.NoCluster = err.Error()
 			} else {
-				report.Settings = configMapKeyReports(cfg.Namespace, found)
+				report.Settings = append(configMapKeyReports(cfg.Namespace, found), resolverKeyReports(ofResolvers)...)
 			}
 			return report.print(streams.Out, format)
 		},
@@ -86,17 +87,33 @@ func flagReports(origins []config.Origin) []flagReport {
 }
 
 // readConfigMaps reads the settings from the cluster, with a short timeout.
-func readConfigMaps(ctx context.Context, cfg config.Config, stderr io.Writer) (map[string]*corev1.ConfigMap, error) {
+func readConfigMaps(ctx context.Context, cfg config.Config, stderr io.Writer) (found map[string]*corev1.ConfigMap, ofResolvers []*corev1.ConfigMap, _ error) {
 	rc, err := cfg.RESTConfig()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	rc.Timeout, rc.WarningHandler = 10*time.Second, cluster.NewWarningPrinter(stderr)
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
-		return nil, fmt.Errorf("create a client for core/v1: %w", err)
+		return nil, nil, fmt.Errorf("create a client for core/v1: %w", err)
 	}
-	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
+	if found, err = manager.GetConfigMaps(ctx, cfg.Namespace, core); err != nil {
+		return nil, nil, err
+	}
+	if ofResolvers, err = manager.GetResolverConfigMaps(ctx, cfg, core); err != nil { // a user may be allowed to read only the others
+		_, _ = fmt.Fprintf(stderr, "Warning: the resolvers' settings were not checked: %v\n", err)
+	}
+	return found, ofResolvers, nil
+}
+
+// resolverKeyReports returns a row for each mistake in the resolvers' ConfigMaps.
+func resolverKeyReports(found []*corev1.ConfigMap) (all []configMapKeyReport) {
+	for _, c := range found {
+		for _, m := range resolver.CheckSettings(c.Name, c.Data) {
+			all = append(all, configMapKeyReport{ConfigMap: c.Name, Key: m.Key, From: "ConfigMap " + c.Namespace + "/" + c.Name, Problem: m.Problem})
+		}
+	}
+	return all
 }
 
 // configMapKeyReports returns a row for each supported ConfigMap key, then for each ignored key.
