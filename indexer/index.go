@@ -41,9 +41,9 @@ type Index[V comparable] struct {
 //
 // values calls add for each value to index an object under; duplicates count once. It should be a
 // pure function of the object, because it is called again to remove the object. If it then gives other
-// values, the removal searches the whole index. It runs with x
-// locked, so it must be fast and must not call x. The index retains the values, so clone a string
-// that is part of a large buffer. If values panics, see IndexFailure.
+// values, the removal searches the whole index. It runs with x locked, so it must be fast and must not
+// call x. The index retains the values, so clone a string that is part of a large buffer.
+// If values panics, see IndexFailure.
 func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object, add func(V))) *Index[V] {
 	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, errorsByID: map[objectID]error{}, seed: maphash.MakeSeed()}
 	i.appendValue = func(v V) { *i.appendTarget = append(*i.appendTarget, v) }

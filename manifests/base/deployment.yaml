@@ -12,11 +12,7 @@ spec:
     matchLabels: *labels
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: millrace
-        app.kubernetes.io/component: controller
-        app.kubernetes.io/instance: default
-        app.kubernetes.io/part-of: millrace
+      labels: *labels
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: git-packs
         prometheus.io/scrape: "true"

@@ -28,8 +28,5 @@ spec:
   selector:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/component: controller
-    # Tekton's Service selects by these two labels too. kubectl apply may merge the selectors, so each needs a value here.
-    app.kubernetes.io/instance: default
-    app.kubernetes.io/part-of: millrace
   ports:
   - {name: http-metrics, port: 9090, targetPort: metrics}

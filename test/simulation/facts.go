@@ -106,8 +106,9 @@ func (f *Facts) see(e apiserver.Exchange) {
 		}
 		f.writer = replicaOf(e.Actor)
 	}
-	unwatched := e.Resource == "pods" && e.After != nil && e.After.GetLabels()[labelTaskRun] == "" // only a bookmark brings its version to a cache
-	if e.After != nil && !unwatched && f.Metrics == nil {                                          // caches are not checked after the final scrape
+	selected := func(o *apiserver.Object) bool { return o != nil && o.GetLabels()[labelTaskRun] != "" }
+	unwatched := e.Resource == "pods" && !selected(e.Before) && !selected(e.After) // only a bookmark brings its version to a cache
+	if e.After != nil && !unwatched && f.Metrics == nil {                          // caches are not checked after the final scrape
 		f.latestVersions[e.Resource] = e.After.Version()
 	}
 	switch {

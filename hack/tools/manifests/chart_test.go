@@ -194,7 +194,7 @@ monitoring: {enabled: true, labels: {release: prometheus}}`))
 }
 
 func (c chartTest) checkBadValues(t *testing.T) {
-	c.render(t, defaultNamespace, `{flags: {workers: $(WORKERS), drain-timeout: 1m30s, resync-period: 0, leader-elect: "False"},
+	c.render(t, defaultNamespace, `{flags: {workers: $(WORKERS), drain-timeout: 1m30s, resync-period: 0, v: [2], leader-elect: "False"},
 settings: {feature-flags: {enable-api-fields: Alpha, coschedule: "", enable-artifacts: 1}, config-defaults: {default-timeout-minutes: " 90"}}}`)
 	for values, want := range map[string]string{
 		"{replica: 2}":                                                       "replica",

@@ -59,7 +59,8 @@ func valueSchema(group, name string) object {
 		}
 	}
 	schema := func(pattern string, otherTypes ...string) object {
-		if group == "flags" { // the kubelet expands $(VARIABLE) in an argument
+		if group == "flags" { // the kubelet expands $(VARIABLE) in an argument, and the chart joins a list
+			otherTypes = append(otherTypes, "array")
 			pattern = `^(` + pattern + `)$|\$\(`
 		} else { // an empty setting has its default
 			pattern = `^\s*(` + pattern + `)?\s*$`

@@ -51,7 +51,7 @@ type Config struct {
 	OverrideNamespace string
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
 	ArtifactHub, TektonHub string
-	// Loaded is told of each read of one of the ConfigMaps. found is nil if it does not exist. Optional.
+	// Loaded is called after each read of a resolver ConfigMap. found is nil if it does not exist. Optional.
 	Loaded func(name string, found *corev1.ConfigMap)
 }
 

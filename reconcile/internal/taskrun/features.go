@@ -24,7 +24,7 @@ type Feature struct {
 	ObservePodInputs func(context.Context, *Pass) error
 	// BeforePodStarts is called just before a pod can run the steps. If replan is true, the pod is not started.
 	BeforePodStarts func(context.Context, *Pass, *corev1.Pod) (replan bool, err error)
-	// Rejected is told that the API server has rejected a pod. It returns true if the next pod will lack the feature's addition.
+	// Rejected is called after the API server has rejected a pod. It returns true if the next pod will lack the feature's addition.
 	Rejected func(*Pass, *corev1.Pod, error) bool
 	// Completed is called after this process has stored a run's completion.
 	Completed func(*crds.TaskRun)
