@@ -11,12 +11,18 @@
 {{- if .Values.monitoring.enabled }}{{ $files = append $files "monitoring" }}{{ end }}
 
 {{- $migrated := include "millrace.migrated" . }}
+{{- /* As in the component migrated, the metrics Service needs a value for each label that Tekton's Service selected by. */}}
+{{- $selected := dict "app.kubernetes.io/instance" "default" "app.kubernetes.io/part-of" "millrace" }}
+{{- $selected = mergeOverwrite $selected (pick (.Values.podLabels | default dict) "app.kubernetes.io/instance" "app.kubernetes.io/part-of") }}
 {{- range $file := $files }}
   {{- range $.Files.Get (printf "rendered/%s.json" $file) | replace "@NAMESPACE@" $.Release.Namespace | mustFromJson }}
     {{- if eq $file "monitoring" }}
       {{- $_ := mergeOverwrite . (dict "metadata" (dict "labels" $.Values.monitoring.labels)) }}
     {{- else if and (eq .kind "Deployment") (eq .metadata.name "millrace-controller") }}
       {{- include "millrace.configureController" (list . $.Values) }}
+      {{- if $migrated }}{{ $_ := mergeOverwrite .spec.template.metadata.labels $selected }}{{ end }}
+    {{- else if and $migrated (eq .kind "Service") (eq .metadata.name "tekton-pipelines-controller") }}
+      {{- $_ := mergeOverwrite .spec.selector $selected }}
     {{- else if hasSuffix "WebhookConfiguration" .kind }}
       {{- include "millrace.keepNarrowedSelectors" . }}
     {{- else if and (eq .kind "ServiceAccount") (eq .metadata.name "millrace-controller") $.Values.serviceAccount.annotations }}
