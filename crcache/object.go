@@ -1,6 +1,8 @@
 package crcache
 
 import (
+	"bytes"
+
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,6 +40,11 @@ func (o object) encoded() *wire.Object {
 		return o.stored.Peek()
 	}
 	return o.bytes
+}
+
+// isStoredAs compares the bytes too, because a server that was restored from a backup uses resourceVersions again.
+func (o object) isStoredAs(other *wire.Object) bool {
+	return o.isStored() && o.stored.ResourceVersion() == other.ResourceVersion() && bytes.Equal(o.encoded().Bytes(), other.Bytes())
 }
 
 // decodedSize estimates the memory of a stored object's bytes and struct together. It is 0 for any other object.

@@ -1,7 +1,6 @@
 package crcache
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -47,6 +46,7 @@ func (b *byteCache) newSource(i *informer, mapping *meta.RESTMapping, namespace 
 	watch := reflector.Config{
 		Namespace: namespace, LabelSelector: config.LabelSelector.String(), FieldSelector: config.FieldSelector.String(),
 		Format: i.format(b.rest.ContentType), Kind: mapping.GroupVersionKind.Kind,
+		BookmarksOptional: true, // each relist sends every object to every handler
 	}
 	if only, ok := config.FieldSelector.RequiresExactMatch("metadata.namespace"); ok && i.namespaced {
 		watch.Namespace = cmp.Or(namespace, only) // so that a Role in that namespace is enough
@@ -131,7 +131,7 @@ func (s *source) Begin() {
 func (s *source) Item(o *wire.Object) error {
 	i := s.informer
 	// As in client-go, a transform runs again on an unchanged object, because its result may depend on more than the object.
-	if uid, resourceVersion, ok := i.store.Known(o.Key()); ok && s.config.Transform == nil && uid == o.UID() && resourceVersion == o.ResourceVersion() {
+	if s.config.Transform == nil && i.lookup(o.Key()).isStoredAs(o) {
 		delete(s.unlisted, o.Key())
 		return nil
 	}
@@ -150,7 +150,7 @@ func (s *source) Item(o *wire.Object) error {
 		i.compressor.packer.Handle(indexer.Change{Key: key, New: next.bytes, Initial: true})
 	case next.isPinned():
 		s.changed[key] = next
-	case old.isStored() && old.stored.ResourceVersion() == next.bytes.ResourceVersion() && bytes.Equal(old.encoded().Bytes(), next.bytes.Bytes()):
+	case old.isStoredAs(next.bytes):
 		delete(s.changed, key)
 	default:
 		s.changed[key] = object{bytes: next.bytes} // the values of a whole list would take as much memory as the stock cache

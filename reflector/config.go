@@ -56,6 +56,9 @@ type Config struct {
 	// dead. The default is 90 s, because watches get a bookmark every minute and the server times
 	// out other requests after a minute.
 	SilenceTimeout time.Duration
+	// BookmarksOptional is for a resource that the server may watch without sending bookmarks. Until the
+	// first periodic bookmark, a silent watch is then reopened, but causes no relist.
+	BookmarksOptional bool
 	// HealthyAfter is how long a watch must last to count as healthy. A healthy watch resets the
 	// backoff and is reopened without delay. The default is 5 s.
 	HealthyAfter time.Duration

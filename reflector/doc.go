@@ -51,7 +51,8 @@
 //
 // One failure is undetectable: a server that is restored from a backup and passes the
 // watch's resourceVersion before the reflector reconnects. Changes are then missed until
-// the next list. Restore etcd with --bump-revision --mark-compacted to force a relist.
+// the next list. Even that list does not help the FIFO with an object that got the
+// resourceVersion of its lost version. Restore etcd with --bump-revision --mark-compacted.
 //
 // # Concurrency
 //

@@ -94,6 +94,8 @@ type loopState struct {
 	// connMayBeDead is true if the last request timed out.
 	connMayBeDead bool
 	sawBookmark   bool
+	// silenceIsNormal is Config.BookmarksOptional, until a watch delivers a periodic bookmark.
+	silenceIsNormal bool
 	// needsRelist means that an event or list item was skipped and cannot be refetched by key.
 	// relistsForSkippedObjects counts the consecutive relists for that reason.
 	needsRelist              bool

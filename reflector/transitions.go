@@ -23,7 +23,7 @@ const (
 // resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
 // this controller acted on before a restart.
 func newLoopState(c Config) loopState {
-	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly,
+	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, silenceIsNormal: c.BookmarksOptional,
 		needsShardSupportCheck: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
 	return m.withState(m.nextListState(time.Time{}))
 }
@@ -135,6 +135,7 @@ func (m loopState) withWatchProgress(result requestResult) loopState {
 		m.relistsForSkippedObjects = 0
 	}
 	m.sawBookmark = m.sawBookmark || result.sawBookmark
+	m.silenceIsNormal = m.silenceIsNormal && !result.sawBookmark
 	m.noHealthyWatchSinceList = m.noHealthyWatchSinceList && !result.watchWasHealthy
 	if result.sawEvent {
 		m.silentWatches = 0
@@ -162,7 +163,7 @@ func (m loopState) afterDisconnect(result requestResult) loopState {
 // afterSilence handles a watch that hit the idle timeout. It normally reconnects. If the server
 // accepted the watch but sent nothing at all, it may relist instead (see maxSilentWatches).
 func (m loopState) afterSilence(result requestResult) loopState {
-	if !result.gotHTTPSuccess || result.sawEvent {
+	if !result.gotHTTPSuccess || result.sawEvent || m.silenceIsNormal {
 		return m.afterDisconnect(result)
 	}
 	m.silentWatches++

@@ -225,6 +225,21 @@ func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 	}
 }
 
+func TestOptionalBookmarksCauseARelistOnlyOnceTheyHaveStopped(t *testing.T) {
+	mute := requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true, watchWasHealthy: true}
+	bookmarked := mute
+	bookmarked.sawEvent, bookmarked.sawBookmark = true, true
+	p := newLoopState(Config{BookmarksOptional: true}).afterListCommit(requestResult{rv: "10", sawBookmark: true})
+	for i, o := range []requestResult{mute, mute, mute, mute, bookmarked} {
+		if p = p.afterWatch(o); p.state != Watching {
+			t.Fatalf("after watch %d the state is %v", i, p.state)
+		}
+	}
+	if p = p.afterWatch(mute); p.state != WatchListing || p.relistCause != CauseSilent {
+		t.Errorf("after the bookmarks have stopped: %s", describePosition(p))
+	}
+}
+
 // If a successful list reset the backoff, a server whose watches always fail would cause a relist loop.
 func TestSuccessfulListDoesNotResetBackoff(t *testing.T) {
 	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2,
