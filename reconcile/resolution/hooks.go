@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -105,11 +107,20 @@ func (p ClusterPolicy) checkAccess(key types.NamespacedName) error {
 		return p.Disabled
 	case len(validation.IsDNS1123Label(key.Namespace))+len(validation.IsDNS1123Subdomain(key.Name)) > 0:
 		return fmt.Errorf("cluster resolver: %.320q is not a valid object name: correct the namespace and name params", key)
-	case slices.Contains(p.Blocked, key.Namespace):
+	case p.blocks(key.Namespace):
 		return fmt.Errorf("access to specified namespace %s is blocked: see blocked-namespaces in cluster-resolver-config", key.Namespace)
 	case !allowed && (len(p.Allowed) > 0 || slices.Contains(p.Blocked, "*")):
 		return fmt.Errorf("access to specified namespace %s is not allowed: add it to allowed-namespaces in cluster-resolver-config", key.Namespace)
 	default:
 		return nil
 	}
+}
+
+// blocks also reads an invalid list, such as "a;b" or "team-*", as its author meant it. A mistake must not lift the restriction.
+func (p ClusterPolicy) blocks(namespace string) bool {
+	isSeparator := func(r rune) bool { return r != '-' && r != '*' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return slices.ContainsFunc(strings.FieldsFunc(strings.ToLower(strings.Join(p.Blocked, ",")), isSeparator), func(pattern string) bool {
+		matches, _ := path.Match(pattern, namespace) // * is its only special character, so it is valid
+		return matches && pattern != "*"
+	})
 }

@@ -119,7 +119,7 @@ func urlList(text string) string {
 	return wantUnless(yamlread.Decode([]byte(text), new([]string)) == nil, "a YAML list of URLs")
 }
 
-// namespaces rejects a pattern such as team-*, which would silently match nothing.
+// namespaces rejects a pattern such as team-*, which matches nothing in Tekton, or in allowed-namespaces.
 func namespaces(text string) string {
 	isInvalid := func(name string) bool { return name != "*" && len(validation.IsDNS1123Label(name)) > 0 }
 	return wantUnless(!slices.ContainsFunc(splitList(text), isInvalid), "names of namespaces, separated by commas")

@@ -192,9 +192,11 @@ func TestResolverConfigMapInTheOverrideNamespaceComesFirst(t *testing.T) {
 
 func TestClusterResolverDefaultsToRunNamespaceAndRejectsBlockedNamespaces(t *testing.T) {
 	f := newFixture(t, reply("task"))
-	f.configure("cluster-resolver-config", "default-namespace= default-kind=task blocked-namespaces=secret")
+	f.configure("cluster-resolver-config", "default-namespace= default-kind=task blocked-namespaces=secret,a;b,prod-*")
 	ref := crds.ResolverRef{Resolver: "cluster", Params: crds.Params{{Name: "name", Value: crds.NewString("p")}}}
-	for namespace, want := range map[string]string{"team": "team/p", "secret": "namespace secret is blocked"} {
+	for namespace, want := range map[string]string{
+		"team": "team/p", "secret": "namespace secret is blocked", "b": "namespace b is blocked", "prod-1": "namespace prod-1 is blocked", "prod": "prod/p",
+	} {
 		s := &resolution.Scope{Hooks: resolution.Hooks{ClusterPolicy: f.clusterPolicy}, Run: &metav1.ObjectMeta{Namespace: namespace}}
 		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, ref,
 			func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
