@@ -3,9 +3,11 @@ package manager
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -24,7 +26,11 @@ const publicRootsFile = "/etc/ssl/certs/ca-certificates.crt"
 // registryCertificates returns the private CAs that the controller trusts. The Deployment mounts the ConfigMap config-registry-cert
 // at SSL_CERT_FILE. A missing file counts as empty, as it does in crypto/x509.
 func registryCertificates(ctx context.Context) string {
-	bundle, _ := os.ReadFile(os.Getenv("SSL_CERT_FILE"))
+	file := os.Getenv("SSL_CERT_FILE")
+	bundle, _ := os.ReadFile(file)
+	if keys, _ := filepath.Glob(filepath.Join(filepath.Dir(file), "..data", "*")); len(keys) > 0 && !x509.NewCertPool().AppendCertsFromPEM(bundle) {
+		klog.FromContext(ctx).Info("Warning: the ConfigMap config-registry-cert has no effect; put the CA in its key cert, in PEM format")
+	}
 	if len(bundle) == 0 {
 		return ""
 	}

@@ -21,6 +21,7 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 	completed := r.newCounterVec(tektonMetricPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
 	initSeriesAtZero(completed, "success", "failed", "cancelled")
 	noop := r.noopReconcileCounter("pipelinerun")
+	r.registerQuotaWaits(crds.ResourcePipelineRuns, in)
 	r.registry.MustRegister(dynamicCollector(in.collectRunningPipelineRuns))
 	return pipelinerun.Trace{
 		Done: func(d pipelinerun.Done) {

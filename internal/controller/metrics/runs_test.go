@@ -138,6 +138,19 @@ func TestGaugesCountRunningRunsByReason(t *testing.T) {
 		`running_pipelineruns{otel_metric_overflow="true"} 5`)
 }
 
+func TestQuotaGaugeCountsOnlyRunsThatStillWait(t *testing.T) {
+	run := func(name, status, message string) string {
+		return fmt.Sprintf("{metadata: {name: %s, namespace: ci}, spec: {params: [{name: p, value: exceeded quota}]}, "+
+			"status: {conditions: [{type: Succeeded, status: %q, message: %q}]}}", name, status, message)
+	}
+	const rejected = `r-a was rejected and will be retried: taskruns.tekton.dev "r-a" is forbidden: exceeded quota: counts`
+	r := New()
+	r.TaskRuns(CachedRuns(t, nil))
+	r.PipelineRuns(CachedRuns(t, nil, run("waits", "Unknown", rejected), run("timed-out", "False", rejected), run("runs", "Unknown", "")))
+	got := slices.DeleteFunc(scrape(t, r), func(line string) bool { return !strings.HasPrefix(line, "quota_") })
+	require.Equal(t, got, []string{`quota_waiting_runs{resource="pipelineruns"} 1`, `quota_waiting_runs{resource="taskruns"} 0`})
+}
+
 func TestMetricSeriesAreCappedAndStaleOnesEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New()

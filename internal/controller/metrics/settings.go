@@ -7,7 +7,7 @@ import "github.com/prometheus/client_golang/prometheus"
 func (r *Registry) Settings() func(configMap, key string, invalid bool) {
 	invalid := r.factory.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "settings_invalid",
-		Help: "1 for each ConfigMap key with an invalid value.",
+		Help: "1 for each ConfigMap key that is unknown or has an invalid value.",
 	}, []string{"configmap", "key"})
 	return func(configMap, key string, isInvalid bool) {
 		if isInvalid {

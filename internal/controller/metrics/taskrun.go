@@ -29,6 +29,10 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 		Name: "taskrun_entrypoint_fallbacks_total",
 		Help: "Pods that could not mount Millrace's entrypoint as an image volume, and were recreated with an init container.",
 	})
+	failed := r.newCounterVec("taskrun_failed_attempts_total",
+		"Failed attempts of TaskRuns, including those that were retried, by reason, such as PodDeleted or PodEvicted.", nil, "reason")
+	initSeriesAtZero(failed, crds.TaskRunReasonPodDeleted, crds.TaskRunReasonPodEvicted)
+	r.registerQuotaWaits(crds.ResourceTaskRuns, in)
 	r.registry.MustRegister(dynamicCollector(in.collectRunningTaskRuns))
 	return taskrun.Trace{
 		Done: func(d taskrun.Done) {
@@ -46,8 +50,9 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 			seconds.observe(l, d.Duration.Seconds())
 			completed.WithLabelValues(l.status).Inc()
 		},
-		Noop:     func(types.NamespacedName) { noop.Inc() },
-		FellBack: func(types.NamespacedName, string) { fellBack.Inc() },
+		AttemptFailed: func(_ types.NamespacedName, reason crds.TaskRunReason) { failed.WithLabelValues(string(reason)).Inc() },
+		Noop:          func(types.NamespacedName) { noop.Inc() },
+		FellBack:      func(types.NamespacedName, string) { fellBack.Inc() },
 	}
 }
 

@@ -238,8 +238,16 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: The key {{ $labels.key }} in ConfigMap {{ $labels.configmap }} is invalid.
-        description: The last valid value stays in effect; without one, no run is reconciled. Check the ConfigMap's events for the expected format.
+        description: The key is unknown, or its value is invalid. Run kubectl get events -A --field-selector reason=InvalidSetting for the fix.
         runbook_url: docs/operate/monitoring.md#millracesettinginvalid
+    - alert: MillraceRunsWaitForQuota
+      expr: max by (namespace, resource) (quota_waiting_runs{job="millrace"}) > 0
+      for: 30m
+      labels: {severity: info}
+      annotations:
+        summary: Some {{ $labels.resource }} have been waiting for a ResourceQuota for 30 minutes.
+        description: Each waiting run names the quota in its message. Raise the quota, or delete finished runs and their PVCs.
+        runbook_url: docs/operate/monitoring.md#millracerunswaitforquota
     - alert: MillraceEntrypointFallsBack
       expr: sum by (namespace) (increase(taskrun_entrypoint_fallbacks_total{job="millrace"}[1h])) > 0
       labels: {severity: info}

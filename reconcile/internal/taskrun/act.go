@@ -214,6 +214,7 @@ func (p *Pass) patchStatus(ctx context.Context, action plan.PatchStatus) error {
 	p.Run.ResourceVersion = version
 	p.Run.Status = action.Status
 	p.r.runClient.StatusWritten(p.Key, &before, p.Run, before.Status.Conditions)
+	p.r.traceFailedAttempt(p.Key, before.Status, p.Run.Status)
 	return nil
 }
 

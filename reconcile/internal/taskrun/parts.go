@@ -70,6 +70,8 @@ type Trace struct {
 	Started func(key types.NamespacedName)
 	// Done is called after this process has stored a run's completion.
 	Done func(Done)
+	// AttemptFailed is called after this process has stored the failure of an attempt, whether or not a retry follows.
+	AttemptFailed func(key types.NamespacedName, reason crds.TaskRunReason)
 	// Planned is called before a plan is executed.
 	Planned func(key types.NamespacedName, p plan.Plan)
 	// Noop is called for a plan without actions or reads.

@@ -4,8 +4,10 @@ package taskrun
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
@@ -17,6 +19,7 @@ import (
 	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/internal/taskrun/pod"
 	"millrace/reconcile/internal/taskrun/workspace"
+	"millrace/reconcile/retrywait"
 )
 
 // Reconciler executes TaskRuns.
@@ -159,6 +162,25 @@ func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.TaskRun
 			PipelineRun: run.Labels[layout.LabelPipelineRun],
 		})
 	}
+}
+
+func (r *Reconciler) traceFailedAttempt(key types.NamespacedName, before, after crds.TaskRunStatus) {
+	if reasons := failureReasons(after); r.parts.Trace.AttemptFailed != nil && len(reasons) > len(failureReasons(before)) {
+		r.parts.Trace.AttemptFailed(key, reasons[len(reasons)-1])
+	}
+}
+
+// failureReasons returns the reason of each failed attempt, in order.
+func failureReasons(s crds.TaskRunStatus) (reasons []crds.TaskRunReason) {
+	if failed, waits := retrywait.FailedAttempt(s); waits {
+		s = failed
+	}
+	for _, attempt := range append(slices.Clip(s.RetriesStatus), s) {
+		if condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded); condition.Status == corev1.ConditionFalse {
+			reasons = append(reasons, crds.TaskRunReason(condition.Reason))
+		}
+	}
+	return reasons
 }
 
 func taskRefName(run *crds.TaskRun) string {

@@ -83,6 +83,9 @@ func newWorld(t *testing.T) *world {
 		SidecarPolicyInstalled: func() bool { return w.settings.SidecarPolicy },
 		Trace: Trace{
 			Planned: w.showDiscards,
+			AttemptFailed: func(_ types.NamespacedName, reason crds.TaskRunReason) {
+				w.Showf("hooks", "hook AttemptFailed: %s", reason)
+			},
 			Done: func(d Done) {
 				w.Showf("hooks", "hook Done: %s has the status %s and the reason %s after %s", d.Key, d.Status, d.Reason, d.Duration)
 			},

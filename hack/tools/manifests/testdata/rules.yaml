@@ -502,9 +502,25 @@ tests:
     - exp_labels: {severity: warning, job: millrace, namespace: tekton-pipelines, pod: a, configmap: config-defaults, key: default-timeout-minutes}
       exp_annotations:
         summary: The key default-timeout-minutes in ConfigMap config-defaults is invalid.
-        description: The last valid value stays in effect; without one, no run is reconciled. Check the ConfigMap's events for the expected format.
+        description: The key is unknown, or its value is invalid. Run kubectl get events -A --field-selector reason=InvalidSetting for the fix.
         runbook_url: docs/operate/monitoring.md#millracesettinginvalid
   - {eval_time: 15m, alertname: MillraceSettingInvalid, exp_alerts: []}
+- name: runs wait for a quota
+  interval: 1m
+  input_series:
+  - {series: 'quota_waiting_runs{job="millrace",namespace="tekton-pipelines",pod="a",resource="pipelineruns"}', values: '2x40 0x10'}
+  - {series: 'quota_waiting_runs{job="millrace",namespace="tekton-pipelines",pod="a",resource="taskruns"}', values: '5x20 0x30'}
+  alert_rule_test:
+  - {eval_time: 29m, alertname: MillraceRunsWaitForQuota, exp_alerts: []}
+  - eval_time: 35m
+    alertname: MillraceRunsWaitForQuota
+    exp_alerts:
+    - exp_labels: {severity: info, namespace: tekton-pipelines, resource: pipelineruns}
+      exp_annotations:
+        summary: Some pipelineruns have been waiting for a ResourceQuota for 30 minutes.
+        description: Each waiting run names the quota in its message. Raise the quota, or delete finished runs and their PVCs.
+        runbook_url: docs/operate/monitoring.md#millracerunswaitforquota
+  - {eval_time: 45m, alertname: MillraceRunsWaitForQuota, exp_alerts: []}
 - name: a node has no image volumes
   interval: 1m
   input_series:

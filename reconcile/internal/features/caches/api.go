@@ -92,6 +92,16 @@ func (a recordCaches) Perform(ctx context.Context, p *taskrun.Pass) (replan bool
 	return false, nil
 }
 
+// warnOfProblems emits an Event, because a task that works without its caches succeeds, and nobody reads its status.
+type warnOfProblems struct{ Message string }
+
+func (warnOfProblems) String() string { return "warn of the caches' problems" }
+
+func (a warnOfProblems) Perform(_ context.Context, p *taskrun.Pass) (replan bool, _ error) {
+	p.Event(corev1.EventTypeWarning, "CacheFailed", a.Message)
+	return false, nil
+}
+
 func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry) error {
 	if p.API.Caches == nil {
 		return errNoCacheClient

@@ -5,6 +5,7 @@ package caches
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -98,6 +99,9 @@ func report(pl *plan.Planner, out *plan.Outcome) {
 	out.Status, saved = withCaches(pl.Run, out.Status, pl.Pod, pl.Clock.Now)
 	if len(saved) > 0 && (out.Condition.Status == corev1.ConditionTrue || status.PodFailed(pl.Pod)) {
 		out.Actions = append(out.Actions, recordCaches{saved})
+	}
+	if problems := transferProblems(pl.Pod); len(problems) > 0 {
+		out.Actions = append(out.Actions, warnOfProblems{strings.Join(problems, "\n")})
 	}
 }
 

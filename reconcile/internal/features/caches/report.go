@@ -154,6 +154,16 @@ func cacheReports(pod *corev1.Pod, uses []buildcache.Use) []cachespec.Report {
 	return reports
 }
 
+// transferProblems returns the warnings of the pod's own containers, for example about a registry that is down or rejects the login.
+func transferProblems(pod *corev1.Pod) (problems []string) {
+	for _, r := range cacheReports(pod, usesOf(pod)) {
+		if r.Warning != "" {
+			problems = append(problems, fmt.Sprintf("cache %q: %s", r.Name, r.Warning))
+		}
+	}
+	return problems
+}
+
 func stepSeconds(steps []crds.StepState) (seconds float64) {
 	for _, step := range steps {
 		if t := step.Terminated; t != nil && t.StartedAt.Unix() > 0 {
