@@ -31,6 +31,10 @@ func managerExperiment(name string, spec server.Spec, options manager.Options, m
 	metrics ...metric,
 ) experiment {
 	spec.Resource, spec.Formats, spec.Objects, spec.Seed = cmp.Or(spec.Resource, server.Pods), []wire.Format{wire.Protobuf}, cmp.Or(spec.Objects, manyPods), 2
+	options.Resource = spec.Resource
+	if spec.Resource == server.TaskRuns {
+		spec.Formats = []wire.Format{wire.JSON}
+	}
 	return experiment{name: name, metrics: metrics, prepare: func(ctx context.Context) (*bench, error) {
 		s, err := server.Start(ctx, spec)
 		if err != nil {
@@ -140,4 +144,23 @@ func (b managerBench) measureChurn(ctx context.Context) ([]float64, error) {
 	}
 	took, err := cpuPerCall(1, time.Microsecond, func(int) error { return errors.Join(b.server.Begin(ctx), b.Reached(ctx, b.server.Last())) })
 	return []float64{b.sync.Seconds(), idle, float64(peak) / (1 << 20), took / manyPods, b.heapPerPod()}, err
+}
+
+func managerCacheOfCustomResource() experiment {
+	const runs = 10_000
+	measure := func(b managerBench, ctx context.Context) ([]float64, error) {
+		heap := float64(retained()-b.empty) / runs
+		listAll, err := cpuPerCall(1, time.Second, func(int) error {
+			if n, err := b.ListAll(ctx); err != nil || n != runs {
+				return fmt.Errorf("listed %d TaskRuns, want %d: %w", n, runs, err)
+			}
+			return nil
+		})
+		return []float64{b.sync.Seconds(), listAll, heap}, err
+	}
+	return managerExperiment("crcache custom resource", server.Spec{Resource: server.TaskRuns, Objects: runs}, manager.Options{}, measure,
+		metric{id: "crcache-taskrun-sync-cpu", unit: "s", noisy: true},
+		metric{id: "crcache-taskrun-list-all", unit: "s", noisy: true},
+		metric{id: "crcache-taskrun-heap-idle", unit: "B/object"},
+	)
 }

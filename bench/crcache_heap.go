@@ -17,8 +17,8 @@ func managerCacheHeaps() (all []experiment) {
 		resource server.Resource
 		options  manager.Options
 	}{
-		{"configmaps", server.ConfigMaps, manager.Options{ConfigMaps: true}},
-		{"decoded", server.ConfigMaps, manager.Options{ConfigMaps: true, Transform: addEmptyList}},
+		{"configmaps", server.ConfigMaps, manager.Options{}},
+		{"decoded", server.ConfigMaps, manager.Options{Transform: addEmptyList}},
 		{"pods", server.Pods, manager.Options{}},
 	} {
 		for _, objects := range []int{100, 2000, manyPods} {

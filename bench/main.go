@@ -87,6 +87,7 @@ func experiments() []experiment {
 		stopping(),
 		managerCacheReads(),
 		managerCacheUnderChurn(),
+		managerCacheOfCustomResource(),
 	)
 	return append(all, managerCacheHeaps()...)
 }

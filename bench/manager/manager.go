@@ -11,12 +11,17 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"millrace/bench/peer"
+	"millrace/bench/server"
 	"millrace/crcache"
 )
 
@@ -33,16 +38,25 @@ type Controller struct {
 
 // Options configures a Controller.
 type Options struct {
-	Config     crcache.Config
-	ConfigMaps bool // watch ConfigMaps instead of pods
-	Transform  toolscache.TransformFunc
+	Config    crcache.Config
+	Resource  server.Resource // pods by default
+	Transform toolscache.TransformFunc
 }
 
 func (o Options) newObject() client.Object {
-	if o.ConfigMaps {
-		return &corev1.ConfigMap{}
+	object, _ := o.newObjectAndList()
+	return object
+}
+
+func (o Options) newObjectAndList() (client.Object, client.ObjectList) {
+	switch o.Resource {
+	case server.ConfigMaps:
+		return &corev1.ConfigMap{}, &corev1.ConfigMapList{}
+	case server.TaskRuns:
+		return &peer.TaskRun{}, &peer.TaskRunList{}
+	default:
+		return &corev1.Pod{}, &corev1.PodList{}
 	}
-	return &corev1.Pod{}
 }
 
 // Start starts a controller on the stock cache or on crcache, and waits until it has handled the initial list.
@@ -51,11 +65,18 @@ func Start(ctx context.Context, url string, stock bool, options Options) (*Contr
 	if stock {
 		create = cache.New
 	}
+	tekton, scheme := schema.GroupVersion{Group: "tekton.dev", Version: "v1"}, runtime.NewScheme()
+	scheme.AddKnownTypes(tekton, &peer.TaskRun{}, &peer.TaskRunList{})
+	metav1.AddToGroupVersion(scheme, tekton)
+	if err := corev1.AddToScheme(scheme); err != nil {
+		return nil, err
+	}
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Pod"), meta.RESTScopeNamespace)
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
+	mapper.Add(tekton.WithKind("TaskRun"), meta.RESTScopeNamespace)
 	config := &rest.Config{Host: url, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
-	objects, err := create(config, cache.Options{Mapper: mapper, DefaultTransform: options.Transform})
+	objects, err := create(config, cache.Options{Scheme: scheme, Mapper: mapper, DefaultTransform: options.Transform})
 	if err != nil {
 		return nil, err
 	}
@@ -96,10 +117,7 @@ func (c *Controller) handle(ctx context.Context, o any) {
 
 // ListAll reads all objects, and returns their number.
 func (c *Controller) ListAll(ctx context.Context) (int, error) {
-	var list client.ObjectList = &corev1.PodList{}
-	if c.options.ConfigMaps {
-		list = &corev1.ConfigMapList{}
-	}
+	_, list := c.options.newObjectAndList()
 	err := c.cache.List(ctx, list)
 	return meta.LenList(list), err
 }

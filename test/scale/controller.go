@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -49,14 +50,18 @@ func (s benchEnv) start(ctx context.Context, logName string, flags ...string) (*
 	cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // the same limit as in the controller's Deployment
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // the controller must not outlive the benchmark
-	if err := cmd.Start(); err != nil {
+	c, started := &controller{cmd: cmd, url: "http://127.0.0.1:" + port, exited: make(chan struct{})}, make(chan error)
+	go func() {
+		// Pdeathsig fires when the thread that started the process exits, and testcluster.InNodeNetwork ends whichever thread it gets.
+		runtime.LockOSThread()
+		defer close(c.exited)
+		started <- cmd.Start()
+		_ = cmd.Wait()
+	}()
+	if err := <-started; err != nil {
 		return nil, fmt.Errorf("start the controller: %w", err)
 	}
-	c := &controller{Process: testcluster.Process(cmd.Process.Pid), cmd: cmd, url: "http://127.0.0.1:" + port, exited: make(chan struct{})}
-	go func() {
-		_ = cmd.Wait()
-		close(c.exited)
-	}()
+	c.Process = testcluster.Process(cmd.Process.Pid)
 	return c, nil
 }
 

@@ -2,7 +2,7 @@
 # make bench WHAT=scale: measures the controller against a temporary cluster with kwok nodes.
 #   KEEP=1         keep the cluster for the next call
 #   ONLY=PATTERN   only the parts whose names match: taskruns-few, floor, taskruns-many,
-#                  pipelineruns, completed
+#                  pipelineruns, lease, completed
 #   ROUNDS=5       how often taskruns-few and floor (bare pods) alternate
 #   BASELINE=REV   also alternate with the controller of that commit, and compare CPU and peak memory
 #   RUNS=200       the number of runs in each part, for a quick trial

@@ -16,6 +16,7 @@ const (
 	baseline  = "baseline" // like taskruns-few, but runs the controller binary given by the flag -baseline
 	many      = "taskruns-many"
 	pipelines = "pipelineruns"
+	lease     = "lease"
 	completed = "completed"
 )
 
@@ -25,6 +26,7 @@ func (s benchEnv) workloads() []benchmark.Workload {
 	small, large := cmp.Or(s.runs, 1000), cmp.Or(s.runs, 10_000)
 	finished := max(200, cmp.Or(s.runs, 50_000)) // with too few runs, measureIdle would wait forever for the cache to be compressed
 	pipelineRuns := max(1, cmp.Or(s.runs, 5000)/pipelineTasks)
+	beside := cmp.Or(s.runs, 20_000)
 	earlier := s
 	earlier.program = s.baseline
 	once := func(side benchmark.Side) benchmark.Workload {
@@ -39,6 +41,7 @@ func (s benchEnv) workloads() []benchmark.Workload {
 		once(scenario(many, thousands(large)+" TaskRuns", s.load, batch{name: "many", runs: large})),
 		once(scenario(pipelines, fmt.Sprintf("%s PipelineRuns of %d", thousands(pipelineRuns), pipelineTasks), s.load,
 			batch{name: "pipelines", runs: pipelineRuns, pipelines: true})),
+		once(scenario(lease, thousands(beside)+" completed", s.regainLease, beside)),
 		once(scenario(completed, thousands(finished)+" completed", s.amongCompleted, finished)),
 	}
 }
