@@ -73,7 +73,7 @@ demo-foo: ### demo foo: run the sample Foo controller, built on the stages, agai
 	@examples/foo/demo.sh
 
 demo-vm: ### demo vm: run the demo on cgroup v2, in QEMU with Debian's kernel and systemd (20 minutes without KVM)
-	@hack/demo/vm.sh
+	@hack/vm.sh 'make demo'
 
 learn: ## learn how an informer works; needs no cluster
 	$(VARIANT)
@@ -296,6 +296,9 @@ e2e-live-page: ### e2e live-page: test the controller's web page and the tour in
 e2e-faults: ### e2e faults: inject the faults that the simulation cannot, such as TLS errors and an etcd restore (SCENARIO=name, LIST=1)
 	@test/e2efaults/faults.sh
 
+e2e-cgroup-v2: ### e2e cgroup-v2: test step exits, OOM kills, masking and caches on cgroup v2, in QEMU (ONLY=pattern: these tests instead)
+	@ONLY='$(value ONLY)' test/e2e/cgroupv2.sh
+
 e2e-nodes: ### e2e nodes: test coscheduling with the real scheduler and three kwok nodes
 	@test/e2e/nodes.sh -run '^TestNodes'
 
@@ -358,7 +361,7 @@ parity-fresh: ### parity fresh: run the inputs on the real pods of a temporary c
 parity-replay: ### parity replay: run the inputs that have recorded steps, without a cluster (ONLY=pattern)
 	PARITY_DIR='$(abspath $(PARITY_DIR))' PARITY_ONLY='$(value ONLY)' $(GO) test -run '^TestReplayedInputs' .
 
-parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.34 cluster (needs micromamba)
+parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.33 cluster (needs micromamba)
 	@test/e2e/packaged.sh
 
 differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha, mounts or fields, RELEASE=1, PRESTART=1, ANNOTATE=key=value, CLI=1, SHRINK=0)

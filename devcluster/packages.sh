@@ -9,7 +9,7 @@
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 
-specs=(kubernetes-{server,node,client}=1.34 etcd)
+specs=(kubernetes-{server,node,client}=1.33 etcd)
 log=$packaged/install.log
 
 quietly() {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"millrace/internal/controller/config"
+	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 )
 
@@ -30,6 +31,14 @@ func TestConfigCommandNamesTheFlagThatOverrodeAValue(t *testing.T) {
 			t.Errorf("%d, %q: want %s in\n%s", code, errOut, want, out)
 		}
 	}
+}
+
+func TestConfigCommandReportsMistakesInTheResolversSettings(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("configmaps/tekton-pipelines-resolvers/cluster-resolver-config", "data: {blocked-namespace: b}")
+	server.Apply("configmaps/tekton-pipelines-resolvers/http-resolver-config", "data: {fetch-timeout: '30'}")
+	_, out, _ := runCLI(t, nil, "config", "--kubeconfig", kubeconfig)
+	require.Contains(t, out, "did you mean blocked-namespaces?", "fetch-timeout")
 }
 
 // `millrace config` shows that tracing headers are set and where, but redacts their value.

@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
@@ -29,6 +30,20 @@ func slow(t *testing.T) {
 		t.Skip("is slow; run make test WHAT=long SUITES=e2e")
 	}
 }
+
+// needsKubernetes skips a test whose set-up does not work on an older cluster.
+func needsKubernetes(t *testing.T, oldest, because string) {
+	t.Helper()
+	server, err := space{t: t}.cluster().ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if version.MustParseGeneric(server.GitVersion).LessThan(version.MustParseGeneric(oldest)) {
+		t.Skipf("needs Kubernetes %s, because %s", oldest, because)
+	}
+}
+
+const usesMutatingPolicy = "it uses a MutatingAdmissionPolicy"
 
 // A space is a namespace that belongs to one test.
 type space struct {

@@ -68,9 +68,7 @@ unit_packages() {
 # cluster_programs builds or installs everything that the cluster and its tests run.
 cluster_programs() {
   make_image
-  rm -rf "$PROGRAMS"
-  go test -c -ldflags='-s -w' -tags e2e -o "$PROGRAMS/" ./test/e2e ./test/parity
-  go build -ldflags='-s -w' -o "$PROGRAMS/" . ./test/e2e/testdata/credential-helper github.com/google/go-containerregistry/cmd/crane
+  build_test_programs
   if [ -n "$all_e2e" ]; then
     devcluster/install.sh openssh-client git ca-certificates buildah
     unpack_registry
@@ -99,14 +97,11 @@ cluster_with_millrace() {
   [ "${KEEP:-}" = 1 ] || export KEEP_NAMESPACES=1 # deleting them takes CPU time, and the cluster is removed anyway
 }
 
-# play PACKAGE FLAG... runs the tests of test/PACKAGE in their directory, as go test does. The tests mostly wait for pods, so more of them
-# run at once than the machine has cores. Some send Ctrl-C, which a shell's background job would ignore.
-play() { (cd "test/$1" && exec env --default-signal=INT,HUP "$PROGRAMS/$1.test" -test.timeout 2h -test.v "${@:2}"); }
+# The tests mostly wait for pods, so more of them run at once than the machine has cores.
 e2e() { play e2e -test.parallel 8 "$@"; }
 parity() { play parity -test.parallel 20 "$@"; }
 
-# core_e2e runs the tests of pipelines and their main features. It leaves two to .ci/run: the kill -9 test is slow,
-# and the outage test removes the webhook's endpoints, which does not stop Kubernetes 1.34 from calling the webhook.
+# core_e2e runs the tests of pipelines and their main features. It leaves the slow kill -9 and outage tests to .ci/run.
 core_e2e() {
   local tests
   tests=$(sed -n 's/^func \(Test[^(]*\).*/\1/p' test/e2e/{getting_started,pipeline,controls,prestart,rerun,resolver,webhook}_test.go | paste -sd'|')

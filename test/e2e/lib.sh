@@ -78,3 +78,13 @@ trust_test_registry() {
   kubectl -n tekton-pipelines create configmap config-registry-cert --dry-run=client -o yaml \
     --from-file=cert=<(cat /etc/ssl/certs/ca-certificates.crt "$REGISTRY_CA") | kubectl apply --server-side -f -
 }
+
+# build_test_programs builds the tests that need a cluster, and the programs that they run, into the directory PROGRAMS.
+build_test_programs() {
+  rm -rf "$PROGRAMS"
+  go test -c -ldflags='-s -w' -tags e2e -o "$PROGRAMS/" ./test/e2e ./test/parity
+  go build -ldflags='-s -w' -o "$PROGRAMS/" . ./test/e2e/testdata/credential-helper github.com/google/go-containerregistry/cmd/crane
+}
+
+# play PACKAGE FLAG... runs the tests of test/PACKAGE in their directory, as go test does. Some send Ctrl-C, which a shell's background job would ignore.
+play() { (cd "test/$1" && exec env --default-signal=INT,HUP "$PROGRAMS/$1.test" -test.timeout 2h -test.v "${@:2}"); }

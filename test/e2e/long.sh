@@ -36,6 +36,8 @@ conformance      e2e WHAT=conformance
 e2e              e2e WHAT=fresh ONLY=. BINARIES=compiled
 real-pods        parity WHAT=fresh
 packaged         parity WHAT=packaged
+oldest           e2e WHAT=fresh ONLY=. BINARIES=packaged
+cgroup-v2        e2e WHAT=cgroup-v2
 nodes            e2e WHAT=nodes
 lost-nodes       e2e WHAT=lost-nodes
 beside           e2e WHAT=beside
@@ -69,7 +71,7 @@ exec 9>.build/long.lock
 flock -n 9 || die "the long suites are already running in this checkout; wait for them to finish"
 clear_parts
 trap 'report_parts $?' EXIT
-leave_out "suites that need another project's programs: make e2e WHAT=migration or pull-requests, and make parity WHAT=differential"
+leave_out "suites that need another project's programs: make e2e WHAT=migration or pull-requests, make e2e ONLY='Chains|Archive', and make parity WHAT=differential"
 
 say "suites: $(xargs <<<"${SUITES:-$names}")"
 version=$(code)

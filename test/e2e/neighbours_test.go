@@ -39,6 +39,7 @@ func TestServerSideApplyKeepsOtherControllersFields(t *testing.T) {
 // an item named "added" to the given list in the pod spec, such as volumes.
 func (s space) mutatePods(condition, list string) {
 	s.t.Helper()
+	needsKubernetes(s.t, "1.36", usesMutatingPolicy)
 	s.create(fmt.Sprintf(`
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy

@@ -21,6 +21,7 @@ func readYAML(t *testing.T, name string) string {
 }
 
 func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
+	needsKubernetes(t, "1.36", usesMutatingPolicy)
 	t.Parallel()
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar.setup"), "spec-mesh", s.ns))

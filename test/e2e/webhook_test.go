@@ -127,6 +127,7 @@ func TestStartedRunRejectsSpecEditsButAllowsLabelEdits(t *testing.T) {
 // While the webhook is unavailable, v1 objects are stored unchanged and the controller validates them. Requests
 // for v1beta1 fail, because they need the conversion webhook.
 func TestControllerValidatesRunsDuringWebhookOutage(t *testing.T) {
+	needsKubernetes(t, "1.35", "an older API server keeps calling a webhook that has no endpoints")
 	s := newSpace(t)
 	service := func(selector string) {
 		s.kubectl("-n", "tekton-pipelines", "patch", "service", "millrace-webhook", "--type=merge",

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make bench WHAT=pipeline: starts two clusters with a default kubelet, installs an earlier release in one and
 # this checkout in the other, measures, and removes the clusters.
-#   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
+#   BINARIES=packaged   Kubernetes 1.33 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
 #   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the workload scale removes that cluster
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale

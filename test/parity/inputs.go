@@ -106,11 +106,13 @@ func loadExpected(t *testing.T, folders []string, repository bool) (expected map
 			}
 		}
 	}
-	for file, values := range readValues(t, fromRoot("test/parity/differences.json")) {
-		if expected[file] != nil {
-			maps.Copy(expected[file], values)
-		} else if repository {
-			t.Errorf("differences.json lists %s, which no expected.json has; remove it", file)
+	differences := readValues(t, fromRoot("test/parity/differences.json"))
+	for file, name := range names {
+		maps.Copy(expected[file], differences[name])
+	}
+	for name := range differences {
+		if repository && expected[name] == nil && !strings.HasPrefix(name, samplePrefix) {
+			t.Errorf("differences.json lists %s, which no expected.json has; remove it", name)
 		}
 	}
 	return expected, names

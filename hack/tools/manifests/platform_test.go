@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/labels"
 )
 
 func dashboardRolesMatchOurs(t *testing.T, in overlays) {
@@ -18,6 +19,26 @@ func dashboardRolesMatchOurs(t *testing.T, in overlays) {
 	for name, want := range map[string]rbacv1.PolicyRule{"tekton-aggregate-view": view, "tekton-aggregate-edit": edit} {
 		if diff := cmp.Diff([]rbacv1.PolicyRule{want}, named(t, roles, name).Rules); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+// If Tekton was applied server-side, kubectl apply merges its Service's selector with ours.
+func migrationKeepsMetricsAndCacheRoles(t *testing.T, in overlays) {
+	t.Helper()
+	migrated := in["ha with migrated"]
+	selector := labels.Merge(labels.Set{ // from Tekton v1.15.0
+		"app.kubernetes.io/name": "controller", "app.kubernetes.io/component": "controller",
+		"app.kubernetes.io/instance": "default", "app.kubernetes.io/part-of": "tekton-pipelines",
+	}, named(t, of[corev1.Service](migrated), "tekton-pipelines-controller").Spec.Selector)
+	if pod := the[appsv1.Deployment](t, migrated).Spec.Template; !selector.AsSelector().Matches(labels.Set(pod.Labels)) {
+		t.Errorf("the merged selector %v does not match the pod's labels %v", selector, pod.Labels)
+	}
+	for to, verb := range map[string]string{"view": "get", "edit": "patch"} {
+		if !slices.ContainsFunc(of[rbacv1.ClusterRole](migrated), func(role *rbacv1.ClusterRole) bool {
+			return role.Labels["rbac.authorization.k8s.io/aggregate-to-"+to] == "true" && cmp.Equal(role.Rules, []rbacv1.PolicyRule{onCacheRecord(verb)})
+		}) {
+			t.Errorf("after a migration, the role %s may not %s the record of caches", to, verb)
 		}
 	}
 }

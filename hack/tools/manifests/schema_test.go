@@ -150,6 +150,7 @@ func TestRenderedOverlaysAreValid(t *testing.T) {
 	t.Run("NamespacedOverlayNeedsNoClusterRole", func(t *testing.T) { checkNamespacedOverlay(t, in) })
 	t.Run("NetworkPolicyOpensOnlyExpectedPorts", func(t *testing.T) { checkNetworkPolicy(t, in) })
 	t.Run("DashboardRolesMatchOurs", func(t *testing.T) { dashboardRolesMatchOurs(t, in) })
+	t.Run("MigrationKeepsMetricsAndCacheRoles", func(t *testing.T) { migrationKeepsMetricsAndCacheRoles(t, in) })
 	t.Run("ApplyResetsNoSettings", func(t *testing.T) { applyResetsNoSettings(t, in) })
 	t.Run("RunsOnLinuxWithAnyUID", func(t *testing.T) { runsOnLinuxWithAnyUID(t, in) })
 	t.Run("AggregatedRolesCoverTektonResources", func(t *testing.T) { checkAggregatedRoles(t, in) })
