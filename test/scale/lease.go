@@ -26,7 +26,8 @@ func (s benchEnv) regainLease(ctx context.Context, n int) (benchmark.Sample, err
 		return nil, err
 	}
 	isIdle := func(m testcluster.Metrics) (bool, error) {
-		return int(m.Sum("informer_store_objects", "resource", "taskruns")) >= n && m.Sum("workqueue_depth") == 0 && m.Sum("leader_election_master_status") == 1, nil
+		return int(m.Sum("informer_store_objects", "resource", "taskruns")) >= n && m.Sum("workqueue_depth") == 0 &&
+			m.Sum("leader_election_master_status") == 1, nil
 	}
 	trials := make([]float64, s.Rounds)
 	for i := range trials {
