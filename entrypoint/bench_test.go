@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// BenchmarkStartUp compares the median time to run `true` with and without the entrypoint. Use -benchtime 100x.
+// BenchmarkStartUp compares the median time to run `true` with and without the entrypoint, and the part that measuring the usage adds.
+// Use -benchtime 100x.
 func BenchmarkStartUp(b *testing.B) {
 	message := filepath.Join(b.TempDir(), "message")
 	post := filepath.Join(b.TempDir(), "out")
@@ -17,10 +18,11 @@ func BenchmarkStartUp(b *testing.B) {
 		must(b, exec.Command(name, args...).Run())
 		return time.Since(start)
 	}
-	var direct, through []time.Duration
+	var direct, through, unmeasured []time.Duration
 	for b.Loop() {
 		direct = append(direct, run("/bin/true"))
 		through = append(through, run(program, "-termination_path", message, "-post_file", post, "-entrypoint", "true"))
+		unmeasured = append(unmeasured, run(program, "-termination_path", message, "-post_file", post, "-cgroup_dir=", "-entrypoint", "true"))
 	}
 	median := func(d []time.Duration) float64 {
 		slices.Sort(d)
@@ -29,6 +31,7 @@ func BenchmarkStartUp(b *testing.B) {
 	b.ReportMetric(median(direct), "direct-µs")
 	b.ReportMetric(median(through), "through-µs")
 	b.ReportMetric(median(through)-median(direct), "cost-µs")
+	b.ReportMetric(median(through)-median(unmeasured), "usage-µs")
 }
 
 // BenchmarkStepTransition measures the delay between the end of one step and the start of the next, waiting step.

@@ -57,8 +57,9 @@ func urlWithLogin(raw, user, password string) (*url.URL, bool) {
 	return parsed, err == nil && stored.User.String() == parsed.User.String()
 }
 
+// gitQuote avoids strings.Replacer, which would make the binary larger.
 func gitQuote(s string) string {
-	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
+	return `"` + strings.ReplaceAll(strings.ReplaceAll(s, `\`, `\\`), `"`, `\"`) + `"`
 }
 
 // escapeGitValue escapes a value for a git config file, with quotes only where needed.

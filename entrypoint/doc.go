@@ -66,11 +66,12 @@
 //  22. With -mask, all output passes through the program mask next to this one. If that program cannot
 //     start, the command does not run. If it stops early, the step fails. The values of -mask are in
 //     no command line while the command runs.
+//  23. The container's peak memory, CPU time and throttled time are reported as Usage, if the message has room for them.
 //
 // # Concurrency
 //
 // The main goroutine handles signals and the timeout. Other goroutines read inotify until the
-// command starts, block in wait4 while it runs, and copy -stdout_path and -stderr_path.
+// command starts, block in wait4 and sample the memory while it runs, and copy -stdout_path and -stderr_path.
 //
 // # Size
 //

@@ -17,12 +17,14 @@ func (s stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, er
 	if err != nil {
 		return stepExit{}, err
 	}
+	stopMeasuring := s.startMeasuring()
 	pid, err := s.spawn(path, out.childFDs())
 	out.closeWriteEnds()
 	if err != nil {
 		return stepExit{}, err // the goroutines that copy output need no cleanup, because the process is about to exit
 	}
 	exit := s.waitForCommand(pid, signals)
+	exit.usage = stopMeasuring()
 	if exit.commandExited() && !exit.signalled {
 		exit.signalled = out.awaitClosed(s.outputGracePeriod, signals)
 	}

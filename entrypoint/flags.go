@@ -56,8 +56,9 @@ type stepRunner struct {
 	pauseBeforeStep  bool
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
-	edits    []edits.File // the files of millrace run to check before and after the command
-	maskArgs []string     // the arguments of the log filter; nil turns masking off
+	edits      []edits.File // the files of millrace run to check before and after the command
+	cgroupRoot string       // where the cgroups are mounted
+	maskArgs   []string     // the arguments of the log filter; nil turns masking off
 
 	credentials           credentialConfig
 	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
@@ -121,6 +122,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		return err
 	})
 	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
+	f.StringVar(&s.cgroupRoot, "cgroup_dir", "/sys/fs/cgroup", "`directory` of the cgroups; if it is empty, the step's usage is not measured")
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
 	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "minimum time that the entrypoint keeps running, even if the command exits sooner")
 	c := &s.credentials

@@ -115,7 +115,8 @@ func (p *pod) step(flags []string, command ...string) *container {
 		"-post_file", p.path("run", fmt.Sprint(i), "out"),
 		"-termination_path", c.message,
 		"-step_metadata_dir", p.path("steps", name),
-		"-results_dir", p.path("results"))
+		"-results_dir", p.path("results"),
+		"-cgroup_dir=") // the test's own cgroup would add figures that differ each time
 	args = append(args, flags...)
 	args = append(args, "-entrypoint", command[0], "--")
 	c.Cmd = exec.Command(program, append(args, command[1:]...)...)

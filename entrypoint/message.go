@@ -77,7 +77,19 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 		r := edits.ParseReports("this " + exit.edits)[0]
 		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
+	all = s.withUsageEntry(all, exit.usage)
 	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
+}
+
+// withUsageEntry appends the step's usage only if the message is sure to stay whole. The kubelet divides 12 KiB among all containers of a
+// pod, and -max_message does not count those that a webhook injects.
+func (s stepRunner) withUsageEntry(entries []messageEntry, usage string) []messageEntry {
+	const podBytes, injectedContainers = 12 << 10, 3
+	more := append(slices.Clip(entries), messageEntry{"Usage", usage, internalEntry})
+	if usage == "" || len(encodeJSON(more)) > podBytes/(podBytes/s.maxMessageBytes+injectedContainers) {
+		return entries
+	}
+	return more
 }
 
 // withErrorEntry appends an entry that explains why results are missing. It truncates the text to

@@ -28,6 +28,7 @@ type stepExit struct {
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
 	edits     string // the result of edits.Check
+	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
 }
 

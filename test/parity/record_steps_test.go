@@ -127,7 +127,7 @@ func (e *execution) recordStep(t *testing.T, pod string, status corev1.Container
 		return text
 	}
 	step := recordedStep{Exit: ended.ExitCode, Log: normalize(entrypointLogLine.ReplaceAllString(e.log(t, pod, status.Name), ""))}
-	message := ended.Message
+	message := usageEntry.ReplaceAllString(ended.Message, "")
 	if match := startTime.FindStringSubmatch(message); match != nil {
 		started, err := time.Parse(time.RFC3339, match[1])
 		check(t, err)
@@ -142,3 +142,6 @@ func (e *execution) recordStep(t *testing.T, pod string, status corev1.Container
 	}
 	return step
 }
+
+// usageEntry matches the measurements in a termination message, which differ each time.
+var usageEntry = regexp.MustCompile(`,\{"key":"Usage","value":"[\d ]+","type":3\}`)
