@@ -154,6 +154,32 @@ const (
 	AnnotationMaskSecrets = "millrace.dev/mask-secrets" //nolint:gosec // a key, not a credential
 )
 
+// Users write these annotations on a run or its definition, and children inherit them. Read by taskrun when a run fails.
+const (
+	// AnnotationKeepFailedLog keeps the end of the failed step's log in the TaskRun's status, where it outlives the pod.
+	// It needs `millrace.dev/mask-secrets`.
+	//   - Value: `"true"` or `"false"`
+	//   - Default: `"false"`
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Report failures (docs/use/failures.md)
+	AnnotationKeepFailedLog = "millrace.dev/keep-failed-log"
+	// AnnotationStepFailureReason sets the reason of a TaskRun that ends because a step has failed. Pipelines-as-Code 0.50
+	// quotes the step's log only if the reason is `Failed`.
+	//   - Value: `StepFailed` or `Failed`
+	//   - Default: `StepFailed`
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Check pull requests (docs/guides/pull-requests.md)
+	AnnotationStepFailureReason = "millrace.dev/step-failure-reason"
+)
+
+// The reconcilers write these reports for users and their tools.
+const (
+	AnnotationFailures    = "millrace.dev/failures"         // on the child run of a finally task: which tasks have failed, and why
+	StatusFailedLog       = "millrace.dev/failed-log"       // on a TaskRun; see AnnotationKeepFailedLog
+	StatusFailedContainer = "millrace.dev/failed-container" // the container that wrote StatusFailedLog
+	StatusStepUsage       = "millrace.dev/step-usage"       // on a TaskRun whose attempt has ended; see package internal/stepusage
+)
+
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
 	// AnnotationCache lists the directories that a task keeps between runs, in an OCI registry.
@@ -367,5 +393,6 @@ func UsesPrestart(annotations map[string]string) bool {
 // nested runs, where it overrides the nested Pipeline's value.
 func AppliesToNestedRuns(key string) bool {
 	return key == AnnotationPrestart || key == AnnotationFailFast || key == AnnotationRetryOn || key == AnnotationRetryBackoff ||
-		key == AnnotationCache || key == AnnotationCacheRepository || key == AnnotationRetryMemory || key == AnnotationMaskSecrets
+		key == AnnotationCache || key == AnnotationCacheRepository || key == AnnotationRetryMemory || key == AnnotationMaskSecrets ||
+		key == AnnotationKeepFailedLog || key == AnnotationStepFailureReason
 }

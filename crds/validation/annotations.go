@@ -92,7 +92,8 @@ func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
 		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
 		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository,
-		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets)
+		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets,
+		crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason)
 }
 
 // writtenByController reports whether name is an annotation that the controller or the CLI puts on runs. Validation does not warn
@@ -102,7 +103,7 @@ func writtenByController(name string) bool {
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
 		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage, crds.AnnotationContinuedBy,
 		crds.AnnotationDebug, crds.AnnotationEdits, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
-		crds.AnnotationSkipFinally,
+		crds.AnnotationSkipFinally, crds.AnnotationFailures,
 	}, name)
 }
 
@@ -197,6 +198,8 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		r.warnAboutCache(kind, name, value, fldPath)
 	case crds.AnnotationWorkspaceExclude:
 		r.validateExcludedPaths(fldPath, value)
+	case crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason:
+		r.warnAboutFailureReport(name, value, fldPath)
 	case crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets:
 		if known := []string{"true", "false"}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
@@ -207,6 +210,17 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		} else if known := []string{"true", "false", crds.PrestartSharedFiles}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}
+	}
+}
+
+// warnAboutFailureReport does not reject an invalid value, because earlier releases have run YAML with any value.
+func (r *validationReport) warnAboutFailureReport(name, value string, fldPath *field.Path) {
+	known := []string{"true", "false"}
+	if name == crds.AnnotationStepFailureReason {
+		known = []string{string(crds.TaskRunReasonStepFailed), string(crds.TaskRunReasonFailed)}
+	}
+	if !slices.Contains(known, value) {
+		r.warnf(fldPath, "the value %.40q has no effect: use %q or %q", value, known[0], known[1])
 	}
 }
 

@@ -69,7 +69,7 @@ rules:
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list, watch]
-# Results that do not fit a termination message (results-from: sidecar-logs), and the errors that a workspace transfer retries.
+# Results that do not fit a termination message (results-from: sidecar-logs), the errors that a workspace transfer retries, and kept logs.
 - apiGroups: [""]
   resources: [pods/log]
   verbs: [get]

@@ -9,6 +9,8 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/features/caches"
+	"millrace/reconcile/internal/features/failedlog"
+	"millrace/reconcile/internal/features/failures"
 	"millrace/reconcile/internal/features/groups"
 	"millrace/reconcile/internal/features/local"
 	"millrace/reconcile/internal/features/masking"
@@ -17,6 +19,7 @@ import (
 	"millrace/reconcile/internal/features/reserve"
 	"millrace/reconcile/internal/features/reuse"
 	"millrace/reconcile/internal/features/takeover"
+	"millrace/reconcile/internal/features/usage"
 	"millrace/reconcile/internal/features/waiting"
 	"millrace/reconcile/internal/pipelinerun"
 	"millrace/reconcile/internal/taskrun"
@@ -43,6 +46,9 @@ func ForTaskRuns(parts Parts) []taskrun.Feature {
 		masking.TaskRuns(),
 		reuse.TaskRuns(),
 		waiting.TaskRuns(),
+		usage.TaskRuns(),
+		failures.TaskRuns(),
+		failedlog.TaskRuns(masking.Masks), // last, because it may replace the finished plan
 	}
 }
 
@@ -55,6 +61,7 @@ func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
 		groups.PipelineRuns(parts.Groups),
 		reuse.Keys(registryworkspaces.FilesAreGone(parts.RegistryLacks)), // after groups, so that it finds the run that it queued behind
 		registryworkspaces.PipelineRuns(),                                // after reuse, because a run that reuses tasks keeps their registry
+		failures.PipelineRuns(),
 		waiting.PipelineRuns(parts.Prestart),
 	}
 }

@@ -26,7 +26,7 @@ func kindByAnnotation() map[string]string {
 		crds.AnnotationMaskSecrets: crds.KindTaskRun, crds.AnnotationReserveLargestStep: crds.KindTaskRun,
 		crds.AnnotationRetryOn: crds.KindTaskRun, crds.AnnotationRetryBackoff: crds.KindTaskRun, crds.AnnotationRetryMemory: crds.KindTaskRun,
 		crds.AnnotationFailFast: crds.KindPipelineRun, crds.AnnotationMaxParallel: crds.KindPipelineRun, crds.AnnotationPrestart: crds.KindPipelineRun,
-		crds.AnnotationCacheBranch: crds.KindPipelineRun,
+		crds.AnnotationKeepFailedLog: crds.KindTaskRun, crds.AnnotationStepFailureReason: crds.KindTaskRun, crds.AnnotationCacheBranch: crds.KindPipelineRun,
 	}
 }
 
@@ -50,8 +50,8 @@ func Read(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, er
 			}
 			continue
 		}
-		if errs := validation.Annotations(kinds[name], map[string]string{name: value}); len(errs) > 0 {
-			warnings = append(warnings, "ServiceAccount default: "+errs[0].Error())
+		if problem := checkValue(kinds[name], name, value); problem != "" {
+			warnings = append(warnings, "ServiceAccount default: "+problem)
 			if name != crds.AnnotationMaskSecrets {
 				continue
 			}
@@ -62,6 +62,19 @@ func Read(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, er
 		}
 	}
 	return defaults, warnings, nil
+}
+
+// checkValue returns what is wrong with the value of an annotation, or "".
+func checkValue(kind, name, value string) string {
+	annotations := map[string]string{name: value}
+	if errs := validation.Annotations(kind, annotations); len(errs) > 0 {
+		return errs[0].Error()
+	}
+	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason { // admission only warns about their values
+		_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}, validation.Options{})
+		return strings.Join(warnings, "; ")
+	}
+	return ""
 }
 
 // Fill returns the annotations that a run inherits from its definition, plus the defaults that neither of them sets.

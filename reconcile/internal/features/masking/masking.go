@@ -134,3 +134,8 @@ func copySecretVariables(c corev1.Container) (env []corev1.EnvVar, from []corev1
 	}
 	return env, from
 }
+
+// Masks reports whether the pod's steps hide their secrets.
+func Masks(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == maskStateVolume })
+}

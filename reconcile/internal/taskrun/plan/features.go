@@ -96,3 +96,13 @@ func (pl *Planner) revised(p Plan) Plan {
 	}
 	return p
 }
+
+// FailureWrite returns the index of the action with which p fails the run for good, and that action's status. The index is -1 if there is none.
+func (pl *Planner) FailureWrite(p Plan) (index int, _ crds.TaskRunStatus) {
+	for i, action := range p.Actions {
+		if write, ok := action.(PatchStatus); ok && !pl.Run.IsDone() && (&crds.TaskRun{Status: write.Status}).IsFailed() {
+			return i, write.Status
+		}
+	}
+	return -1, crds.TaskRunStatus{}
+}

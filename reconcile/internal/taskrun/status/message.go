@@ -181,3 +181,10 @@ func (r *stepReport) applyInternalEntry(e messageEntry) {
 		}
 	}
 }
+
+// InternalEntry returns a value that the entrypoint has put in a termination message for a feature, or "".
+func InternalEntry(message, key string) string {
+	entries, _ := parseTerminationMessage(message) // the entrypoint may have been killed before it wrote any
+	entry, _ := find(entries, func(e messageEntry) bool { return e.Type == entryTypeInternal && e.Key == key })
+	return entry.Value
+}
