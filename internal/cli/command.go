@@ -24,6 +24,7 @@ import (
 	"millrace/internal/cli/cmd/preflight"
 	"millrace/internal/cli/cmd/prune"
 	"millrace/internal/cli/cmd/rerun"
+	"millrace/internal/cli/cmd/resources"
 	"millrace/internal/cli/cmd/run"
 	"millrace/internal/cli/cmd/version"
 	"millrace/internal/cli/cmd/why"
@@ -57,6 +58,7 @@ func (a App) rootCommand(streams command.Streams) *cobra.Command {
 		preflight.New(streams),
 		prune.New(streams),
 		rerun.New(streams),
+		resources.New(streams),
 		run.New(streams),
 		version.New(streams, a.Version),
 		why.New(streams),

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/require"
 )
 
 func TestFullLogHintSelectsTheSameCluster(t *testing.T) {
@@ -27,4 +28,17 @@ func TestFullLogHintSelectsTheSameCluster(t *testing.T) {
 			t.Errorf("%q: exit %d\n%s%s", flags, code, out, errOut)
 		}
 	}
+}
+
+func TestKeptLogIsShownAfterThePodIsGone(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	t.Setenv("KUBECONFIG", kubeconfig)
+	server.Apply("taskruns/ci/a", ranAt(1, "False"), `status: {podName: p, taskSpec: {steps: [{name: s}]},
+  annotations: {millrace.dev/failed-container: step-s, millrace.dev/failed-log: "ok\nFAIL login\n"},
+  steps: [{name: s, container: step-s, terminated: {exitCode: 1, containerID: id, startedAt: "2026-01-01T01:00:00Z"}}]}`)
+	_, out, _ := runCLI(t, nil, "describe", "ci/a")
+	require.Contains(t, out, "  │ ok\n  │ FAIL login\n  Kept log: millrace logs -n ci taskrun/a\n")
+	_, out, errOut := runCLI(t, nil, "logs", "ci/a")
+	require.Contains(t, out, "[s] ok\n[s] FAIL login\n")
+	require.Contains(t, errOut, "the log of step s in TaskRun ci/a may be incomplete")
 }

@@ -30,6 +30,7 @@ type Options struct {
 	Width    int // terminal columns; 0 means 100
 	LogLines int // lines to show from the end of a failed step's log
 	JSON     bool
+	Usage    bool // show the CPU and memory that the steps used
 	// ClusterFlags holds flags such as "--context prod", which are added to each command that the output suggests. The value must
 	// already be quoted for a shell.
 	ClusterFlags string

@@ -37,6 +37,9 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 		}
 	default:
 	}
+	if f.Container == tr.Status.Annotations[crds.StatusFailedContainer] {
+		f.keptLog = tr.Status.Annotations[crds.StatusFailedLog]
+	}
 	if f.Container != "" && pod == nil && b.podsListed {
 		f.LogError = podDeleted
 	}

@@ -24,7 +24,7 @@ const (
 
 type logKey struct{ pod, container string }
 
-// addLogs adds the last log lines to the first failures, or the reason that there are none.
+// addLogs adds the last log lines to the first failures, or the reason that there are none. Any failure can fall back on its kept log.
 func (c *client) addLogs(ctx context.Context, s *Summary) {
 	if c.logLines <= 0 {
 		return
@@ -44,6 +44,12 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	for _, f := range failures {
 		if f.LogError == "" {
 			c.logs[logKey{f.Pod, f.Container}] = f.Log
+		}
+	}
+	for _, f := range s.Failures {
+		if f.LogError != "" && f.keptLog != "" {
+			lines := strings.Split(strings.TrimSuffix(f.keptLog, "\n"), "\n")
+			f.Log, f.LogError, f.LogKept = lines[max(0, len(lines)-c.logLines):], "", true
 		}
 	}
 }

@@ -75,8 +75,8 @@ func render(s *Summary, opts Options, height int) []string {
 	rows := tableRows(s)
 	r.layOut(rows)
 	heading, table := r.heading(), r.table(rows)
-	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.notes(dim, r.cacheNotes), r.resultList(), r.failures(),
-		r.pausedSteps(), r.notes(dim, r.Hints), r.notes(yellow, r.Warnings))
+	lines := paragraphs(heading, table, append(r.criticalPath(), r.transferTime()...), r.usageTable(opts.Usage), r.notes(dim, r.cacheNotes), r.resultList(),
+		r.failures(), r.pausedSteps(), r.notes(dim, r.Hints), r.notes(yellow, r.Warnings))
 	if height == 0 || len(lines) <= height {
 		return lines
 	}
@@ -388,7 +388,8 @@ func (r *renderer) failure(f *Failure) []string {
 		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
 	}
 	if len(f.Log) > 0 { // never wrapped, so that it can be copied
-		lines = append(lines, r.paint(dim, "  Full log: millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
+		what := map[bool]string{false: "Full log", true: "Kept log"}[f.LogKept]
+		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
 	}
 	return lines
 }

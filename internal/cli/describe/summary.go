@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/base/pure"
+	"millrace/internal/stepusage"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.
@@ -82,6 +83,8 @@ type Task struct {
 
 	Steps []*Step `json:"steps,omitempty"`
 	Tasks []*Task `json:"tasks,omitempty"`
+	// Usage is what the steps of a completed TaskRun used in its last attempt.
+	Usage []stepusage.Step `json:"usage,omitempty"`
 	// Caches reports on the build caches of a completed TaskRun.
 	Caches []cachespec.Report `json:"caches,omitempty"`
 
@@ -151,8 +154,10 @@ type Failure struct {
 	Container string   `json:"container,omitempty"`
 	Log       []string `json:"log,omitempty"`
 	LogError  string   `json:"logError,omitempty"` // why the log is unavailable
+	LogKept   bool     `json:"logKept,omitempty"`  // Log comes from the TaskRun's status, because the pod's log is unavailable
 
-	at time.Time
+	at      time.Time
+	keptLog string
 }
 
 // A builder indexes a snapshot while summarize builds the tree.

@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/externalqueue"
+	"millrace/internal/stepusage"
 	"millrace/reconcile/retrywait"
 )
 
@@ -62,6 +63,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
 	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
+	t.Usage = stepusage.Of(tr.Status)
 	t.filesWarning = tr.Status.Annotations[crds.StatusWorkspaceWarning]
 	t.begin(ready, tr)
 	for _, attempt := range attempts(tr) {
@@ -119,7 +121,7 @@ func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStat
 	if !commandStart.IsZero() {
 		stepsStart = t.end
 		t.extend(Steps, end)
-		if stopDeletedPod(tr, condition) {
+		if stopDeletedPod(tr, condition) && attempt.Annotations[crds.StatusFailedLog] == "" {
 			t.stoppedPods = append(t.stoppedPods, attempt.PodName)
 		}
 	}

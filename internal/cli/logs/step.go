@@ -104,9 +104,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
-			return run, c.lostLogError(key, &position, fmt.Errorf("pod %s is gone", pod.Name))
+			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, fmt.Errorf("pod %s is gone", pod.Name))
 		case apierrors.IsBadRequest(err) && finalRead && (position.hasOutput() || errors.Is(err, errLogRemoved)): // the kubelet has lost the log
-			return run, c.lostLogError(key, &position, err)
+			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
@@ -128,8 +128,14 @@ func (p *logPosition) flushPartial(write func(text string) error) {
 	}
 }
 
-// lostLogError returns the error for a log that is no longer available.
-func (c container) lostLogError(key types.NamespacedName, position *logPosition, cause error) error {
+// printKeptLog prints what the status has kept of a log that is no longer available, and returns the error for that log.
+func (c container) printKeptLog(key types.NamespacedName, attempt crds.TaskRunStatus, position *logPosition, write func(string) error, cause error) error {
+	if attempt.Annotations[crds.StatusFailedContainer] == c.name && !position.hasOutput() {
+		for line := range strings.Lines(attempt.Annotations[crds.StatusFailedLog]) {
+			_ = write(strings.TrimSuffix(line, "\n")) // a write error cancels all streams
+		}
+		return fmt.Errorf("the log of %s in TaskRun %s may be incomplete, because only its end is kept: %w", c, key, cause)
+	}
 	if position.hasOutput() {
 		return fmt.Errorf("read the log of %s in TaskRun %s: output may be incomplete: %w", c, key, cause)
 	}

@@ -55,6 +55,7 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
+internal/stepusage: [crds]
 reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, reconcile/internal/rejection]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
   reconcile/call, reconcile/variables, wire]
@@ -63,14 +64,20 @@ reconcile/coschedule: [crds, fifo, indexer, reconcile/call, reconcile/internal/p
 reconcile/frozen: [crds]
 reconcile/internal/beside: [crds, crds/validation]
 reconcile/internal/describe: [crds]
-reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/groups,
-  reconcile/internal/features/local, reconcile/internal/features/masking, reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces,
-  reconcile/internal/features/reserve, reconcile/internal/features/reuse, reconcile/internal/features/takeover, reconcile/internal/features/waiting,
-  reconcile/internal/pipelinerun, reconcile/internal/taskrun]
+reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/failedlog,
+  reconcile/internal/features/failures, reconcile/internal/features/groups, reconcile/internal/features/local, reconcile/internal/features/masking,
+  reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces, reconcile/internal/features/reserve, reconcile/internal/features/reuse,
+  reconcile/internal/features/takeover, reconcile/internal/features/usage, reconcile/internal/features/waiting, reconcile/internal/pipelinerun,
+  reconcile/internal/taskrun]
 reconcile/internal/features/caches: [crds, crds/validation, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
   internal/origin, reconcile/call, reconcile/internal/features/masking, reconcile/internal/rejection, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, test/util/fixture, test/util/require]
+reconcile/internal/features/failedlog: [crds, internal/base/notes, internal/base/pure, reconcile/call, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status]
+reconcile/internal/features/failures: [crds, internal/base/notes, internal/base/pure, reconcile/internal/pipelinerun,
+  reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
+  reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/plan]
 reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, reconcile/concurrency,
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
   reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/taskrun,
@@ -101,6 +108,8 @@ reconcile/internal/features/takeover: [crds, internal/base/notes, internal/base/
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
   reconcile/internal/placement, reconcile/internal/taskrun, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec]
+reconcile/internal/features/usage: [crds, internal/base/pure, internal/stepusage, reconcile/internal/taskrun, reconcile/internal/taskrun/layout,
+  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status]
 reconcile/internal/features/waiting: [crds, crds/reference, crds/validation, internal/base/kubeletvars, internal/base/notes, reconcile/call,
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
   reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/layout,
@@ -212,10 +221,11 @@ test/util/verdicts: []
 # The process around the stages. Package main may import everything.
 internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches, internal/cli/cmd/cancel,
   internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs,
-  internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/run, internal/cli/cmd/version,
-  internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/controller/config,
-  internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest,
-  test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
+  internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources, internal/cli/cmd/run,
+  internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
+  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
+  test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire,
+  workqueue]
 internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
@@ -237,6 +247,8 @@ internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, interna
   internal/controller/config/option]
 internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/controller/config/option, internal/controller/prune]
 internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
+internal/cli/cmd/resources: [crds, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec,
+  internal/cli/usage, reconcile/call]
 internal/cli/cmd/run: [internal/base/pure, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
   internal/cli/execute, internal/cli/git, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project,
   internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree, test/util/filetest, test/util/require]
@@ -248,8 +260,8 @@ internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
-  internal/cli/logs, internal/cli/terminal, internal/retrymemory, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden,
-  test/util/require, test/util/testserver]
+  internal/cli/logs, internal/cli/terminal, internal/cli/usage, internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait,
+  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
@@ -283,6 +295,7 @@ internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/c
 internal/cli/terminal: []
 internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
   internal/cli/runspec, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
+internal/cli/usage: [crds, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/require,
   test/util/testserver, workqueue]
 internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/terminal, internal/files/edits, internal/files/uploads, test/util/filetest,
@@ -359,8 +372,8 @@ hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
 test/cachetools: [internal/base/cachespec, internal/files/layers, test/util/require]
-test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, test/util/audit, test/util/cgroup, test/util/fixture, test/util/remotes,
-  test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
+test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/stepusage, test/util/audit, test/util/cgroup, test/util/fixture,
+  test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,

@@ -21,7 +21,8 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "show why a run failed, is waiting or was slow",
 		Long: "millrace describe shows a run's tasks as a tree with states and a timeline. It splits each\n" +
 			"task's time into queueing, pod start and steps, and marks the critical path. It explains\n" +
-			"failures, waits and skips. It needs only read access, and exits with 0 even if the run failed." + runarg.Help,
+			"failures, waits and skips, and shows the CPU and memory that each step used. It needs only\n" +
+			"read access, and exits with 0 even if the run failed." + runarg.Help,
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			if tail < 0 {
@@ -38,6 +39,7 @@ func New(streams command.Streams) *cobra.Command {
 			out, run := streams.Out, describe.Target{Kind: ref.Kind, Namespace: ref.Key.Namespace, Name: ref.Key.Name}
 			width, height := command.TerminalSize(out)
 			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, JSON: output == "json", ClusterFlags: target.CommandLine()}
+			opts.Usage = true
 			if !watch {
 				return describe.Print(c.Context(), rc, run, opts, out)
 			}

@@ -1,0 +1,144 @@
+// Package resources implements the command millrace resources.
+package resources
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/runarg"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/usage"
+	"millrace/reconcile/call"
+)
+
+// New returns the command.
+func New(streams command.Streams) *cobra.Command {
+	var target runarg.Flags
+	c := &cobra.Command{
+		Use:   "resources PIPELINE [flags]",
+		Short: "advise CPU and memory for a pipeline's steps",
+		Long: "millrace resources combines what the steps used in all kept runs of a pipeline, and prints resources to paste\n" +
+			"into a PipelineRun. PIPELINE names a Pipeline, a check of Pipelines-as-Code, or one of the runs. It changes nothing.",
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return command.Usagef("name one pipeline, or one of its runs; millrace list shows the runs")
+			}
+			name := strings.TrimPrefix(strings.TrimPrefix(args[0], "pipelinerun/"), "pipeline/")
+			if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
+				return command.Usagef("%q is not the name of a pipeline or a PipelineRun; %s", args[0], elsewhere)
+			}
+			target.UseProjectCluster(c.Context(), streams, "", true)
+			namespace, err := target.CurrentNamespace()
+			if err != nil {
+				return err
+			}
+			client, err := target.Connect(namespace, streams.Err)
+			if err != nil {
+				return err
+			}
+			return advise(c.Context(), streams, client, name)
+		},
+	}
+	target.AddNamespaceFlags(c.Flags())
+	return c
+}
+
+func advise(ctx context.Context, streams command.Streams, client *cluster.Client, name string) error {
+	runs, err := findRuns(ctx, client, name)
+	if err != nil {
+		return err
+	}
+	taskRuns, err := listTaskRuns(ctx, client, runs)
+	if err != nil {
+		return err
+	}
+	var histories []usage.History
+	if len(taskRuns) > 0 {
+		request := client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(taskRuns[len(taskRuns)-1].Labels[labelPipelineRun])
+		latest, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
+		if err != nil {
+			return err
+		}
+		spec := cmp.Or(latest.Status.PipelineSpec, &crds.PipelineSpec{})
+		for _, task := range slices.Concat(spec.Tasks, spec.Finally) { // a PipelineRun fails if its taskRunSpecs name another task
+			if task.PipelineRef != nil || task.PipelineSpec != nil {
+				streams.Warn(fmt.Sprintf("taskRunSpecs cannot reach the steps of the nested pipeline %q; millrace describe shows what they used", task.Name))
+			}
+			histories = append(histories, usage.Histories(task.Name, slices.DeleteFunc(slices.Clone(taskRuns), func(tr *crds.TaskRun) bool {
+				return tr.Labels[runspec.LabelPipelineTask] != task.Name
+			}))...)
+		}
+	}
+	if len(histories) == 0 {
+		return fmt.Errorf("no step of %s has been measured; wait for a task to complete on Millrace 0.7.0 or later", name)
+	}
+	rows := make([]usage.Row, len(histories))
+	for i, h := range histories {
+		rows[i].Step = h.Combined()
+		rows[i].Label = fmt.Sprintf("%s : %s (%d)", h.Task, rows[i].Name, len(h.Samples))
+	}
+	lines := slices.Concat(usage.Table(rows), []string{"", legend}, usage.Advice(histories))
+	_, err = io.WriteString(streams.Out, strings.Join(lines, "\n")+"\n")
+	return err
+}
+
+const (
+	legend           = "The number after a step says how often it was measured. Other steps never were."
+	elsewhere        = "for a TaskRun or a nested pipeline, millrace describe shows what the steps used"
+	labelPipelineRun = "tekton.dev/pipelineRun"
+)
+
+type run = metav1.PartialObjectMetadata
+
+// pipelineOf returns the name that the runs of one pipeline share. The label of an embedded pipeline holds only the run's own name.
+func pipelineOf(r *run) string {
+	if name := r.Labels[crds.LabelPipeline]; r.Labels[pac.RunName] == "" && name != "" && name != r.Name {
+		return name
+	}
+	return cmp.Or(r.Labels[pac.RunName], strings.TrimSuffix(r.GenerateName, "-"), r.Name)
+}
+
+// findRuns returns the top-level runs of a pipeline. name may also be that of a run.
+func findRuns(ctx context.Context, client *cluster.Client, name string) ([]*run, error) {
+	runs, err := cluster.List[run](ctx, client.RunRequest(client.API.Get(), crds.KindPipelineRun).Param("labelSelector", "!"+runspec.LabelPipelineTask))
+	if err != nil {
+		return nil, fmt.Errorf("list PipelineRuns: %w", err)
+	}
+	if i := slices.IndexFunc(runs, func(r *run) bool { return r.Name == name }); i >= 0 {
+		name = pipelineOf(runs[i])
+	}
+	if runs = slices.DeleteFunc(runs, func(r *run) bool { return pipelineOf(r) != name }); len(runs) == 0 {
+		return nil, fmt.Errorf("namespace %s has no top-level pipeline named %s: pass a PipelineRun that millrace list shows; %s",
+			client.Namespace, name, elsewhere)
+	}
+	return runs, nil
+}
+
+// listTaskRuns returns the runs' TaskRuns, oldest first.
+func listTaskRuns(ctx context.Context, client *cluster.Client, runs []*run) (all []*crds.TaskRun, _ error) {
+	for some := range slices.Chunk(runs, 20) {
+		selector := labelPipelineRun + " in (" + strings.Join(pure.Map(some, (*run).GetName), ",") + ")"
+		listed, err := cluster.List[crds.TaskRun](ctx, client.RunRequest(client.API.Get(), crds.KindTaskRun).Param("labelSelector", selector))
+		if err != nil {
+			return nil, fmt.Errorf("list TaskRuns: %w", err)
+		}
+		all = append(all, slices.DeleteFunc(listed, func(tr *crds.TaskRun) bool {
+			return !slices.ContainsFunc(some, func(r *run) bool { return metav1.IsControlledBy(tr, r) })
+		})...)
+	}
+	slices.SortStableFunc(all, func(a, b *crds.TaskRun) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	return all, nil
+}
