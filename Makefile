@@ -387,6 +387,9 @@ bench-pipeline: ### bench pipeline: compare the overhead and cost of pipelines w
 bench-builds: ### bench builds: time Go, npm and make builds with and without caches, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ONLY=go, ROUNDS=5)
 	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkBuilds$$/($(ONLY))' -benchtime 1x
 
+bench-advice: ### bench advice: apply millrace resources to the Go, npm and make builds, on the devcluster in KUBECONFIG (ONLY=go, ROUNDS=7)
+	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkAdvice$$/($(ONLY))' -benchtime 1x
+
 bench-scale: ### bench scale: measure throughput and memory on a temporary cluster with kwok nodes (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)
 	@test/scale/scale.sh
 

@@ -9,8 +9,11 @@ metadata:
     pipelinesascode.tekton.dev/on-target-branch: "[main]"
     pipelinesascode.tekton.dev/max-keep-runs: "20"
     millrace.dev/reuse-key: "{{ revision }}"
-    millrace.dev/concurrency-group: "ci {{ source_url }} {{ source_branch }}"
+    millrace.dev/concurrency-group: "ci {{ source_url }} {{ source_branch }} {{ target_branch }}"
     millrace.dev/concurrency-policy: cancel-in-progress
+    millrace.dev/keep-failed-log: "true"
+    millrace.dev/step-failure-reason: Failed
+    millrace.dev/mask-secrets: "true"
 spec:
   workspaces:
   - name: source
@@ -63,3 +66,19 @@ spec:
             cp -a $(workspaces.source.path) /tmp/copy
             cd /tmp/copy
             sh test.sh
+    finally:
+    - name: failures
+      when:
+      - {input: $(tasks.status), operator: in, values: [Failed]}
+      taskSpec:
+        steps:
+        - name: explain
+          image: busybox
+          env:
+          - name: FAILURES
+            valueFrom:
+              fieldRef:
+                fieldPath: metadata.annotations['millrace.dev/failures']
+          script: |
+            printf '%s\n' "$FAILURES"
+            test -z "$FAILURES"

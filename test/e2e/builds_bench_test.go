@@ -26,6 +26,8 @@ type realBuild struct {
 	Repository, Mirror string
 	Cache              bool   // use Millrace's caches and prestart
 	AddOn              string // the program of tekton-caches, if the run uses it
+	Guess              bool   // give every step generous resources
+	Advice             string // the run's taskRunSpecs
 }
 
 type buildTask struct{ Name, Script string }
@@ -82,17 +84,22 @@ k wait --for=create serviceaccount/default; k patch serviceaccount default -p '{
 	return c
 }
 
-// run returns the seconds from the build's creation to its success.
-func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
+func (c buildCluster) manifest(b *testing.B, build realBuild) string {
 	b.Helper()
-	b.Setenv("KUBECONFIG", c.kubeconfig)
 	build.Repository, build.Mirror = c.host+"/caches", c.mirror
 	var yaml strings.Builder
 	if err := template.Must(template.ParseFiles("testdata/builds/run.yaml.tmpl")).Execute(&yaml, build); err != nil {
 		b.Fatal(err)
 	}
-	start := time.Now()
-	benchShell(b, yaml.String(), "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
+	return yaml.String()
+}
+
+// run returns the seconds from the build's creation to its success.
+func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
+	b.Helper()
+	b.Setenv("KUBECONFIG", c.kubeconfig)
+	manifest, start := c.manifest(b, build), time.Now()
+	benchShell(b, manifest, "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
 	seconds := time.Since(start).Seconds()
 	fmt.Printf("%s %s %.1f s %s\n", build.Name, side, seconds, benchShell(b, "", `
 k wait pipelinerun/build --for=condition=Succeeded --timeout=0 >/dev/null || { k get taskruns; k logs -l tekton.dev/taskRun --all-containers; false; } >&2

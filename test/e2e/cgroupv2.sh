@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 export BINARIES=${BINARIES:-compiled} PROGRAMS=$PWD/.build/programs
 
-tests='RetryRaisesTheMemory/(succeeds|fails|task-level)|EachKindOfSecretIsMasked|RegistryPagesCachesAndRerunsWork/Caches'
+tests='RetryRaisesTheMemory/(succeeds|fails|task-level)|EachKindOfSecretIsMasked|RegistryPagesCachesAndRerunsWork/Caches|UsageOfRealSteps'
 inputs='/(a-step-is-killed|step-(exit-137|killed-continues|out-of-memory)|killed-command|self-signal|skipped-exit-code)[.]yaml'
 
 in_guest() {

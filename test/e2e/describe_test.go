@@ -66,6 +66,7 @@ var describeNormalisers = []struct{ pattern, replacement string }{
 	{`, after \w+ in the queue`, ""},
 	{`\d{4}-\d\d-\d\d [\d:]+ UTC`, "TIME"},
 	{`(?m)  +[·░█]+$`, "  BAR"},
+	{`(?m)  +\d+Mi  +- .*$`, " USAGE"},
 	{`(?m)STEPS  0s +\w+$`, "STEPS  AXIS"},
 	{` +(\d+m)?\d+s\b`, " T"},
 	{`(?m)^\*(.*─ db=)`, " $1"}, // drop the critical-path marker from matrix TaskRuns, because either may finish last

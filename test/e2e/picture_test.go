@@ -55,7 +55,7 @@ func (s space) drawPicture(name string) {
 	}
 	var summary strings.Builder
 	target := describe.Target{Kind: crds.KindPipelineRun, Namespace: s.ns, Name: name}
-	if err := describe.Print(s.t.Context(), rc, target, describe.Options{Colour: true, LogLines: describe.DefaultLogLines}, &summary); err != nil {
+	if err := describe.Print(s.t.Context(), rc, target, describe.Options{Colour: true, Usage: true, LogLines: describe.DefaultLogLines}, &summary); err != nil {
 		s.t.Fatal(err)
 	}
 	lines := strings.Split("\x1b[36m"+pictureCommand+"\x1b[0m\n"+strings.TrimSpace(strings.ReplaceAll(summary.String(), s.ns, "ci")), "\n")

@@ -23,6 +23,8 @@ var variableOutput = []struct {
 	{regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [\w+-]+(, after \w+ (in the queue|for the upload))?`), "DATE"},
 	{regexp.MustCompile(`\b(\d+m)?\d+s\b`), "Ns"},
 	{regexp.MustCompile(`(?m) +[·░█]+$`), ""},
+	{regexp.MustCompile(`  \d+Mi(  +\S+  +\S+  +)(\d+m|-)  `), "  NMi${1}Nm  "}, // what a step used, around its memory request and limit
+	{regexp.MustCompile(`\{cpu: \d+m,`), "{cpu: Nm,"},
 	{regexp.MustCompile(` +`), " "},
 }
 

@@ -42,6 +42,7 @@ type project struct {
 	api     string   // the repository's path in Gitea's API
 	token   string   // the token of Pipelines-as-Code
 	server  string   // where tasks fetch their scripts, so that a test can change an outcome without a commit
+	webhook string   // the address of Pipelines-as-Code
 	commits []string // oldest first
 	pull    int      // the newest pull request
 
@@ -66,10 +67,11 @@ func newProject(t *testing.T, prefix string) *project {
 	t.Helper()
 	p := &project{t: t, cluster: testcluster.FromEnv(t), owner: login(t, "owner", "all"), scripts: map[string]string{}}
 	p.name = p.cluster.Namespace(t, metav1.ObjectMeta{GenerateName: prefix})
-	p.api, p.token, p.server = "/repos/owner/"+p.name, login(t, "owner", "write:repository", "write:issue").token, serve(t, p)
+	p.api, p.token, p.server = "/repos/owner/"+p.name, login(t, "owner", "write:repository", "write:issue", "read:user").token, serve(t, p)
 	controller, err := p.cluster.JSONPath(t.Context(), "pipelines-as-code", "pods",
 		`{.items[?(@.metadata.labels.app=="pipelines-as-code-controller")].status.podIP}`)
 	require.NoError(t, err)
+	p.webhook = net.JoinHostPort(controller, "8082")
 	secret := rand.Text()
 	p.create(fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: git-server}, stringData: {provider.token: %q, webhook.secret: %q}}
 ---
@@ -77,7 +79,7 @@ func newProject(t *testing.T, prefix string) *project {
   git_provider: {type: gitea, url: %[3]q, secret: {name: git-server}, webhook_secret: {name: git-server}}}}`, p.token, secret, giteaURL, p.name))
 	p.owner.call("POST", "/user/repos", object{"name": p.name, "private": true, "auto_init": true, "default_branch": "main"}, nil)
 	p.owner.call("POST", p.api+"/hooks", object{"type": "gitea", "active": true, "events": []string{"push", "pull_request", "issue_comment"},
-		"config": object{"url": "http://" + net.JoinHostPort(controller, "8082"), "content_type": "json", "secret": secret}}, nil)
+		"config": object{"url": "http://" + p.webhook, "content_type": "json", "secret": secret}}, nil)
 	p.watchRuns()
 	t.Cleanup(p.audit)
 	return p

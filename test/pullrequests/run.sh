@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
 # The devcluster NAME must run Millrace and Pipelines-as-Code. The approval tests also need manual-approval-gate.
-# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets. It undoes none of this.
+# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets and the length of a quoted log. It undoes none of this.
 # MILLRACE names a command that is already built.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -19,6 +19,7 @@ system patch configmap feature-flags --patch '{"data": {"enable-api-fields": "al
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i get configmap/tekton-pruner-default-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
+kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "20"}}' >/dev/null
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s
 system rollout status deployment/millrace-controller --timeout=5m
 

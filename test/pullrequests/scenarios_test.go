@@ -80,14 +80,15 @@ func TestGuideExampleFailsAndPassesOnRetest(t *testing.T) {
 	t.Parallel()
 	testimage.LoadGit(t)
 	p := newProject(t, "masked-")
-	p.script("test", "exit 1")
+	p.script("test", "echo FAIL login; exit 1")
 	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": require.ReadFile(t, "../../examples/pull-request.yaml"), "test.sh": fetchScript("test")})
 	p.propose(p.owner)
 	p.expectCheck(commit, "pending failure")
+	p.expectSnippet("<b>test</b>", "FAIL login")
 	p.script("test", "grep "+commit+" .git/HEAD")
 	p.comment("/retest")
 	p.expectCheck(commit, "pending failure pending success")
-	p.expectField("pipelineruns/"+p.expectRuns("Failed", "Succeeded")[1].Name, "{.status.childReferences[*].pipelineTaskName}", "test")
+	p.expectField("pipelineruns/"+p.expectRuns("Failed", "Completed")[1].Name, "{.status.childReferences[*].pipelineTaskName}", "test")
 }
 
 func TestCheckShowsTheOutcome(t *testing.T) {
@@ -111,7 +112,7 @@ func TestCheckShowsTheOutcome(t *testing.T) {
 	}
 }
 
-// expectSnippet checks the failure text in the final comment. With "", there must be none, as the guide's limits say.
+// expectSnippet checks the failure text in the final comment. With "", there must be none.
 func (p *project) expectSnippet(parts ...string) {
 	p.t.Helper()
 	_, snippet, _ := strings.Cut(p.expectComment("Task Statuses"), "Failure snippet")
