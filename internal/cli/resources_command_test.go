@@ -32,12 +32,12 @@ build : go (3)         960Mi          1Gi      1Gi    420m      2        1      
 build : link (1)       at least 64Mi  -        -      -         -        -      out of memory
 build : unnamed-2 (1)  1Mi            -        -      0m        -        -
 
-The number after a step says how often it was measured. Other steps never were.
+(N) is the number of measurements. A step without one is not listed.
 
 Step "unnamed-2" of "build" has no name for taskRunSpecs to select. Set this in the step itself:
   computeResources: {requests: {cpu: 10m, memory: 48Mi}, limits: {memory: 48Mi}}
 
-Use this in the PipelineRun's spec, in place of any resources that it sets for these tasks:
+Add this below the PipelineRun's spec, indented to match. It overrides the steps' own values:
 
 taskRunSpecs:
 - pipelineTaskName: "build"

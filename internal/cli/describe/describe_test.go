@@ -279,7 +279,8 @@ func TestDescribeOfALargeRunMakesABoundedNumberOfRequests(t *testing.T) {
 	if log := s.Failures[0].Log; len(log) != 2 || len(log[0]) != maxLogBytes || !strings.HasPrefix(log[1], "[truncated") {
 		t.Errorf("got a log of %d lines, want one truncated line and a note", len(log))
 	}
-	if lines := render(s, Options{}, 0); len(lines) > 150 || !strings.Contains(strings.Join(lines, "\n"), "495 more failed: ") {
+	if lines := render(s, Options{}, 0); len(lines) > 150 || !strings.Contains(strings.Join(lines, "\n"), "495 more failed: ") ||
+		!strings.Contains(strings.Join(lines, "\n"), " pipelinerun/run --failed") {
 		t.Errorf("got %d lines:\n%s", len(lines), strings.Join(lines, "\n"))
 	}
 }

@@ -357,6 +357,8 @@ func (r *renderer) failures() []string {
 			names[i] = plain(f.Task)
 		}
 		all = append(all, r.wrapped(noColour, "", fmt.Sprintf("%d more failed: %s", len(rest), strings.Join(names, ", ")), 3))
+		run := plain(r.Namespace + " pipelinerun/" + r.Name + " --failed " + r.clusterFlags)
+		all[detailed] = append(all[detailed], r.paint(dim, "  Their logs: millrace logs -n "+run))
 	}
 	return paragraphs(all...)
 }

@@ -118,7 +118,7 @@ func Advice(histories []History) (lines []string) {
 		lines = append([]string{""}, others...)
 	}
 	if len(specs) > 0 {
-		lines = append(lines, "", "Use this in the PipelineRun's spec, in place of any resources that it sets for these tasks:", "", "taskRunSpecs:")
+		lines = append(lines, "", "Add this below the PipelineRun's spec, indented to match. It overrides the steps' own values:", "", "taskRunSpecs:")
 	}
 	return append(lines, specs...)
 }

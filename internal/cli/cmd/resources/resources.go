@@ -96,7 +96,7 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 }
 
 const (
-	legend           = "The number after a step says how often it was measured. Other steps never were."
+	legend           = "(N) is the number of measurements. A step without one is not listed."
 	elsewhere        = "for a TaskRun or a nested pipeline, millrace describe shows what the steps used"
 	labelPipelineRun = "tekton.dev/pipelineRun"
 )
