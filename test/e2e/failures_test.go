@@ -45,3 +45,15 @@ spec:
 	s.wantField("taskrun/r-other", ".status.conditions[0].reason", "Succeeded")
 	require.Equal(t, strings.Contains(s.must("get", "pipelineruns,taskruns,pods,events", "-o", "yaml"), "planted-secret"), false)
 }
+
+// The containers that move a workspace and a cache run beside the step. The kept log and the usage are those of the step's last attempt.
+func (s registrySpace) failureOutlivesItsPod(cli string) {
+	const options = `millrace.dev/prestart: shared-files, millrace.dev/cache: "test: out=/out", ` +
+		`millrace.dev/mask-secrets: "true", millrace.dev/keep-failed-log: "true"`
+	s.create(s.pipelineRun("r", options, fileTask("clone", "", "echo broken >source")+
+		fileTask("test", "runAfter: [clone], retries: 1", "echo attempt $(context.task.retry-count) is `cat source` >&2; exit 3"), ""))
+	s.untilPipelineRun("r", "Failed")
+	s.must("delete", "pods", "--all")
+	s.wantField("taskrun/r-test", `.status.annotations.millrace\.dev/failed-log`, "attempt 1 is broken")
+	s.expectParts(s.cliOutput(cli, 0, "describe", "r"), "│ attempt 1 is broken", "clone : s ", "test : s ")
+}

@@ -67,7 +67,7 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 		shell.follow("use/caches.md")
 	})
 	for name, test := range map[string]func(registrySpace, string){
-		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers,
+		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

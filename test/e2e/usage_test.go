@@ -20,7 +20,7 @@ func TestUsageOfRealStepsIsMeasured(t *testing.T) {
   {name: children, script: "for i in 1 2 3 4; do
     dd if=/dev/zero bs=100M count=1 | { head -c1 >/tmp/$i; until ls /tmp/1 /tmp/2 /tmp/3 /tmp/4 && [ $(cat /tmp/[1-4] | wc -c) = 4 ]; do sleep 0.1; done; } &
     done >/dev/null 2>&1; wait"},
-  {name: reads, script: "dd if=/dev/zero of=/workspace/big bs=1 count=1 seek=2G; dd if=/workspace/big of=/dev/null bs=1M; rm /workspace/big"},
+  {name: reads, script: "dd if=/dev/zero of=/workspace/big bs=1 count=1 seek=2G; dd if=/workspace/big of=/dev/null bs=1M"},
   {name: throttled, computeResources: {limits: {cpu: 50m}},
     script: "until grep -qs '^nr_throttled [1-9][0-9]' /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat; do :; done;
     i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done"},
@@ -29,7 +29,7 @@ func TestUsageOfRealStepsIsMeasured(t *testing.T) {
 	var steps []stepusage.Step
 	require.NoError(t, json.Unmarshal([]byte(s.field("taskrun/r", `{.status.annotations.millrace\.dev/step-usage}`)), &steps))
 	require.Equal(t, len(steps), 5)
-	for i, want := range [][2]int64{{170, 230}, {340, 460}, {0, 500}, {0, 100}, {64, 70}} {
+	for i, want := range [][2]int64{{170, 230}, {340, 460}, {0, 100}, {0, 100}, {64, 70}} {
 		step := steps[i]
 		got := fmt.Sprintf("%s: %d MiB, %.2f s of CPU and %.2f s throttled in %.2f s", step.Name, step.MemoryBytes>>20,
 			step.CPUSeconds, step.ThrottledSeconds, step.Seconds)

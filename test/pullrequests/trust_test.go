@@ -86,7 +86,7 @@ func TestCancelWhileTheControllerIsDown(t *testing.T) {
 	}
 	commit, name := start(p)
 	otherCommit, otherName := start(other)
-	controller := strings.Fields(system("get", "pods", "-o", "name"))
+	controller := strings.Fields(system("get", "pods", "-o", "name", "-l", "app.kubernetes.io/name=millrace"))
 	system("scale", "deployment/millrace-controller", "--replicas=0")
 	system(append([]string{"wait", "--for=delete", "--timeout=50s"}, controller...)...)
 	p.millrace("cancel", name)()

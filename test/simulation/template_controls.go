@@ -104,6 +104,9 @@ func (p *controlledPipeline) drawLimits() {
 	if c.FailFast = p.happens(0.55, "fail fast"); c.FailFast || p.happens(0.3, "does not fail fast") {
 		p.controls[crds.AnnotationFailFast] = strconv.FormatBool(c.FailFast)
 	}
+	if p.happens(0.3, "reports failures") {
+		p.controls[crds.AnnotationMaskSecrets], p.controls[crds.AnnotationKeepFailedLog] = "true", "true"
+	}
 	if p.happens(0.55, "limited") {
 		c.MaxParallel = 1 + p.below(3, "limit")
 		p.controls[crds.AnnotationMaxParallel] = strconv.Itoa(c.MaxParallel)

@@ -85,7 +85,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
 	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path",
-		"stderr_path", "script_file", "links_dir", "workspace", "env", "overflow_up_to"} {
+		"stderr_path", "script_file", "links_dir", "workspace", "env", "overflow_up_to", "mask"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	index := f.Int("step", 0, "")
