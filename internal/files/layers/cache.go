@@ -28,8 +28,7 @@ import (
 // more files, so their list stays on disk. This file restores a cache, and cachesave.go saves it.
 
 const (
-	maxCacheLayers = 16
-	maxCacheBytes  = 10 << 30
+	maxCacheBytes = 10 << 30
 	// annotationPlatform, on a cache's layer, holds Cache.Platform.
 	annotationPlatform = "dev.millrace.platform"
 	// annotationSpace holds the bytes and files that a layer adds, so that a cache without room is not downloaded. Release 0.6 did not set it.
@@ -155,7 +154,9 @@ func extractCache(c Cache, state *CacheState, added []v1.Descriptor, open func(v
 		return err
 	}
 	defer files.Close()
-	e := &cacheExtractor{Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: state.Size, room: c.Room}
+	e := &cacheExtractor{
+		Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: state.Size, room: c.Room, buffer: make([]byte, archive.BufferSize),
+	}
 	if len(added) < len(state.Layers) {
 		if err := e.readIndex(c); err != nil {
 			return err
@@ -181,6 +182,7 @@ type cacheExtractor struct {
 	sums       map[uint64]uint64 // the hash of each file's content, by the hash of its name
 	size       int64
 	used, room Space
+	buffer     []byte
 }
 
 func (e *cacheExtractor) addLayer(blob io.Reader) error {
@@ -226,22 +228,29 @@ func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
 	if e.group != nil { // as if a step had created the file
 		header.Gid = e.group.ID
 	}
-	if header.Typeflag != tar.TypeReg || header.Size > maxSmallFileBytes {
-		hash := xxhash.New()
-		err := e.Add(header, io.TeeReader(content, hash))
-		e.sums[xxhash.Sum64String(header.Name)] = hash.Sum64()
-		return err
+	if header.Typeflag != tar.TypeReg {
+		return e.Add(header, content)
 	}
-	data := make([]byte, header.Size)
-	if _, err := io.ReadFull(content, data); err != nil {
-		return err
-	}
-	e.sums[xxhash.Sum64String(header.Name)] = xxhash.Sum64(data)
+	sum, err := e.addFile(header, content)
+	e.sums[xxhash.Sum64String(header.Name)] = sum
+	return err
+}
+
+// addFile returns the hash of the content.
+func (e *cacheExtractor) addFile(header *tar.Header, content io.Reader) (sum uint64, _ error) {
 	file, err := e.Create(header.Name)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return e.CompleteLater(file, header, data)
+	if header.Size <= maxSmallFileBytes {
+		data := make([]byte, header.Size)
+		_, err := io.ReadFull(content, data)
+		return xxhash.Sum64(data), cmp.Or(err, e.CompleteLater(file, header, data))
+	}
+	hash := xxhash.New()
+	_, err = io.CopyBuffer(io.MultiWriter(file, hash), content, e.buffer)
+	startWriteback(file)
+	return hash.Sum64(), cmp.Or(err, e.Complete(file, header))
 }
 
 // readIndex continues an earlier restore. It adds the directories again, so that Finish resets their times.

@@ -34,7 +34,7 @@ func (r *Repository) SaveCache(ctx context.Context, base CacheState, c Cache) (s
 		if err != nil || p.changes == 0 || p.files == 0 {
 			return err
 		}
-		if len(base.Layers) >= maxCacheLayers || base.Size+p.written > 2*p.size || base.Used.Plus(p.added).Exceeds(c.Room) {
+		if len(base.Layers) >= maxCacheLayers(p.size) || base.Size+p.written > 2*p.size || base.Used.Plus(p.added).Exceeds(c.Room) {
 			base = CacheState{}
 			if p, descriptor, err = packCache(ctx, c, false, file); err != nil {
 				return err
@@ -59,6 +59,10 @@ func (r *Repository) SaveCache(ctx context.Context, base CacheState, c Cache) (s
 	})
 	return saved, err
 }
+
+// maxCacheLayers weighs two costs for files of this size. Each layer adds a request to every restore. Replacing the layers makes one
+// task upload all files, and the next one restore them again. The result fits in one manifest.
+func maxCacheLayers(size int64) int { return int(min(16+size/(16<<20), 128)) }
 
 // A cachePacker compares a directory with its index, and writes the differences.
 type cachePacker struct {

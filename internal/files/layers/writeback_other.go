@@ -1,0 +1,7 @@
+//go:build !linux
+
+package layers
+
+import "os"
+
+func startWriteback(*os.File) {}
