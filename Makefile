@@ -384,7 +384,7 @@ bench-e2e: ### bench e2e: compare the latency of a one-step TaskRun with a bare 
 bench-pipeline: ### bench pipeline: compare the overhead and cost of pipelines with bare pods, Tekton and a release (ONLY=build, ROUNDS=5, WRITE=1)
 	@test/latency/pipeline.sh
 
-bench-builds: ### bench builds: time Go, npm and make builds with and without caches, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ONLY=go, ROUNDS=5)
+bench-builds: ### bench builds: time Go, npm and make builds with caches and with a volume, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ONLY=go, ROUNDS=5)
 	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkBuilds$$/($(ONLY))' -benchtime 1x
 
 bench-advice: ### bench advice: apply millrace resources to the Go, npm and make builds, on the devcluster in KUBECONFIG (ONLY=go, ROUNDS=7)

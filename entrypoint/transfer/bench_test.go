@@ -135,3 +135,45 @@ func BenchmarkCacheMemory(b *testing.B) {
 		b.ReportMetric(restore, "MiB/restore")
 	}
 }
+
+// BenchmarkRestore restores the files in the directory $FILES as one cache. In turn, tar and zstd unpack them from a local archive,
+// which they need not download or verify. Use -benchtime 1x for a large directory.
+func BenchmarkRestore(b *testing.B) {
+	if os.Getenv("FILES") == "" {
+		b.Skip("set FILES to a directory of real files")
+	}
+	repository, dir := serveRegistry(b, func(*http.Request) bool { return true }), b.TempDir()
+	shell := func(script string) time.Duration {
+		cmd, start := exec.CommandContext(b.Context(), "bash", "-eo", "pipefail", "-c", script), time.Now()
+		cmd.Dir, cmd.Stderr = dir, os.Stderr
+		check(cmd.Run())
+		return time.Since(start)
+	}
+	newCachePod := func(digest string) pod {
+		shell("rm -rf pod tar; mkdir pod tar; touch pod/out; sync")
+		jobs := []cachespec.Job{{Name: "a", Volume: dir + "/pod", Path: "0/a", Digest: digest}}
+		return newPod(dir+"/pod", repository, "", "-caches", string(must(json.Marshal(jobs))))
+	}
+	first := newCachePod("")
+	first.exec(b, "restore")
+	shell(`cp -al "$FILES/." pod/0/a; tar -C "$FILES" -c . | zstd -q1 >files.zst`)
+	message, _, _ := first.exec(b, "save")
+	var saved []cachespec.Report
+	check(json.Unmarshal([]byte(message), &saved))
+	var ratios, rates, peaks []float64
+	for b.Loop() {
+		message, restore, peak := newCachePod(saved[0].Digest).exec(b, "restore")
+		if !strings.Contains(message, `"hit":true`) {
+			b.Fatalf("saved %v, and restored %s", saved, message)
+		}
+		shell("rm -rf pod; sync")
+		tar := shell("zstd -dc files.zst | tar -C tar -x")
+		ratios, rates, peaks = append(ratios, restore.Seconds()/tar.Seconds()), append(rates, float64(saved[0].Size)/1e6/restore.Seconds()), append(peaks, peak)
+		b.Logf("%d MB, %d compressed: restore %v, tar %v", saved[0].Size/1e6, saved[0].SavedBytes/1e6, restore, tar)
+	}
+	slices.Sort(ratios)
+	slices.Sort(rates)
+	b.ReportMetric(ratios[len(ratios)/2], "ratio")
+	b.ReportMetric(rates[len(rates)/2], "MB/s")
+	b.ReportMetric(slices.Max(peaks), "MiB")
+}

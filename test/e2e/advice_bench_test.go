@@ -23,7 +23,7 @@ func BenchmarkAdvice(b *testing.B) {
 		b.Run(build.Name, func(b *testing.B) {
 			dir := b.TempDir()
 			benchShell(b, "", "testdata/builds/sources.sh "+build.Name+" "+dir)
-			build.Mounts["repo"], build.Cache, build.Guess = dir+"/repo", true, true
+			build.Mounts["repo"], build.setUp, build.Guess = dir+"/repo", setUp{Cache: true, Prestart: true}, true
 			c := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir)
 			c.reservedBy(b, build)
 			b.ReportMetric(c.reservedBy(b, build), "MiB-before")

@@ -18,40 +18,53 @@ import (
 
 // A realBuild is the data of testdata/builds/run.yaml.tmpl. Its last task checks that the output has the edit.
 type realBuild struct {
-	Name, Edit, KeyFile string
-	Tasks               []buildTask
-	Dirs                map[string]string // the directories to cache, by name
-	Mounts              map[string]string // directories of the host, by their name in the steps' root directory
+	setUp
+
+	Name, Edit string
+	Tasks      []buildTask
+	Dirs       map[string]string // the directories to cache, by name
+	Settings   map[string]string // the variables that docs/use/caches.md requires for them
+	Mounts     map[string]string // directories of the host, by their name in the steps' root directory
 
 	Repository, Mirror string
-	Cache              bool   // use Millrace's caches and prestart
-	AddOn              string // the program of tekton-caches, if the run uses it
 	Guess              bool   // give every step generous resources
 	Advice             string // the run's taskRunSpecs
+
+	sharedEdit string // another Edit, of code that all tasks use
 }
 
 type buildTask struct{ Name, Script string }
 
+// A setUp says how a run is made faster.
+type setUp struct {
+	Cache, Prestart bool
+	Volume          string // the directory of the host that keeps the caches
+}
+
 func realBuilds(b *testing.B) []realBuild {
 	b.Helper()
 	host := map[string]string{"usr": "/usr", "lib": "/lib", "lib64": "/lib64"}
+	const goEdit = `echo "func init() { println(\"$EDIT\") }" >>`
 	return []realBuild{{
-		Name: "go", KeyFile: "go.sum", Edit: `echo "func init() { println(\"$EDIT\") }" >>examples/pods/main.go`,
-		Dirs:   map[string]string{"go-build": "/root/.cache/go-build", "go-mod": "/go/pkg/mod"},
-		Mounts: map[string]string{"goroot": benchShell(b, "", "go env GOROOT"), "proxy": benchShell(b, "", "go env GOMODCACHE") + "/cache/download"},
+		Name: "go", Edit: goEdit + "examples/pods/main.go", sharedEdit: goEdit + "wire/doc.go",
+		Dirs:     map[string]string{"go-build": "/root/.cache/go-build", "go-mod": "/go/pkg/mod"},
+		Settings: map[string]string{"GOFLAGS": "-count=1"},
+		Mounts:   map[string]string{"goroot": benchShell(b, "", "go env GOROOT"), "proxy": benchShell(b, "", "go env GOMODCACHE") + "/cache/download"},
 		Tasks: []buildTask{
 			{"test", "/goroot/bin/go test ./predicate ./transform"}, {"build", "/goroot/bin/go build -o app ./examples/pods; grep -qF $EDIT app"},
 		},
 	}, {
-		Name: "npm", KeyFile: "package.json", Edit: `sed -i s/MIRROR/$MIRROR/g package-lock.json; echo "console.log('$EDIT')" >>main.ts`,
-		Dirs: map[string]string{"npm": "/root/.npm", "tsc": "/root/tsc"}, Mounts: host,
+		Name: "npm", Edit: `sed -i s/MIRROR/$MIRROR/g package-lock.json; echo "console.log('$EDIT')" >>main.ts`,
+		Dirs: map[string]string{"npm": "/root/.npm/_cacache", "tsc": "/root/tsc"}, Mounts: host,
+		Settings: map[string]string{"npm_config_prefer_online": "true"},
 		Tasks: []buildTask{{"build", `npm ci --registry=http://$MIRROR --no-audit --no-update-notifier; PATH=node_modules/.bin:$PATH
 tsc --strict --target es2022 --moduleResolution node --noEmit --incremental --tsBuildInfoFile /root/tsc/state main.ts
 esbuild --bundle --outfile=app main.ts; grep -qF $EDIT app`}},
 	}, {
-		Name: "make", KeyFile: "Makefile", Edit: `echo "char *edit = \"$EDIT\";" >>main.c`,
+		Name: "make", Edit: `echo "char *edit = \"$EDIT\";" >>main.c`,
 		Dirs: map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
-		Tasks: []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
+		Settings: map[string]string{"CCACHE_NODIRECT": "1", "CCACHE_COMPILERCHECK": "content"},
+		Tasks:    []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
 	}}
 }
 
@@ -115,42 +128,60 @@ func BenchmarkBuilds(b *testing.B) {
 	}
 }
 
+// A side is one row of the comparison.
+type side struct {
+	name    string
+	cluster buildCluster
+	setUp
+}
+
+// sides returns the set-ups to compare, on the clusters that the environment names. All of them share one volume.
+func (build realBuild) sides(b *testing.B, dir string) (sides []side) {
+	b.Helper()
+	volume := cmp.Or(os.Getenv("VOLUME"), dir+"/volume")
+	for name := range build.Dirs { // a pod that may create a hostPath is not prestarted
+		benchShell(b, "", "mkdir -p "+volume+"/"+name)
+	}
+	ours := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir)
+	if kubeconfig := os.Getenv("TEKTON"); kubeconfig != "" {
+		sides = append(sides, side{"tekton-volume", newBuildCluster(b, kubeconfig, dir), setUp{Volume: volume}})
+	}
+	if kubeconfig := os.Getenv("RELEASED"); kubeconfig != "" {
+		sides = append(sides, side{"released-caches-prestart", newBuildCluster(b, kubeconfig, dir), setUp{Cache: true, Prestart: true}})
+	}
+	return append(sides, side{"volume-prestart", ours, setUp{Volume: volume, Prestart: true}},
+		side{"caches", ours, setUp{Cache: true}}, side{"caches-prestart", ours, setUp{Cache: true, Prestart: true}})
+}
+
 func (build realBuild) compare(b *testing.B) {
 	b.Helper()
 	dir := b.TempDir()
 	benchShell(b, "", "testdata/builds/sources.sh "+build.Name+" "+dir)
 	build.Mounts["repo"] = dir + "/repo"
-	cached, addOn := build, build
-	cached.Cache, addOn.AddOn = true, os.Getenv("TEKTON_CACHES")
-	ours, tekton := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir), buildCluster{}
-	if kubeconfig := os.Getenv("TEKTON"); kubeconfig != "" {
-		tekton = newBuildCluster(b, kubeconfig, dir)
-	}
 	samples := map[string][]float64{}
-	measure := func(side string, c buildCluster, build realBuild) {
-		if c.kubeconfig != "" {
-			samples[side] = append(samples[side], c.run(b, side, build))
+	measure := func(s side, suffix, edit string) {
+		build := build
+		build.setUp, build.Edit = s.setUp, edit
+		samples[s.name+suffix] = append(samples[s.name+suffix], s.cluster.run(b, s.name+suffix, build))
+	}
+	sides := build.sides(b, dir)
+	for _, s := range sides { // the first side that uses a cache or the volume fills it
+		if os.Getenv("UNCACHED") != "" && s.Volume != "" {
+			measure(side{name: s.name, cluster: s.cluster}, "-unused", build.Edit)
 		}
+		measure(s, "-first", build.Edit)
 	}
 	rounds, _ := strconv.Atoi(os.Getenv("ROUNDS"))
-	slowRounds, _ := strconv.Atoi(os.Getenv("SLOW_ROUNDS"))
-	for round := range cmp.Or(rounds, 5) {
-		if slowRounds == 0 || round < slowRounds {
-			measure("uncached", ours, build)
-			benchShell(b, "", "k delete resolutionrequests --all; rm -rf "+ours.storage+"/docker")
-			measure("first", ours, cached)
-			measure("tekton", tekton, build)
-		}
-		measure("cached", ours, cached)
-		if addOn.AddOn != "" && round == 0 {
-			measure("add-on-first", tekton, addOn)
-		}
-		if addOn.AddOn != "" {
-			measure("add-on", tekton, addOn)
+	for range cmp.Or(rounds, 5) {
+		for _, s := range sides {
+			measure(s, "", build.Edit)
+			if build.sharedEdit != "" {
+				measure(s, "-shared-edit", build.sharedEdit)
+			}
 		}
 	}
-	for side, seconds := range samples {
+	for name, seconds := range samples {
 		slices.Sort(seconds)
-		b.ReportMetric((seconds[len(seconds)/2]+seconds[(len(seconds)-1)/2])/2, side+"-s")
+		b.ReportMetric((seconds[len(seconds)/2]+seconds[(len(seconds)-1)/2])/2, name+"-s")
 	}
 }
