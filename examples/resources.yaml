@@ -15,4 +15,4 @@ spec:
           computeResources:
             requests: {cpu: 100m, memory: 1Gi}
             limits: {memory: 2Gi}
-          script: dd if=/dev/zero of=/dev/null bs=100M count=1 status=none; sleep 2
+          script: dd if=/dev/zero of=/dev/null bs=100M count=1 status=none; sleep 2; echo linked
