@@ -3,6 +3,7 @@ package fields
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -67,6 +68,12 @@ func SignedByTkn(typeName, name string, value any) bool {
 	}
 }
 
+// fieldsOfOtherSystems maps the keys of other CI systems to Tekton's.
+var fieldsOfOtherSystems = map[string]string{ //nolint:gochecknoglobals // a constant table
+	"needs": "runAfter", "dependson": "runAfter", "depends_on": "runAfter", "requires": "runAfter",
+	"run": "script", "commands": "script", "workdir": "workingDir", "working-directory": "workingDir", "if": "when", "with": "params",
+}
+
 // suggestFix returns advice for an unknown field. harmful is true if dropping the field could
 // change what the user meant: the field is a typo, was removed, or is a misplaced when or runAfter.
 func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advice string, harmful bool) {
@@ -89,6 +96,9 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 			return "in v1, it belongs under taskRunTemplate", false
 		}
 		return "it belongs to another API version; rename or remove it", false
+	}
+	if own := fieldsOfOtherSystems[strings.ToLower(name)]; slices.Contains(structInfoFor(t, c.V1Beta1).sortedNames, own) {
+		return fmt.Sprintf("Tekton calls it %q", own), false
 	}
 	return "check its spelling and indentation, or remove it", false
 }

@@ -115,10 +115,7 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 			d.addFinding(o, &yamlv3.Node{Line: invalid.Line, Column: invalid.Column}, ruleSyntax, severity, "", invalid.Message)
 		}
 	}
-	// Duplicate keys are only warnings, because kubectl also keeps the last value.
-	for _, ignored := range content.Ignored {
-		d.addFinding(d.file.objects[before], &yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, ruleDuplicateKey, Warning, "", ignored.Message)
-	}
+	d.checkText(d.file.objects[before], content)
 	for _, respelt := range content.Respelt {
 		for _, o := range d.file.objects[before:] {
 			if field, ok := strings.CutPrefix(respelt.Field, o.pathPrefix); ok && paramValuePath.MatchString(field) {

@@ -12,9 +12,7 @@ type Rule string
 
 const (
 	ruleSyntax              Rule = "syntax"
-	ruleDuplicateKey        Rule = "duplicate-key"
 	ruleUnquotedValue       Rule = "unquoted-value"
-	ruleUnknownField        Rule = "unknown-field"
 	ruleAdmission           Rule = "admission"
 	ruleScriptInjection     Rule = "script-injection"
 	ruleDeprecated          Rule = "deprecated"
@@ -30,13 +28,17 @@ const (
 	ruleMissingDefinition   Rule = "missing-definition"
 	ruleAmbiguousDefinition Rule = "ambiguous-definition"
 
+	// RuleDuplicateKey finds a key that replaces an earlier one.
+	RuleDuplicateKey Rule = "duplicate-key"
+	// RuleUnknownField finds a field that the API lacks.
+	RuleUnknownField Rule = "unknown-field"
 	// RulePortability finds YAML that runs only on Millrace. Its findings are always warnings.
 	RulePortability Rule = "portability"
 )
 
 func allRules() []Rule {
 	return []Rule{
-		ruleSyntax, ruleDuplicateKey, ruleUnquotedValue, ruleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
+		ruleSyntax, RuleDuplicateKey, ruleUnquotedValue, RuleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
 		ruleUnknownVariable, ruleResolverParam, ruleMissingParam, ruleUnknownParam, ruleParamType, ruleWorkspace,
 		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
 	}
@@ -60,7 +62,7 @@ func admissionRule(path, message string) Rule {
 	case strings.Contains(path, "annotations[millrace.dev/"), strings.Contains(message, validation.UnknownAnnotation):
 		return ruleAnnotation
 	case strings.Contains(message, `unknown field "`):
-		return ruleUnknownField
+		return RuleUnknownField
 	case strings.Contains(message, "in a script allows command injection"):
 		return ruleScriptInjection
 	case strings.Contains(message, "deprecated syntax"), strings.Contains(message, "does not exist in v1"):

@@ -28,6 +28,9 @@ func (o *Object) scanValue(value any, at *field.Path) {
 	switch value := value.(type) {
 	case string:
 		o.checkPortableVariables(value, at)
+		if m := foreignVariable.FindStringSubmatch(value); m != nil {
+			o.report(ruleUnknownVariable, Warning, at.String(), fmt.Sprintf("%s is not a variable, so it is not replaced: did you mean $(%s)?", m[0], m[1]))
+		}
 		reference.Each(value, func(name string) {
 			o.recordParam(name)
 			if advice := variableAdvice(name); advice != "" {
@@ -53,6 +56,9 @@ func (o *Object) recordParam(name string) {
 		o.usedParams[v.Name], o.usedParams[v.Name+v.Rest] = true, true // the second is a name with dots
 	}
 }
+
+// foreignVariable matches a variable in the syntax of a shell, or of GitHub Actions.
+var foreignVariable = regexp.MustCompile(`\$\{\{? *((?:params|workspaces|results|tasks|context)\.[\w.-]+) *\}\}?`)
 
 // variablePattern matches dotted names, which shell commands such as $(cat a.txt) are not.
 var variablePattern = regexp.MustCompile(`^[A-Za-z]+(\.[\w-]+)+(\[(\*|\d+)\])?$`)
