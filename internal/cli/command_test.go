@@ -80,7 +80,10 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 		"bad flag of a command": {args: []string{"config", "-o", "xml"}, want: "table, yaml, json"},
 		"stray argument":        {args: []string{"config", "all"}, want: `"all"`},
 		"bad file":              {args: []string{"config", "--config=/nowhere"}, want: "/nowhere"},
-		"no image and no pod":   {want: "--entrypoint-image is needed"},
+		"no image and no pod":   {args: []string{"--namespace=a"}, want: "--entrypoint-image is needed"},
+		"mistyped command":      {args: []string{"lgos"}, want: "did you mean logs?"},
+		"empty tail":            {args: []string{"logs", "r", "--tail=0"}, want: "use 1 or more"},
+		"two namespaces":        {args: []string{"prune", "a", "-n", "b", "--dry-run"}, want: "pass only one of"},
 		"bad tracing endpoint":  {args: []string{"--tracing-endpoint=foo"}, want: "--tracing-endpoint: "},
 		"same, config command":  {args: []string{"config", "--tracing-endpoint=foo"}, want: `endpoint "foo": want http://host:port`},
 		"bad tracing headers": {args: []string{"--tracing-endpoint=http://a", "--tracing-headers=Bearer x"},
@@ -254,3 +257,10 @@ func TestConfigCommandWorksWithoutACluster(t *testing.T) {
 }
 
 var must = require.NoError
+
+func TestBareCommandOutsideAPodListsTheCommands(t *testing.T) {
+	code, out, errOut := runCLI(t, nil)
+	if code != exitUsage || !strings.HasPrefix(out, "usage: millrace COMMAND [flags]\n\n  attach ") || !strings.Contains(errOut, "--entrypoint-image") {
+		t.Errorf("exit code %d, stdout %q, stderr %q", code, out, errOut)
+	}
+}

@@ -23,14 +23,18 @@ func (a App) controllerCommand(streams command.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "millrace [flags]",
 		Short: "millrace serves Tekton's API (tekton.dev/v1) on a Kubernetes cluster.",
-		Args:  cobra.NoArgs,
+		Args:  suggestCommand,
+
+		SuggestionsMinimumDistance: 2,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if showVersion {
 				return version.Print(streams.Out, "text", a.Version)
 			}
 			cfg, _, err := config.Read(c.Flags(), streams.Getenv)
 			if err == nil {
-				err = cfg.CheckStart()
+				if err = cfg.CheckStart(); err != nil && c.Flags().NFlag() == 0 {
+					return printShortHelp(c, streams)
+				}
 			}
 			if err != nil {
 				return command.UsageError{Err: err}

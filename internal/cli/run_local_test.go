@@ -10,15 +10,12 @@ import (
 	"millrace/test/util/require"
 )
 
-func TestRunRefusesACloneThatWouldReplaceTheUpload(t *testing.T) {
+func TestRunWarnsOfACloneThatWouldReplaceTheUpload(t *testing.T) {
 	args := []string{"run", "-f", "testdata/run/clone-replaces-upload.yaml", "-w", "source=" + t.TempDir(), "--kubeconfig=/nowhere"}
-	const want = `millrace: task "clone" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
-		"pass --skip clone; --allow-clone runs it as it is\n"
-	for _, flag := range []string{"--dry-run", "--dry-run=false"} {
-		if code, out, errOut := runCLI(t, nil, append(args, flag)...); code != exitUsage || out != "" || errOut != want {
-			t.Errorf("%s: exit code %d, stdout %q, stderr %q", flag, code, out, errOut)
-		}
-	}
+	code, out, errOut := runCLI(t, nil, append(args, "--dry-run=client", "-o", "json")...)
+	require.Equal(t, code, 0)
+	require.Contains(t, out, `"kind": "PipelineRun"`)
+	require.Contains(t, errOut, `warning: task "clone" may put a commit in "." of workspace "source"`)
 	for flag, clones := range map[string]bool{"--skip=clone": false, "--allow-clone": true} {
 		if code, out, errOut := runCLI(t, nil, append(args, "--dry-run", flag)...); code != 0 || errOut != "" || strings.Contains(out, "rm -rf") != clones {
 			t.Errorf("%s: exit code %d, stderr %q, stdout:\n%s", flag, code, errOut, out)

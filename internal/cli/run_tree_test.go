@@ -33,8 +33,8 @@ func oneStep(name, script string) string {
 
 func TestRunWarnsOfAStepThatTakesFilesFromGit(t *testing.T) {
 	for script, want := range map[string]string{
-		"git checkout -- .": "checkout", "git restore .": "restore", "git archive HEAD | tar -x -C /tmp": "archive",
-		"git worktree add /tmp/x HEAD": "worktree", "timeout 9 git show HEAD:a >/tmp/a": "show", "git clone . /tmp/x": "clone",
+		"git archive HEAD | tar -x -C /tmp": "archive",
+		"git worktree add /tmp/x HEAD":      "worktree", "timeout 9 git show HEAD:a >/tmp/a": "show", "git clone . /tmp/x": "clone",
 	} {
 		p := treeProject(t, oneStep("s", script+"; make"))
 		require.Contains(t, p.dryRun(0), `warning: step "test/s" runs git `+want+", whose files lack your uncommitted changes")

@@ -108,5 +108,5 @@ func (s space) stepsReportWhetherTheySawTheEdit(cli string) {
 		{name: undo, runAfter: [test], taskSpec: {steps: [{name: s, image: busybox, script: "echo old >$(workspaces.source.path)/app/main"}]}}]}`),
 		"git init -q; mkdir app; echo old >app/main; git add .; git -c user.name=n -c user.email=e commit -qm m; echo edited >app/main")
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 0), "[test : s] edited\n",
-		`warning: /workspace/source/app/main was reverted during step "undo/s"`, "Your latest changes were seen by test; not seen by undo\n")
+		`warning: /workspace/source/app/main was reverted during step "undo/s"`, "The run may not have tested all of your changes")
 }

@@ -19,6 +19,7 @@ func TestLocalRunLifecycle(t *testing.T) {
 	for name, test := range map[string]func(space, string){
 		"Pipe": space.closedPipeDeletesTheUnstartedRun, "Paused": space.pausedStepIsCancelledOrNamed, "Storage": space.missingStorageIsNamed,
 		"Quota": space.uploadsDoNotPileUp, "Rerun": space.rerunNamesTheEarlierUpload, "Clone": space.cloneInTheClusterIsNoSuccess,
+		"Edited": space.editedTaskInTheClusterIsNamed,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,10 +127,27 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
   {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
   {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: busybox, script: ls}]}}]}}`)
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `millrace: task "fetch" replaces the upload`, "--skip fetch")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `warning: task "fetch" may put a commit`, "a commit replaced your changes")
 
 	// The CLI cannot evaluate this when expression, because it uses a context variable. Otherwise the CLI would report the skip before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
 		tasks: [{name: deploy, when: [{input: $(context.pipelineRun.name), operator: in, values: ["yes"]}], taskRef: {name: git-clone}}]`), "")
 	s.expectParts(s.expectExit(command("--only", "deploy"), 1), "millrace: --only deploy: the task was skipped")
+}
+
+// The cluster has an older copy of the edited Task, whose Secret first lacks a key.
+func (s space) editedTaskInTheClusterIsNamed(cli string) {
+	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {workspaces: [{name: source}],
+  steps: [{name: s, image: busybox, script: seq 3, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}}`
+	s.create(task)
+	s.must("create", "secret", "generic", "api", "--from-literal=other=x")
+	_, command := s.project(cli, runYAML("TaskRun", "r", "taskRef: {name: unit}, workspaces: [{name: source, emptyDir: {}}]"),
+		"echo '"+strings.Replace(task, "seq 3", "exit 1", 1)+"' >unit.yaml")
+	s.expectParts(s.expectExit(command("-w", "source=./src", "--clone-task=auto"), 1), `Secret "api": add the key token`)
+	s.must("patch", "secret", "api", "-p", `{"stringData": {"token": "x"}}`)
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 0),
+		`warning: src/unit.yaml has your changes to Task "unit"`, "The run may not have tested all of your changes")
+	_, lines, _ := strings.Cut(s.cliOutput(cli, 0, "logs", "--last", "--tail=2"), "\n")
+	s.expectOutput(lines, "[s] 2\n[s] 3\n")
+	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), "- kind: TaskRun\n", "reason: Succeeded")
 }

@@ -4,6 +4,7 @@ package check
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"path"
@@ -14,12 +15,15 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
+	"millrace/reconcile/call"
 )
 
 // timeout limits all checks. Execution reports a cluster that does not answer.
@@ -36,19 +40,27 @@ type Report struct {
 func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	all, ofFirstTasks := p.Needs()
+	all, ofFirstTasks := p.Needs(func(n plan.Need) *crds.TaskSpec {
+		if task, err := call.Get[crds.Task](ctx, requestFor(client, n), crds.KindTask); err == nil {
+			return &task.Spec
+		}
+		return nil
+	})
 	id := func(n plan.Need) string { return fmt.Sprintf("%s %q", n.Kind, path.Join(n.Namespace, n.Name)) }
 	byObject := map[string][]plan.Need{}
 	for _, n := range all {
 		byObject[id(n)] = append(byObject[id(n)], n)
 	}
 	objects := slices.Sorted(maps.Keys(byObject))
-	lines := make([]string, len(objects))
+	lines, lacking := make([]string, len(objects)), make([][]plan.Need, len(objects))
 	var requests sync.WaitGroup
 	for i, object := range objects {
 		requests.Go(func() {
-			if needs := byObject[object]; isMissing(ctx, client, needs[0]) {
-				lines[i] = "\n  " + object + ": " + advice(needs, *client)
+			var exists bool
+			if lacking[i], exists = unmet(ctx, client, byObject[object]); len(lacking[i]) > 0 && exists {
+				lines[i] = "\n  " + object + ": add the key " + pure.List(slices.Compact(pure.Map(lacking[i], func(n plan.Need) string { return n.Key })))
+			} else if len(lacking[i]) > 0 {
+				lines[i] = "\n  " + object + ": " + advice(lacking[i], *client)
 			}
 		})
 	}
@@ -60,7 +72,7 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	} else if apierrors.IsNotFound(client.API.Get().Resource("namespaces").Name(client.Namespace).Do(ctx).Error()) {
 		return Report{Message: fmt.Sprintf("the namespace %s does not exist; create it, or correct --namespace", client.Namespace), Blocked: true}
 	}
-	lacks := func(n plan.Need) bool { return lines[slices.Index(objects, id(n))] != "" }
+	lacks := func(n plan.Need) bool { return slices.Contains(lacking[slices.Index(objects, id(n))], n) }
 	var tasks []string
 	for _, n := range all {
 		if lacks(n) && n.Task != "" && n.Kind != plan.KindServiceAccount && !slices.Contains(tasks, n.Task) {
@@ -77,7 +89,7 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	}
 }
 
-func isMissing(ctx context.Context, client *cluster.Client, n plan.Need) bool {
+func requestFor(client *cluster.Client, n plan.Need) *rest.Request {
 	request := client.API.Get().Namespace(cmp.Or(n.Namespace, client.Namespace)).Resource(strings.ToLower(n.Kind) + "s").Name(n.Name)
 	switch n.Kind {
 	case crds.KindTask, crds.KindPipeline:
@@ -85,8 +97,28 @@ func isMissing(ctx context.Context, client *cluster.Client, n plan.Need) bool {
 	case crds.KindStepAction:
 		request.AbsPath("/apis", crds.Group, crds.VersionStepActions)
 	}
-	request.SetHeader("Accept", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json") // leaves a Secret's data in the cluster
-	return apierrors.IsNotFound(request.Do(ctx).Error())
+	return request
+}
+
+// unmet returns those uses of one object that lack the object, or their key in it.
+func unmet(ctx context.Context, client *cluster.Client, needs []plan.Need) (_ []plan.Need, exists bool) {
+	accept := "application/json"
+	if !slices.ContainsFunc(needs, func(n plan.Need) bool { return n.Key != "" }) { // leaves a Secret's data in the cluster
+		accept += ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
+	}
+	var object struct {
+		Data       map[string]any `json:"data"`
+		BinaryData map[string]any `json:"binaryData"`
+	}
+	raw, err := call.Body(requestFor(client, needs[0]).SetHeader("Accept", accept).Do(ctx))
+	if apierrors.IsNotFound(err) {
+		return needs, false
+	} else if err != nil || json.Unmarshal(raw, &object) != nil {
+		return nil, true
+	}
+	return slices.DeleteFunc(slices.Clone(needs), func(n plan.Need) bool {
+		return len(validation.IsConfigMapKey(n.Key)) > 0 || object.Data[n.Key] != nil || object.BinaryData[n.Key] != nil
+	}), true
 }
 
 // advice returns the flags or commands that supply one object. needs lists its uses.

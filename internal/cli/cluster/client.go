@@ -71,3 +71,11 @@ func readJSON[T any](ctx context.Context, request *rest.Request) (*T, error) {
 
 // WithoutLog returns a context in which client-go logs nothing. Otherwise it would log each broken exec stream, which the caller already reports.
 func WithoutLog(ctx context.Context) context.Context { return klog.NewContext(ctx, klog.Logger{}) }
+
+// Place names the client's namespace, at the start of a sentence.
+func (c *Client) Place() string {
+	if c.Namespace == "" {
+		return "The cluster"
+	}
+	return "Namespace " + c.Namespace
+}

@@ -6,6 +6,7 @@
 package describe
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"unicode/utf16"
 
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
 )
 
 // A Target names a run. An empty Kind selects the PipelineRun of that name, or else the TaskRun.
@@ -30,6 +32,7 @@ type Options struct {
 	Width    int // terminal columns; 0 means 100
 	LogLines int // lines to show from the end of a failed step's log
 	JSON     bool
+	YAML     bool // only for Print
 	Usage    bool // show the CPU and memory that the steps used
 	// ClusterFlags holds flags such as "--context prod", which are added to each command that the output suggests. The value must
 	// already be quoted for a shell.
@@ -48,6 +51,9 @@ func Print(ctx context.Context, rc *rest.Config, target Target, opts Options, ou
 	}
 	if opts.JSON {
 		return writeJSON(out, s, "  ")
+	} else if opts.YAML {
+		text, err := yaml.Marshal(s)
+		return cmp.Or(err, writeLines(out, []string{strings.TrimSpace(string(text))}))
 	}
 	return writeLines(out, render(s, opts, 0))
 }

@@ -8,7 +8,7 @@
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
 //  4. After an upload, success without a warning means that the user's changes were intact in every step that mounted them, except
-//     that a finally task may remove them.
+//     that a finally task may remove them. It also means that no changed file was left out, saved since, or replaced by a remote definition.
 //  5. If Kueue queues the run, only Kueue clears its spec.status. The label crds.LabelUploading holds the run back during the set-up.
 package execute
 
@@ -63,6 +63,7 @@ type execution struct {
 
 	run           runspec.Run // a copy of the plan's run, and after its creation the stored run
 	queuedByKueue bool
+	isDownloaded  func(file string) bool // nil before the download
 }
 
 func newExecution(client *cluster.Client, p *plan.Plan, options Options) *execution {
@@ -113,7 +114,7 @@ func (e *execution) download(ctx context.Context) error {
 	}
 	sent, _ := e.uploader.Sent()
 	downloader := download.New(e.helpers, e.plan.Outputs, e.plan.ReadAt, sent)
-	if e.Watcher != nil {
+	if e.isDownloaded = downloader.Wrote; e.Watcher != nil {
 		e.Watcher.IsDownloaded = downloader.Wrote
 	}
 	return downloader.Download(ctx, e.run)

@@ -3,6 +3,7 @@ package execute
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,22 +19,35 @@ import (
 
 // reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.
 func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) error {
-	var children []runspec.Run
-	var readErr error
-	if len(e.plan.Uploads) > 0 {
-		children, readErr = e.descendants(ctx, completed)
-	}
-	warnings, err := e.plan.VerifyCompleted(completed, children)
-	e.Warn(warnings...)
-	if readErr != nil {
-		e.Warn("cannot tell which tasks saw your changes: " + readErr.Error())
-	} else if len(e.plan.Uploads) > 0 {
-		line, warnings := weighEvidence(completed, children)
+	if len(e.plan.Uploads) == 0 {
+		warnings, err := e.plan.VerifyCompleted(completed, nil, nil)
 		e.Warn(warnings...)
-		e.Printf("%s", line)
+		return err
+	}
+	children, readErr := e.descendants(ctx, completed)
+	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
+	changed, local := e.checkLocalFiles(ctx, runs)
+	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
+	found := weighEvidence(runs)
+	switch warnings = slices.Concat(warnings, local, found.warnings); {
+	case readErr != nil:
+		warnings = append(warnings, "cannot tell which tasks saw your changes: "+readErr.Error())
+	case !succeeded || found.anyIntact:
+	case len(found.warnings) == 0:
+		warnings = append(warnings, "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, "+
+			"and that the controller is 0.6.0 or later")
+	case !e.plan.AllowClone && (found.anyReverted || e.plan.SeemsToReplaceUpload(completed, children)):
+		err = errors.Join(err, errors.New("a commit replaced your changes before any step had tested them; leave that task out, or pass --allow-clone"))
+	}
+	if e.Warn(warnings...); len(warnings) > 0 {
+		e.Println("The run may not have tested all of your changes; see the warnings above")
+	} else if len(found.seen) > 0 {
+		e.Println(strings.TrimSuffix("Your latest changes were seen by "+strings.Join(found.seen, ", ")+notSeen+strings.Join(found.unseen, ", "), notSeen))
 	}
 	return err
 }
+
+const notSeen = "; not seen by "
 
 // descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
 func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []runspec.Run, _ error) {
@@ -63,58 +77,41 @@ func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []run
 	return all, nil
 }
 
-// The groups of the last line.
-const (
-	seen    = "seen by"
-	altered = "seen in altered form by"
-	notSeen = "not seen by"
-)
+// evidence sums up what the steps have reported.
+type evidence struct {
+	seen, unseen           []string // the tasks whose steps all had the user's changes, and the others
+	anyIntact, anyReverted bool
+	warnings               []string
+}
 
-// weighEvidence returns the line that names the tasks that saw the user's changes and those that did not, or "" if no step has reported.
-func weighEvidence(completed runspec.Run, children []runspec.Run) (line string, warnings []string) {
-	groups, reported := map[string][]string{}, false
-	for _, run := range append(slices.Clip(children), completed) {
+func weighEvidence(runs []runspec.Run) (found evidence) {
+	named := map[string]bool{}
+	for _, run := range runs {
 		task, ok := run.(*crds.TaskRun)
 		if !ok {
 			continue
 		}
 		name := cmp.Or(task.Labels[runspec.LabelPipelineTask], task.Labels[crds.LabelTask], task.Name)
 		reports := edits.ParseReports(task.Status.Annotations[crds.StatusEdits])
-		if len(reports) == 0 && task.IsFailed() { // it may have been stopped before a step could report
-			continue
+		group := &found.seen
+		if len(reports) == 0 {
+			group = &found.unseen
 		}
-		i := slices.IndexFunc(reports, func(r edits.Report) bool { return r.State != edits.Intact })
-		group := seen
-		if len(reports) == 0 || i == 0 && reports[0].State != edits.Rewritten {
-			group = notSeen
-		} else if i >= 0 {
-			group = altered
+		for _, r := range reports {
+			if r.State == edits.Intact {
+				found.anyIntact = true
+				continue
+			}
+			// Later steps only find what an earlier one did, and cleanup is expected.
+			if !named[r.State+r.Path] && (r.State != edits.Removed || task.Labels["tekton.dev/memberOf"] != "finally") {
+				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version of it, or of another file, may not have been tested",
+					r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, name+"/"+r.Step))
+			}
+			group, named[r.State+r.Path], found.anyReverted = &found.unseen, true, found.anyReverted || r.State == edits.Reverted
 		}
-		if !slices.Contains(groups[group], name) {
-			groups[group] = append(groups[group], name)
-		}
-		if i >= 0 && isNews(reports[i], task, len(warnings) > 0) {
-			r := reports[i]
-			warnings = append(warnings, fmt.Sprintf("%s was %s %s step %q, so your version may not have been tested", r.Path, r.State, r.When, name+"/"+r.Step))
-		}
-		reported = reported || len(reports) > 0
-	}
-	if !reported && completed.Succeeded().Status == corev1.ConditionTrue {
-		return "", []string{"no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, " +
-			"and that the controller is 0.6.0 or later"}
-	} else if !reported {
-		return "", nil
-	}
-	var parts []string
-	for _, group := range []string{seen, altered, notSeen} {
-		if len(groups[group]) > 0 {
-			parts = append(parts, group+" "+strings.Join(groups[group], ", "))
+		if !slices.Contains(*group, name) && (len(reports) > 0 || !task.IsFailed()) { // a failed task may have been stopped before a step could report
+			*group = append(*group, name)
 		}
 	}
-	return "Your latest changes were " + strings.Join(parts, "; ") + "\n", slices.Compact(warnings)
-}
-
-// isNews reports whether a file that is not intact deserves a warning. Later tasks only find what an earlier one did, and cleanup is expected.
-func isNews(r edits.Report, task *crds.TaskRun, warned bool) bool {
-	return (r.When == edits.During || !warned) && (r.State != edits.Removed || task.Labels["tekton.dev/memberOf"] != "finally")
+	return found
 }

@@ -1,7 +1,6 @@
 package execute
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -18,6 +17,7 @@ import (
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/edits"
+	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
 
@@ -49,7 +49,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 		"git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
 	}
 	counts := map[string]int{}
-	for seed := range uint64(4) {
+	for seed := range uint64(5) {
 		n, random := newNamespace(t, "app/main=first", "app/extra", ".gitignore=build"), rand.New(rand.NewPCG(seed, 80))
 		shell(t, ".", "git config --global user.name n; git config --global user.email e; git init -q; git add .; "+commit+" -m first")
 		for round := range 10 {
@@ -78,12 +78,20 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 				`status: {completionTime: %q, conditions: [{type: Succeeded, status: %q}], annotations: {%s: %q}}`,
 				time.Now().Format(time.RFC3339), status, crds.StatusEdits, report))
 			run, err = r.client.AwaitRun(t.Context(), run)
-			must(t, cmp.Or(err, r.reportWhatWasTested(t.Context(), run)))
+			must(t, err)
+			if random.IntN(5) == 0 { // the user goes on working
+				shell(t, "app", fmt.Sprintf([]string{"w main saved%d", "w saved%d x"}[random.IntN(2)], round))
+				script += " and a save"
+			}
+			if err := r.reportWhatWasTested(t.Context(), run); (err != nil) != (status == "True" && strings.Contains(report, edits.Reverted)) {
+				t.Fatalf("seed %d, round %d: got %v for the report %q", seed, round, err, report)
+			}
 
 			warned, want := strings.Contains(r.printed.String(), "warning"), shell(t, "app", "cat main; echo build; ls")
 			if status == "True" && (!warned && tested != want || warned && script == "BUILD") {
 				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, &r.printed)
 			}
+			require.Equal(t, strings.Contains(r.printed.String(), "Your latest changes were seen"), !warned)
 			counts[fmt.Sprint(status, " ", warned)]++
 		}
 	}
@@ -92,25 +100,43 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	}
 }
 
-func TestLastLineNamesTheTasksThatSawTheChanges(t *testing.T) {
-	const doubt = ", so your version may not have been tested"
-	for reports, want := range map[string][]string{
-		"a=s intact,b=,finally=s removed during f": {"Your latest changes were seen by a; not seen by b, finally\n"},
-		"a=s intact,b=s reverted during f,c=s reverted before f": {
-			"Your latest changes were seen by a; not seen by b, c\n", `f was reverted during step "b/s"` + doubt,
+func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
+	const doubt = ", so your version of it, or of another file, may not have been tested"
+	for reports, want := range map[string]evidence{
+		"a=s intact,b=,finally=s removed during f": {seen: []string{"a"}, unseen: []string{"b", "finally"}, anyIntact: true},
+		"b=s reverted during f,c=s reverted before f": {
+			unseen: []string{"b", "c"}, anyReverted: true, warnings: []string{`f was reverted during step "b/s"` + doubt},
 		},
-		"a=s rewritten during f g,b=s rewritten before f g": {
-			"Your latest changes were seen in altered form by a, b\n", `f g was rewritten during step "a/s"` + doubt,
+		"a=s removed during gen.c\nt rewritten during f g": {
+			unseen: []string{"a"}, warnings: []string{`gen.c was moved or removed during step "a/s"` + doubt, `f g was rewritten during step "a/t"` + doubt},
 		},
-		"a=": {"", "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, " +
-			"and that the controller is 0.6.0 or later"},
 	} {
-		children := pure.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
+		got := weighEvidence(pure.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
 			name, report, _ := strings.Cut(entry, "=")
 			return decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {labels: {tekton.dev/pipelineTask: %s, tekton.dev/memberOf: %[1]s}},
 				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))
-		})
-		line, warnings := weighEvidence(decode[crds.PipelineRun](t, `status: {conditions: [{type: Succeeded, status: "True"}]}`), children)
-		require.Equal(t, append([]string{line}, warnings...), want)
+		}))
+		require.Equal(t, fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
+	}
+}
+
+func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
+	filetest.InNewDir(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
+		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}")
+	shell(t, ".", "git init -q; git add .; "+commit+" -m first; rm a.yaml; w t.yaml '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: renamed}}'")
+	source, err := worktree.ParseSource("", ".")
+	must(t, err)
+	for run, want := range map[string]string{
+		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: http}}}`:   "t.yaml a.yaml",
+		`{metadata: {labels: {tekton.dev/task: other}}, spec: {taskRef: {resolver: hub}}}`:   "",
+		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskSpec: {steps: [{}]}}}`:     "",
+		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
+		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
+	} {
+		var warnings []string
+		for _, name := range source.Changed(t.Context(), source.Tree) {
+			warnings = append(warnings, bypassedDefinitions(name, source.Versions(t.Context(), name), []runspec.Run{decode[crds.TaskRun](t, run)})...)
+		}
+		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
 }

@@ -136,3 +136,21 @@ spec:
 	}
 	require.Equal(t, got, want)
 }
+
+func TestOnlyAPodWithoutANodeOrItsVolumesCannotMount(t *testing.T) {
+	const bound, failed = `spec: {nodeName: node}`, `{involvedObject: {uid: p}, reason: FailedMount}`
+	for _, tc := range []struct {
+		pod, event string
+		want       bool
+	}{
+		{`{}`, "", true},
+		{bound, failed, true},
+		{bound, `{involvedObject: {uid: p}, reason: Pulling}`, false},
+		{`{` + bound + `, status: {conditions: [{type: PodReadyToStartContainers, status: "True"}]}}`, failed, false},
+	} {
+		r := runnerWith(t, map[string]string{"pods/p": tc.pod, "events/e": tc.event})
+		if got := r.cannotMount(t.Context(), decode[crds.TaskRun](t, waitingTask)); got != tc.want {
+			t.Errorf("the pod %s with the event %s: got %t", tc.pod, tc.event, got)
+		}
+	}
+}

@@ -7,6 +7,7 @@ package helperpod
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -25,6 +26,8 @@ import (
 type Runner struct {
 	*cluster.Client
 	command.Streams
+
+	HasOtherVolumes bool // the caller can try again without the helper's volumes, whose node may be full or gone
 }
 
 // WithHelper creates the helper TaskRun, calls use with the running container, and then deletes the TaskRun.
@@ -61,6 +64,8 @@ func (r Runner) awaitHelper(ctx context.Context, name string) (c cluster.Contain
 			return true, nil
 		case time.Since(checked) < time.Second:
 			return false, nil
+		case r.HasOtherVolumes && time.Since(start) > mountPatience && r.cannotMount(ctx, helper):
+			return false, errors.New("the pod that copies the files could not be scheduled, or mount the PVC, within a minute")
 		}
 		checked = time.Now()
 		message, err := r.explainStorage(ctx, helper, time.Since(start))

@@ -25,6 +25,8 @@ const (
 	storageSettles = 2 * time.Second
 	// storagePatience is how long a PVC or StorageClass may be missing before the command reports an error.
 	storagePatience = 10 * time.Second
+	// mountPatience is how long a pod may fail to get a node or its volumes, if the command can do without them.
+	mountPatience = time.Minute
 )
 
 // A StorageError reports a missing PVC or StorageClass. Without that object, the pod would stay pending until the run times out.
@@ -107,8 +109,7 @@ func (r Runner) explainClaim(ctx context.Context, name string, waited time.Durat
 	if claim.Spec.StorageClassName != nil {
 		noClass = fmt.Sprintf("PVC %q has an empty storageClassName, and no volume matches; %s", name, fix)
 	}
-	request := r.API.Get().Namespace(r.Namespace).Resource("events").Param("fieldSelector", "involvedObject.uid="+string(claim.UID))
-	events, err := cluster.List[corev1.Event](ctx, request)
+	events, err := r.eventsOf(ctx, claim)
 	_, provisioning := claim.Annotations["volume.kubernetes.io/storage-provisioner"]
 	for _, event := range events {
 		switch {
@@ -131,4 +132,22 @@ func (r Runner) explainClaim(ctx context.Context, name string, waited time.Durat
 	default:
 		return fmt.Sprintf("PVC %q has no volume yet; check that StorageClass %q exists", name, class), false
 	}
+}
+
+// cannotMount reports whether a TaskRun's pod lacks a node, or has failed to get its volumes. A pod that is only slow has neither problem.
+func (r Runner) cannotMount(ctx context.Context, task *crds.TaskRun) bool {
+	pod, err := cluster.Get[corev1.Pod](ctx, r.Client, "pods", task.Status.PodName)
+	if err != nil || pod.Spec.NodeName == "" {
+		return true
+	}
+	events, _ := r.eventsOf(ctx, pod)
+	return slices.ContainsFunc(events, func(e *corev1.Event) bool { return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" }) &&
+		!slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+		})
+}
+
+func (r Runner) eventsOf(ctx context.Context, object metav1.Object) ([]*corev1.Event, error) {
+	request := r.API.Get().Namespace(r.Namespace).Resource("events")
+	return cluster.List[corev1.Event](ctx, request.Param("fieldSelector", "involvedObject.uid="+string(object.GetUID())))
 }

@@ -85,6 +85,8 @@ func (a *API) Log(ctx context.Context, pod types.NamespacedName, container strin
 	options := &corev1.PodLogOptions{Container: container, Follow: part.Follow, Timestamps: true}
 	if !part.Since.IsZero() {
 		options.SinceTime = &metav1.Time{Time: part.Since}
+	} else if part.Tail > 0 {
+		options.TailLines = &part.Tail
 	}
 	return a.coreClient.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }

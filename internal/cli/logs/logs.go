@@ -51,6 +51,8 @@ type Part struct {
 	Follow bool
 	// Since omits earlier lines. Its precision is one second.
 	Since time.Time
+	// Tail, if positive, omits all but this many of the existing lines. Since overrides it.
+	Tail int64
 }
 
 // Config holds the options of [Print]. The zero value is valid.
@@ -73,6 +75,10 @@ type Config struct {
 	Hint func(message string) string
 	// Follow streams the logs until the run completes.
 	Follow bool
+	// Tail, if positive, limits the lines that each step has already printed.
+	Tail int64
+	// Timestamps prints the time before each line.
+	Timestamps bool
 	// Colour gives each step's prefix a different colour.
 	Colour bool
 	// Sidecars includes sidecar logs: alongside the steps with Follow, and otherwise after them.

@@ -152,7 +152,7 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
 	}
-	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: position.resumeTime()})
+	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: position.resumeTime(), Tail: p.Tail})
 	if err != nil {
 		return false, err
 	}
@@ -171,7 +171,7 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 		if err == nil || eof && line != "" && !follow {
 			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
 				progressed = true
-				if writeErr := write(text); writeErr != nil {
+				if writeErr := write(p.shown(position, strings.TrimSuffix(line, "\n"), text)); writeErr != nil {
 					return progressed, writeErr
 				}
 			}
@@ -185,4 +185,17 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 			return progressed, err
 		}
 	}
+}
+
+// shown returns what to print of a new line. With Tail, it also keeps a resumed stream from adding the lines before the first one.
+func (p *logPrinter) shown(position *logPosition, line, text string) string {
+	if p.Tail > 0 && position.forgotten == 0 {
+		if at, _ := splitTimestamp(line); !at.IsZero() {
+			position.forgotten = at.UnixNano()
+		}
+	}
+	if p.Timestamps {
+		return line
+	}
+	return text
 }

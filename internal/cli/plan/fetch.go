@@ -33,7 +33,6 @@ var (
 	// These match normalized param names.
 	urlParam      = regexp.MustCompile(`^((git|source|src|app|code)*(repo|repository)?(url|uri)|(git|source|src|app|code)*(repo|repository))$`)
 	revisionParam = regexp.MustCompile(`^(git|source|repo)*(revision|ref|branch)$`)
-	deleteParam   = regexp.MustCompile(`^(task)?deleteexisting$`)
 	subdirParam   = regexp.MustCompile(`^(task)?(subdir(ectory)?|directoryname)$`)
 )
 
@@ -124,8 +123,7 @@ func (t *sourceTask) scripts() (all []*script) {
 	text := func(written string) string { return values.Text(values.Text(written)) } // a param can hold a workspace's path
 	template := cmp.Or(t.spec.StepTemplate, &crds.StepTemplate{})
 	for _, step := range t.spec.Steps {
-		s := &script{dir: text(cmp.Or(step.WorkingDir, template.WorkingDir)), variables: map[string]string{}, branched: len(step.When) > 0}
-		s.text = text(jsonOf([]any{step, template}))
+		s := &script{dir: text(cmp.Or(step.WorkingDir, template.WorkingDir)), variables: map[string]string{}}
 		all = append(all, s)
 		for _, env := range slices.Concat(template.Env, step.Env) {
 			if env.ValueFrom == nil {
@@ -153,9 +151,6 @@ func (t *sourceTask) scripts() (all []*script) {
 			s.read(text(step.Script))
 		default:
 			s.command(pure.Map(words, text))
-		}
-		if runs && len(s.clones) == 0 && t.actions[actionKey{step.Name, step.Image}] != "" {
-			s.suspected = append(s.suspected, "")
 		}
 	}
 	return all
@@ -209,51 +204,26 @@ func (t *sourceTask) fetchByParams() fetch {
 	return f
 }
 
-// An overwrite describes how a task may replace the files of a workspace.
-type overwrite struct {
-	dir     string // relative to the volume's root
-	clones  bool
-	inStep  bool // the task has other steps besides the clone, and they may test the source
-	wipes   bool // a command may delete all files
-	deletes bool // a Task that only clones is known to empty dir first
-}
-
-// overwriteOf returns what t may do to one of its own workspaces.
-func (t *sourceTask) overwriteOf(workspace string) overwrite {
-	o, root, alwaysWipes := overwrite{dir: path.Clean(t.mounts[workspace].subPath)}, t.mountPath(workspace), false
-	scripts, names := t.scripts(), t.names
-	if t.spec != nil {
-		names = names[1:] // the steps say more than the pipeline task's name
-	} else { // a Task such as git-cli takes its script as a param
-		for _, value := range t.params {
-			s := &script{dir: root, text: root, variables: map[string]string{}}
-			s.read(value.StringVal)
-			s.deleted, scripts = nil, append(scripts, s)
+// commitDirs returns the directories of a workspace in which t may clone a repository, or check out a commit.
+func (t *sourceTask) commitDirs(workspace string) (dirs []string) {
+	for _, f := range t.fetches() {
+		if f.workspace == workspace {
+			dirs = append(dirs, f.dir)
 		}
 	}
-	for _, s := range scripts {
-		o.clones = o.clones || s.mayCloneInto(root)
-		for _, d := range s.deleted {
-			if d.path == root+"/*" || d.everything && strings.HasPrefix(d.path, "$") {
-				o.wipes, alwaysWipes = true, alwaysWipes || !d.conditional
+	for _, s := range t.scripts() {
+		for _, name := range s.suspected {
+			if in, dir := t.locate(name); in == workspace {
+				dirs = append(dirs, dir)
 			}
 		}
 	}
-	if !slices.ContainsFunc(names, cloneName.MatchString) {
-		o.inStep = o.clones && t.spec != nil && len(t.spec.Steps) > 1
-		return o
-	}
-	o.clones = workspace == "output" || !slices.Contains(t.workspaces, "output") && !credentialWorkspace.MatchString(workspace)
-	o.dir = path.Join(o.dir, paramLike(t.params, subdirParam))
-	// A name like git-clone does not prove that the task deletes files. If the Task is only in the cluster, VerifyCompleted checks it after the run.
-	o.deletes = o.clones && t.spec != nil && (alwaysWipes || paramLike(t.params, deleteParam) == "true")
-	return o
+	return dirs
 }
 
 // deletes reports whether s, a script of t, may delete files of the directory that f clones into.
 func (t *sourceTask) deletes(s *script, f fetch) bool {
-	return slices.ContainsFunc(s.deleted, func(d deletion) bool {
-		name := d.path
+	return slices.ContainsFunc(s.deleted, func(name string) bool {
 		if i := strings.IndexAny(name, "*?[$"); i >= 0 {
 			name = path.Dir(name[:i] + "x")
 		}

@@ -41,7 +41,7 @@ func (p *Plan) reportOn(set *definitions.Set, isUsed func(*lint.Object, lint.Fin
 			continue
 		case p.args.substitution != nil && strings.Contains(f.Message, "ClusterTasks were removed") && strings.Contains(f.Field, "["): // New replaces it
 			continue
-		case !used[f]:
+		case !used[f], f.Rule == lint.RuleDuplicateKey: // as for kubectl, the last value counts
 			f.Severity = lint.Warning
 		}
 		var missing []string

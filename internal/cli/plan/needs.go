@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -13,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
+	"millrace/reconcile/variables"
 )
 
 // The kinds of a Need, besides those of definitions.
@@ -39,7 +41,8 @@ var objectField = regexp.MustCompile(`\.(secret|configMap|persistentVolumeClaim)
 
 // Needs returns the objects that the run refers to by a known name. It also returns, for each task that starts first, those without which
 // the task certainly cannot start. Any other object may yet be created by a task.
-func (p *Plan) Needs() (all []Need, ofFirstTasks [][]Need) {
+// getTask returns the spec of a Task in the cluster, or nil.
+func (p *Plan) Needs(getTask func(Need) *crds.TaskSpec) (all []Need, ofFirstTasks [][]Need) {
 	mounts := map[string]mount{}
 	for _, name := range runspec.Workspaces(p.Run) {
 		mounts[name] = mount{upload: name}
@@ -55,6 +58,9 @@ func (p *Plan) Needs() (all []Need, ofFirstTasks [][]Need) {
 		}
 	}
 	for _, t := range tasks {
+		if t.spec == nil && t.hasPod && len(content.IsDNS1123Subdomain(t.ref.Name)) == 0 {
+			t.spec = getTask(t.ref)
+		}
 		own := p.needsOf(t)
 		all = append(all, own...)
 		// A run that stays as written waits for its volumes and Secrets, which another program may create for it.
@@ -78,7 +84,7 @@ func (p *Plan) isResolvedLater(n Need) bool {
 
 func (p *Plan) needsOf(t *sourceTask) (needs []Need) {
 	task, _, _ := strings.Cut(path.Join(t.path...), "/")
-	values := valuesOf(t.inherited, t.params)
+	values := valuesOf(t.inherited, variables.Values(cmp.Or(t.spec, &crds.TaskSpec{}).Params, nil), t.params)
 	add := func(n Need) {
 		n.Task = task
 		n.Name, _ = p.inputs.Unmask(values.Text(n.Name)) // a variable or a placeholder makes the name invalid

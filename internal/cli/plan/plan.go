@@ -7,7 +7,7 @@
 //  1. New never modifies its input.
 //  2. An embedded definition behaves like a referenced one. Where it cannot, New returns an error or a warning.
 //  3. New rejects an unknown or missing param, workspace, result or placeholder.
-//  4. If the scripts suggest that the run may not test what the user sent, New and VerifyCompleted return an error or a warning.
+//  4. If a task may test other files than the user sent, and the steps' own check cannot see that, New and VerifyCompleted warn.
 //  5. New guesses only if Input.WorkingTree is set, and Plan.Summary reports every guess.
 package plan
 
@@ -71,6 +71,8 @@ type Plan struct {
 	Debug   bool
 	ReadAt  time.Time // a download keeps the files that changed later
 
+	AllowClone bool // a task may replace an upload
+
 	Findings []lint.Finding
 	Summary  []string // what runs, on which files, and which values were guessed
 	Warnings []string
@@ -102,7 +104,7 @@ func New(in Input) (*Plan, error) {
 	if lintErrors := slices.DeleteFunc(slices.Clone(p.Findings), func(f lint.Finding) bool { return f.Severity != lint.Error }); len(lintErrors) > 0 {
 		e.missing = append(e.missing, errors.New("nothing was created; fix the errors above"))
 		// Unknown fields do not keep the first attempt in a repository from finding what else is missing.
-		if in.WorkingTree == nil || slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return !strings.Contains(f.Message, "unknown field") }) {
+		if in.WorkingTree == nil || slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return f.Rule != lint.RuleUnknownField }) {
 			return p, e.missing[0]
 		}
 		if mentions(lintErrors, `unknown field "serviceAccountName"`) { // the value is lost, so the cluster cannot be checked for it
@@ -127,7 +129,7 @@ func New(in Input) (*Plan, error) {
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
-	p.inputs = in.Definitions.Inputs
+	p.inputs, p.AllowClone = in.Definitions.Inputs, in.AllowClone
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }
 

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -24,14 +25,14 @@ type Secret struct {
 }
 
 // addSecrets points the run's references at the new Secrets. It ignores a saved --secret that only omitted tasks may refer to.
-func (p *Plan) addSecrets(secrets map[string]*Secret) error {
+func (p *Plan) addSecrets(secrets map[string]*Secret) (unreadable error) {
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		secret := secrets[name]
 		switch found, err := renameSecret(p.Run, name, &secret.Secret); {
 		case !found && !secret.Typed && p.args.omitsTasks():
 			continue
-		case secret.Err != nil:
-			return secret.Err
+		case secret.Err != nil: // it still counts as supplied, so that Needs does not ask for it too
+			unreadable = errors.Join(unreadable, secret.Err)
 		case !found:
 			return fmt.Errorf("--secret %s: the run refers to no Secret of that name; "+
 				"correct the name, or bind a workspace with -w WORKSPACE=secret:%[1]s", name)
@@ -47,7 +48,7 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) error {
 			}
 		}
 	}
-	return nil
+	return unreadable
 }
 
 var (

@@ -37,43 +37,23 @@ var (
 // A script holds what the commands of one step do.
 type script struct {
 	clones      []gitClone
-	suspected   []string // the directories that may get a clone in a way that the planner cannot replace
-	deleted     []deletion
-	resets      bool   // it replaces the files of a work tree with those of a commit
-	readsCommit string // a git command that takes files from a commit, and may leave the work tree as it is
+	suspected   []string // the directories that may get a commit in a way that the planner cannot replace
+	deleted     []string
+	resets      bool   // it may replace the files of a work tree with those of a commit
+	readsCommit string // a git command that takes files from a commit, and leaves the work tree as it is
 	pushes      bool
-	doesMore    bool   // it has a command that is not housekeeping
-	text        string // the whole step
+	doesMore    bool // it has a command that is not housekeeping
 
 	// The other fields are the state of the shell.
 	dir          string
 	variables    map[string]string
-	branched     bool   // the next command may not run, or may run elsewhere
 	remote       string // the URL in git remote add
 	isNewGitRepo bool   // git init has run, so a fetch is a clone
-	hasFetched   bool
 	bytesRead    int
-}
-
-// A deletion is a path that a script deletes recursively.
-type deletion struct {
-	path        string
-	everything  bool // the path was * in the current directory
-	conditional bool
 }
 
 // A gitClone is one clone in a script. Each field is empty or contains a $ if its value is unknown.
 type gitClone struct{ url, revision, dir string }
-
-// mayCloneInto reports whether the script may put a clone, other than of a dependency, into the directory root.
-func (s *script) mayCloneInto(root string) bool {
-	return slices.ContainsFunc(append(pure.Map(s.clones, func(c gitClone) string { return c.dir }), s.suspected...), func(dir string) bool {
-		if !path.IsAbs(dir) {
-			return strings.Contains(s.text, root)
-		}
-		return contains(root, dir) && !dependencyDir.MatchString(strings.TrimPrefix(dir, root))
-	})
-}
 
 // read interprets the commands of a shell script. In any other language, it only looks for git's commands.
 func (s *script) read(text string) {
@@ -111,10 +91,6 @@ func (s *script) walk(source string, top syntax.Node) {
 			s.expand(source, node.Parts)
 		case *syntax.Subshell:
 			s.subshell(source, node.Stmts)
-		case syntax.Command:
-			_, declares := node.(*syntax.DeclClause)
-			s.branched = s.branched || !declares
-			return true
 		default:
 			return true
 		}
@@ -203,13 +179,11 @@ func (s *script) command(words []string) {
 	case name == "git-init": // the program of the catalog's git-clone
 		s.clones = append(s.clones, gitClone{option(args, "-url"), option(args, "-revision"), s.resolve(option(args, "-path"))})
 	case name == "cd" || name == "pushd":
-		s.dir, s.branched = s.resolve(cmp.Or(strings.Join(operands, " "), "~")), true
+		s.dir = s.resolve(cmp.Or(strings.Join(operands, " "), "~"))
 	case name == "rm":
-		for _, operand := range operands {
-			s.deleted = append(s.deleted, deletion{s.resolve(operand), path.Clean(operand) == "*", s.branched})
-		}
+		s.deleted = append(s.deleted, pure.Map(operands, s.resolve)...)
 	case name == "find" && len(operands) > 0 && (slices.Contains(args, "-delete") || slices.Contains(args, "rm")):
-		s.deleted = append(s.deleted, deletion{path: s.resolve(operands[0])})
+		s.deleted = append(s.deleted, s.resolve(operands[0]))
 	case name == "cp" || name == "mv":
 		s.copy(operands)
 	case name == "find" && !slices.Contains(args, "-exec"):
@@ -284,10 +258,11 @@ func (s *script) git(args []string) {
 	}
 	operands = append(operands, "", "", "", "") // so that a missing operand is empty
 	subcommand := operands[0]
-	if readsCommit(operands, args) {
+	if readsCommit(operands) {
 		s.readsCommit = "git " + subcommand
 	}
-	if subcommand == "pull" || s.hasFetched && slices.Contains([]string{"checkout", "switch", "reset"}, subcommand) {
+	namesCommit := !slices.Contains([]string{"", ".", "HEAD"}, operands[1]) && !slices.Contains(args, "--")
+	if subcommand == "pull" || namesCommit && slices.Contains([]string{"checkout", "switch", "reset"}, subcommand) {
 		s.suspected = append(s.suspected, s.dir)
 	}
 	switch subcommand {
@@ -302,7 +277,7 @@ func (s *script) git(args []string) {
 		if s.isNewGitRepo {
 			s.clones, s.isNewGitRepo = append(s.clones, gitClone{cmp.Or(s.remote, operands[1]), operands[2], s.dir}), false
 		}
-		s.resets, s.hasFetched = s.resets || subcommand == "pull", true
+		s.resets = s.resets || subcommand == "pull"
 	case "checkout", "switch":
 		s.resets = s.resets || operands[1] != "" && !slices.Contains(args, "--")
 		if n := len(s.clones); n > 0 {
@@ -317,12 +292,10 @@ func (s *script) git(args []string) {
 }
 
 // readsCommit reports whether a git command takes files from a local commit or from the index. operands starts with the subcommand.
-func readsCommit(operands, args []string) bool {
+func readsCommit(operands []string) bool {
 	switch operands[0] {
-	case "archive", "restore", "checkout-index", "bundle":
+	case "archive", "checkout-index", "bundle":
 		return true
-	case "checkout":
-		return slices.Contains(args, "--")
 	case "worktree":
 		return operands[1] == "add"
 	case "show", "cat-file":

@@ -11,7 +11,6 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
-	"millrace/internal/base/pure"
 	"millrace/reconcile/variables"
 )
 
@@ -19,17 +18,17 @@ import (
 type sourceTask struct {
 	path    []string        // the pipeline task names from the top-level pipeline down to this task; empty for a TaskRun
 	names   []string        // the pipeline task's name, then the possible names of its Task
+	ref     Need            // its Task, if the cluster has to supply one
 	spec    *crds.TaskSpec  // nil if the Task is not in the local files
 	needs   map[string]bool // the paths of the tasks and nested pipelines that complete before it starts
 	guarded bool            // a when expression may skip it
 	final   bool
 	hasPod  bool // it is neither a custom task nor a Pipeline in the cluster
 
-	params     map[string]crds.ParamValue // its own
-	inherited  map[string]crds.ParamValue // the params of the enclosing pipelines
-	workspaces []string                   // the names of all workspaces that the task binds
-	mounts     map[string]mount           // the task's workspaces that hold uploaded files, by name
-	actions    map[actionKey]string       // the inlined StepActions whose names suggest a git clone
+	params    map[string]crds.ParamValue // its own
+	inherited map[string]crds.ParamValue // the params of the enclosing pipelines
+	mounts    map[string]mount           // the task's workspaces that hold uploaded files, by name
+	actions   map[actionKey]string       // the inlined StepActions whose names suggest a git clone
 }
 
 // A mount is the part of an uploaded workspace that a task sees. The field upload is the workspace's name in the run.
@@ -40,6 +39,13 @@ type actionKey struct{ step, image string }
 
 func (t *sourceTask) uses(upload string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(t.mounts)), func(m mount) bool { return m.upload == upload })
+}
+
+// sees reports whether t may mount a file of an upload.
+func (t *sourceTask) sees(upload, file string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(t.mounts)), func(m mount) bool {
+		return m.upload == upload && (contains(path.Clean(m.subPath), file) || strings.Contains(m.subPath, "$("))
+	})
 }
 
 func (t *sourceTask) follows(other *sourceTask) bool {
@@ -58,7 +64,6 @@ func (p *Plan) sourceTasks(run any, mounts map[string]mount) []*sourceTask {
 	case *crds.PipelineRun:
 		return top.pipelineTasks(run.Spec.PipelineSpec, run.Spec.Params)
 	case *crds.TaskRun:
-		top.workspaces = pure.Map(run.Spec.Workspaces, bindingName)
 		top.define("", run.Labels, run.Spec.TaskRef, run.Spec.TaskSpec, run.Spec.Params)
 	}
 	return []*sourceTask{&top}
@@ -67,7 +72,7 @@ func (p *Plan) sourceTasks(run any, mounts map[string]mount) []*sourceTask {
 func (t *sourceTask) define(name string, labels map[string]string, ref *crds.TaskRef, spec *crds.TaskSpec, passed crds.Params) {
 	t.names, t.spec = []string{name, labels[crds.LabelTask]}, spec
 	if ref != nil {
-		t.names = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...)
+		t.names, t.ref = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...), inCluster(crds.KindTask, ref.Name, ref.ResolverRef)
 	}
 	t.hasPod = spec != nil || refersToTask(ref)
 	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)
@@ -118,7 +123,7 @@ func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) 
 	return all
 }
 
-// bind sets t.workspaces and t.mounts from the task's bindings. outer holds the enclosing pipeline's workspaces that contain uploaded files.
+// bind sets t.mounts from the task's bindings. outer holds the enclosing pipeline's workspaces that contain uploaded files.
 func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, values variables.Set) {
 	t.mounts = map[string]mount{}
 	propagated := inputUsage{params: map[string]bool{}, workspaces: map[string]bool{}}
@@ -131,7 +136,6 @@ func (t *sourceTask) bind(task *crds.PipelineTask, outer map[string]mount, value
 		}
 	}
 	for _, w := range task.Workspaces {
-		t.workspaces = append(t.workspaces, w.Name)
 		if m, ok := outer[cmp.Or(w.Workspace, w.Name)]; ok {
 			t.mounts[w.Name] = mount{m.upload, path.Join(m.subPath, values.Text(w.SubPath))}
 		}

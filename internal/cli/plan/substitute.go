@@ -45,7 +45,6 @@ type substitution struct {
 	params       map[string]string    // values for the params that name the clone's URL and revision
 	uploads      map[string]string    // the subdirectory that receives the working tree, by workspace
 	cloneTargets map[string]bool      // the workspaces that other repositories are cloned into
-	harmless     map[string]bool      // the tasks that look like clones, but are known to leave the upload alone
 
 	problems     []error // reported together with the missing inputs
 	warnings     []string
@@ -61,7 +60,7 @@ func newSubstitution(c git.Checkout) *substitution {
 	}
 	return &substitution{
 		facts: facts, tasksLeftOut: map[string]bool{}, steps: map[string][]int{}, stepNames: map[string][]string{}, stepResults: map[string]constants{},
-		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{}, cloneTargets: map[string]bool{}, harmless: map[string]bool{},
+		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{}, cloneTargets: map[string]bool{},
 	}
 }
 

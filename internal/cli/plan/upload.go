@@ -71,7 +71,7 @@ func (p *planner) uploadWithoutClone() error {
 		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
 			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",
 				f, displayURL(f.url), f.name(), orAsWritten)
-			if p.replace(f) != nil || p.checkRemainingTasks([]fetch{f}) != nil {
+			if p.replace(f) != nil || p.checkRemainingTasks() != nil {
 				return err
 			}
 			p.problems = append(p.problems, err) // plan as if the user had followed the advice, to find what else is missing
@@ -86,8 +86,6 @@ func (p *planner) uploadWithoutClone() error {
 	}
 	switch {
 	case len(candidates) == 0:
-		p.plan.doubts = append(p.plan.doubts,
-			"no task gets your files; add a workspace for them, or check the when expressions; --clone-task none turns this warning off")
 		return nil
 	case len(candidates) == 1 && !sourceWorkspace.MatchString(candidates[0]) && slices.ContainsFunc(p.bindings, func(b crds.WorkspaceBinding) bool {
 		return b.Name == candidates[0] && b.PersistentVolumeClaim != nil

@@ -17,27 +17,26 @@ import (
 	"millrace/internal/cli/runspec"
 )
 
-// This file enforces that a success means that what the user asked for ran, on the source that they sent. New checks
-// the run as written, and VerifyCompleted checks it again with what only the cluster knew. A result that is certainly
-// wrong is an error. Any other doubt is a warning, because the user may mean it.
+// This file finds what the steps' check of the changed files cannot see: a task that does not run, or that works on other files.
+// New checks the run as written, and VerifyCompleted checks it again with what only the cluster knew.
 
 func (p *Plan) verifyAsWritten() error {
 	if len(p.args.Only) > 0 && len(p.sourceTasks(p.Run, nil)) == 0 {
 		return fmt.Errorf("--only %s: when expressions skip all that you named; pass the -p or --result values that let it run", strings.Join(p.args.Only, ","))
 	}
-	warnings, err := p.verify(p.Run)
+	warnings, err := p.verify(p.Run, nil)
 	p.Warnings = append(p.Warnings, warnings...)
 	return err
 }
 
 // VerifyCompleted returns the warnings that still apply to the completed run. It returns an error if the run succeeded without doing what
-// the user asked for, for example because a git clone replaced the uploaded files. children holds the run's descendants.
-func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run) (warnings []string, err error) {
+// the user asked for. children holds the run's descendants, and changed the paths of the user's changes in each uploaded workspace.
+func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, changed map[string][]string) (warnings []string, err error) {
 	if completed.Succeeded().Status != corev1.ConditionTrue {
-		warnings, _ = p.verify(p.Run) // ignore the error: the run failed, so the command fails anyway
+		warnings, _ = p.verify(p.Run, nil) // ignore the error: the run failed, so the command fails anyway
 		return warnings, nil
 	}
-	warnings, err = p.verify(asExecuted(completed, children))
+	warnings, err = p.verify(asExecuted(completed, children), changed)
 	run, ok := completed.(*crds.PipelineRun)
 	if !ok {
 		return warnings, err
@@ -50,7 +49,7 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run) (w
 	}
 	switch {
 	case len(run.Status.ChildReferences) > 0 || len(run.Status.SkippedTasks) == 0:
-		return append(warnings, skipped...), err
+		return slices.Concat(warnings, skipped, p.skippedUsers(run, children)), err
 	case len(skipped) > 0:
 		return nil, errors.New(strings.Join(skipped, "\n"))
 	default:
@@ -58,7 +57,47 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run) (w
 	}
 }
 
-func (p *Plan) verify(run any) (warnings []string, err error) {
+// SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload.
+func (p *Plan) SeemsToReplaceUpload(completed runspec.Run, children []runspec.Run) bool {
+	executed := asExecuted(completed, children)
+	return slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload)) > 0 })
+}
+
+// skippedUsers returns a warning for each skipped task that would have mounted an upload. In a nested pipeline, any workspace may be one.
+func (p *Plan) skippedUsers(top *crds.PipelineRun, children []runspec.Run) (warnings []string) {
+	mounts := p.uploadMounts()
+	for _, run := range append([]runspec.Run{top}, children...) {
+		run, ok := run.(*crds.PipelineRun)
+		if !ok || len(p.Uploads) == 0 {
+			continue
+		}
+		for _, task := range cmp.Or(run.Status.PipelineSpec, run.Spec.PipelineSpec, &crds.PipelineSpec{}).Tasks {
+			var t sourceTask
+			t.bind(&task, mounts, valuesOf())
+			i := slices.IndexFunc(run.Status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == task.Name })
+			if i >= 0 && (len(t.mounts) > 0 || run != top && len(run.Spec.Workspaces) > 0) && !slices.Contains(p.args.Only, task.Name) {
+				warnings = append(warnings,
+					fmt.Sprintf("task %q was skipped (%s), so it did not test your files", task.Name, run.Status.SkippedTasks[i].Reason))
+			}
+		}
+	}
+	return warnings
+}
+
+func (p *Plan) uploadMounts() map[string]mount {
+	mounts := maps.Clone(p.shared)
+	for _, upload := range p.Uploaded() {
+		mounts[upload] = mount{upload: upload}
+	}
+	return mounts
+}
+
+// users returns the tasks of run that mount an uploaded workspace.
+func (p *Plan) users(run any, upload string) []*sourceTask {
+	return slices.DeleteFunc(p.sourceTasks(run, p.uploadMounts()), func(t *sourceTask) bool { return !t.uses(upload) })
+}
+
+func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, err error) {
 	warnings = slices.Clone(p.doubts)
 	for _, workspace := range p.earlierUploads {
 		if !slices.Contains(p.Uploaded(), workspace) {
@@ -66,111 +105,59 @@ func (p *Plan) verify(run any) (warnings []string, err error) {
 				fmt.Sprintf("the workspace %q holds an earlier upload, which tasks may have changed; pass -w %[1]s=./DIR to run on your files", workspace))
 		}
 	}
-	if len(p.Uploads) == 0 {
-		return warnings, nil
+	if len(p.Uploads) == 0 && p.args.substitution != nil {
+		warnings = append(warnings,
+			"no task gets your files; bind a workspace for them, or check the when expressions; --clone-task none turns this warning off")
 	}
-	mounts := maps.Clone(p.shared)
-	for _, upload := range p.Uploaded() {
-		mounts[upload] = mount{upload: upload}
-	}
-	tasks := p.sourceTasks(run, mounts)
 	for _, upload := range slices.Sorted(slices.Values(p.Uploaded())) {
-		users := slices.DeleteFunc(slices.Clone(tasks), func(t *sourceTask) bool { return !t.uses(upload) })
-		if len(users) == 0 && p.args.substitution != nil {
-			err = errors.Join(err, errors.New(unusedUpload(upload, nil)+"; check the -w flag and the tasks' when expressions"))
-		} else if len(users) == 0 {
-			warnings = append(warnings, unusedUpload(upload, tasks))
+		users := p.users(run, upload)
+		unmounted := slices.DeleteFunc(slices.Clone(changed[upload]), func(file string) bool {
+			return slices.ContainsFunc(users, func(t *sourceTask) bool { return t.sees(upload, file) })
+		})
+		switch unused := fmt.Sprintf("no task that runs uses the workspace %q, so the result does not depend on the upload", upload); {
+		case len(users) == 0 && p.args.substitution != nil:
+			err = errors.Join(err, errors.New(unused+"; check the -w flag and the tasks' when expressions"))
+		case len(users) == 0:
+			warnings = append(warnings, unused)
+		case len(unmounted) > 0:
+			warnings = append(warnings, fmt.Sprintf("no task's subPath has your changes to %s", pure.List(unmounted)))
 		}
-		for _, t := range users {
-			switch problem, certain := p.checkClone(t, upload, users); {
-			case p.args.AllowClone:
-			case problem == "":
-				warnings = append(warnings, t.commitReaders()...)
-			case certain:
-				err = errors.Join(err, errors.New(problem))
-			default:
-				warnings = append(warnings, problem)
-			}
+		if !p.args.AllowClone {
+			warnings = slices.Concat(warnings, p.checkClones(users, upload), commitReaders(users))
 		}
 	}
 	return warnings, err
 }
 
-// commitReaders returns a warning for each step that takes files from git. The steps' own check cannot tell which files such a step uses.
-func (t *sourceTask) commitReaders() (warnings []string) {
-	for i, s := range t.scripts() {
-		if s.readsCommit != "" {
-			warnings = append(warnings, fmt.Sprintf("%s runs %s, whose files lack your uncommitted changes; commit them first, or pass --allow-clone if "+
-				"they do not matter there", fetch{task: t, step: i}, s.readsCommit))
+// commitReaders returns a warning for each step that copies files out of git. The steps' own check cannot tell which files such a step uses.
+func commitReaders(tasks []*sourceTask) (warnings []string) {
+	for _, t := range tasks {
+		for i, s := range t.scripts() {
+			if s.readsCommit != "" {
+				warnings = append(warnings, fmt.Sprintf("%s runs %s, whose files lack your uncommitted changes; commit them first, or pass --allow-clone if "+
+					"they do not matter there", fetch{task: t, step: i}, s.readsCommit))
+			}
 		}
 	}
 	return warnings
 }
 
-func unusedUpload(upload string, tasks []*sourceTask) string {
-	problem := fmt.Sprintf("no task that runs uses the workspace %q, so the result does not depend on the upload", upload)
-	for _, t := range tasks {
-		if slices.ContainsFunc(t.names, cloneName.MatchString) {
-			return fmt.Sprintf("%s; the source comes from task %q", problem, strings.Join(t.path, "/"))
+// checkClones returns a warning for each user of an upload that may put a commit in it. The steps check only the changed files, so they
+// would miss another commit below those files, or a clone beside them.
+func (p *Plan) checkClones(users []*sourceTask, upload string) (warnings []string) {
+	into, s := p.Uploads[slices.Index(p.Uploaded(), upload)].Into, p.args.substitution
+	foundOwn := s != nil && len(s.tasksLeftOut)+len(s.steps) > 0 // so the remaining clones are of other repositories
+	for _, t := range users {
+		usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
+		dirs := slices.DeleteFunc(t.commitDirs(upload), func(dir string) bool {
+			return !contains(dir, into) && !strings.Contains(dir, "$") && (foundOwn || !contains(into, dir) || dependencyDir.MatchString("/"+dir))
+		})
+		if len(dirs) > 0 && !t.final && (usedAfter || !slices.ContainsFunc(users, t.follows)) {
+			warnings = append(warnings, fmt.Sprintf("%s may put a commit in %q of workspace %q, in place of your files; "+
+				"if so, leave it out with --skip or --clone-task; --allow-clone turns this warning off", t, dirs[0], upload))
 		}
 	}
-	return problem
-}
-
-// checkClone describes how task t may overwrite the uploaded workspace with a git clone, or returns "". The argument users lists
-// all tasks that mount the workspace.
-func (p *Plan) checkClone(t *sourceTask, upload string, users []*sourceTask) (problem string, certain bool) {
-	usedBefore := slices.ContainsFunc(users, t.follows)
-	usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
-	into := p.Uploads[slices.Index(p.Uploaded(), upload)].Into
-	if s := p.args.substitution; s != nil && s.harmless[strings.Join(t.path, "/")] {
-		return "", false
-	}
-	// The user did not choose this upload, so even a doubt is an error, unless an earlier task has already used the files.
-	strict := p.args.substitution != nil && !usedBefore
-	for _, workspace := range slices.Sorted(maps.Keys(t.mounts)) {
-		if t.mounts[workspace].upload != upload || t.final {
-			continue
-		}
-		c := t.overwriteOf(workspace)
-		if !c.clones && (!c.wipes || !usedAfter || usedBefore) || usedBefore && !usedAfter && !c.inStep {
-			continue
-		}
-		subject, advice := p.skipAdvice(t, c, usedAfter)
-		const unless = "; --allow-clone runs it as it is"
-		switch known := !strings.Contains(c.dir, "$("); {
-		case contains(c.dir, into) && c.deletes && !t.guarded && usedAfter && !usedBefore:
-			return fmt.Sprintf("%s replaces the upload in workspace %q with a clone, so your files are not tested; %s"+unless, subject, upload, advice), true
-		case !c.clones && contains(c.dir, into):
-			return fmt.Sprintf("%s may delete the upload in workspace %q before other tasks use it; if so, %s"+unless, subject, upload, advice), strict
-		case contains(c.dir, into) || !known:
-			return fmt.Sprintf("%s looks like a clone and may replace the upload in workspace %q; if so, %s"+unless, subject, upload, advice), strict
-		case contains(into, c.dir):
-			return fmt.Sprintf("%s clones into %s of workspace %q, which later tasks may use instead of the upload; "+
-				"if so, %s, and upload with -w %[3]s=DIR,into=%[2]s"+unless, subject, c.dir, upload, advice), strict
-		}
-	}
-	return "", false
-}
-
-// skipAdvice returns two parts of a message about the cloning task t: how to refer to the task, and how to skip the clone.
-func (p *Plan) skipAdvice(t *sourceTask, c overwrite, usedAfter bool) (subject, advice string) {
-	if len(t.path) == 0 {
-		return "the task", "remove the step that clones, or move it to its own pipeline task and pass --skip TASK"
-	}
-	subject, name := fmt.Sprintf("task %q", strings.Join(t.path, "/")), t.path[len(t.path)-1]
-	switch run, _ := p.Run.(*crds.PipelineRun); {
-	case run.Spec.PipelineSpec == nil:
-		return subject, "add the Pipeline's file with -f and pass --skip " + t.path[0]
-	case len(t.path) > 1:
-		return subject, fmt.Sprintf("pass --skip %s, or run the nested Pipeline itself with --skip %s", t.path[0], name)
-	case len(p.args.Only) > 0:
-		return subject, fmt.Sprintf("remove --only %s, or use --skip %[1]s instead of --only", name)
-	case c.inStep || !usedAfter:
-		return subject, fmt.Sprintf("pass --skip %s, or remove the step that clones", name)
-	default:
-		return subject, "pass --skip " + name
-	}
+	return warnings
 }
 
 // asExecuted returns a copy of a completed run that shows what actually ran. The copy embeds the definitions that the cluster resolved.

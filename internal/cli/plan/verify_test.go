@@ -19,11 +19,10 @@ const (
 	catalogRef = `taskRef: {name: git-clone}, ` + toOutput
 	testTask   = `{name: test, runAfter: [first], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], ` + echo + `}}`
 
-	replaces = `error: task "first" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
-		`pass --skip first; --allow-clone runs it as it is`
-	mayReplace = `task "first" looks like a clone and may replace the upload in workspace "source"; if so, pass --skip first; --allow-clone runs it as it is`
-	mayDelete  = `task "first" may delete the upload in workspace "source" before other tasks use it; if so, pass --skip first; --allow-clone runs it as it is`
-	unused     = `no task that runs uses the workspace "source", so the result does not depend on the upload`
+	mayReplace = `task "first" may put a commit in "." of workspace "source", in place of your files; ` +
+		`if so, leave it out with --skip or --clone-task; --allow-clone turns this warning off`
+	skippedTest = `task "test" was skipped (Because), so it did not test your files`
+	unused      = `no task that runs uses the workspace "source", so the result does not depend on the upload`
 )
 
 func withTasks(tasks string) string {
@@ -68,56 +67,40 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		"Task in the cluster": {files: beforeTest(catalogRef), want: mayReplace},
 		"hub":                 {files: resolved("hub", "name", "git-clone"), want: mayReplace},
 		"git":                 {files: resolved("git", "pathInRepo", "task/git-clone/0.9/git-clone.yaml"), want: mayReplace},
-		"Konflux bundle":      {files: resolved("bundles", "bundle", "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"), want: mayReplace},
-		"above the upload":    {files: beforeTest(catalogRef) + catalogTask, into: "app", want: replaces},
-		"local catalog Task":  {files: beforeTest(catalogRef) + catalogTask, want: replaces},
-		"local Task that always deletes": {
-			files: localClone(`steps: [{image: i, script: "rm -rf $(workspaces.output.path)/*"}]`), want: replaces,
-		},
-		"local Task that may delete": {
-			files: localClone(`steps: [{image: i, script: "test -e go.mod && exit; rm -rf $(workspaces.output.path)/*"}]`), want: mayReplace,
-		},
-		"without deleteExisting": {files: beforeTest(catalogRef+`, params: [{name: deleteExisting, value: "false"}]`) + catalogTask, want: mayReplace},
-		"another name":           {files: beforeTest(`taskRef: {name: fetch-source}, ` + toOutput), want: mayReplace},
+		"Konflux bundle": {files: resolved("bundles", "bundle", "quay.io/konflux-ci/tekton-catalog/task-git-clone:0.1"), into: "source",
+			want: strings.Replace(mayReplace, `"."`, `"source"`, 1)},
+		"above the upload":               {files: beforeTest(catalogRef) + catalogTask, into: "app", want: mayReplace},
+		"local catalog Task":             {files: beforeTest(catalogRef) + catalogTask, want: mayReplace},
+		"local Task with another script": {files: localClone(`steps: [{image: i, script: "rm -rf $(workspaces.output.path)/*"}]`), want: mayReplace},
+		"another name":                   {files: beforeTest(`taskRef: {name: fetch-source}, params: [{name: url, value: u}], ` + toOutput), want: mayReplace},
 		"when is true": {
-			files: beforeTest(catalogRef+`, when: [{input: $(params.fetch), operator: notin, values: ["yes"]}]`) + catalogTask, want: replaces,
+			files: beforeTest(catalogRef+`, when: [{input: $(params.fetch), operator: notin, values: ["yes"]}]`) + catalogTask, want: mayReplace,
 		},
-		"when is false":        {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`)},
-		"when is unknown":      {files: beforeTest(catalogRef+`, when: [{cel: "'a' == 'a'"}]`) + catalogTask, want: mayReplace},
-		"git clone":            {files: beforeTest(inline("git -c a=b clone \\\n https://example.test/r .")), want: mayReplace},
-		"script in a param":    {files: beforeTest(`taskRef: {name: git-cli}, params: [{name: s, value: git clone url .}], ` + toOutput), want: mayReplace},
-		"git fetch":            {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
-		"clone and copy":       {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
-		"delete and download":  {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x")), want: mayDelete},
-		"delete in a variable": {files: beforeTest(inline("cd \"$DIR\"; rm -rf *")), want: mayDelete},
-		"git in a variable":    {files: beforeTest(inline("$GIT clone https://example.test/r .")), want: mayReplace},
-		"git from Python":      {files: beforeTest(inline(`subprocess.run(["git", "clone", url, "."])`)), want: mayReplace},
-		"git's image":          {files: beforeTest(strings.Replace(inline(""), "image: i", "image: alpine/git, args: [clone, url, .]", 1)), want: mayReplace},
-		"remote StepAction":    {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
-		"local StepAction": {
-			files: action(`{name: git-clone}`) + withSpec("StepAction", "git-clone", `params: [{name: output-path}], image: i, args: [$(params.output-path)]`),
-			want:  mayReplace,
-		},
+		"when is false":     {files: beforeTest(catalogRef + `, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`)},
+		"when is unknown":   {files: beforeTest(catalogRef+`, when: [{cel: "'a' == 'a'"}]`) + catalogTask, want: mayReplace},
+		"git clone":         {files: beforeTest(inline("git -c a=b clone \\\n https://example.test/r .")), want: mayReplace},
+		"git fetch":         {files: beforeTest(inline("git init\ngit fetch origin\ngit checkout -f FETCH_HEAD")), want: mayReplace},
+		"clone and copy":    {files: beforeTest(inline("git clone https://example.test/r /tmp/r\ncp -r /tmp/r/. .")), want: mayReplace},
+		"git in a variable": {files: beforeTest(inline("$GIT clone https://example.test/r .")), want: mayReplace},
+		"git from Python":   {files: beforeTest(inline(`subprocess.run(["git", "clone", url, "."])`)), want: mayReplace},
+		"git's image":       {files: beforeTest(strings.Replace(inline(""), "image: i", "image: alpine/git, args: [clone, url, .]", 1)), want: mayReplace},
+		"remote StepAction": {files: action(`{resolver: hub, params: [{name: name, value: git-clone}]}`), want: mayReplace},
 		"subdirectory": {
 			files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: src}]`),
-			want: `task "first" clones into src of workspace "source", which later tasks may use instead of the upload; if so, pass --skip first, ` +
-				`and upload with -w source=DIR,into=src; --allow-clone runs it as it is`,
+			want:  strings.Replace(mayReplace, `"."`, `"src"`, 1),
 		},
 		"nested": {
 			files: beforeTest(`pipelineRef: {name: inner}, workspaces: [{name: w, workspace: source}]`) + catalogTask +
 				withSpec("Pipeline", "inner", `workspaces: [{name: w}],
 					tasks: [{name: c, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: w}]}]`),
-			want: `error: task "first/c" replaces the upload in workspace "source" with a clone, so your files are not tested; ` +
-				`pass --skip first, or run the nested Pipeline itself with --skip c; --allow-clone runs it as it is`,
+			want: strings.Replace(mayReplace, "first", "first/c", 1),
 		},
 		"TaskRun": {
 			files: withSpec("Task", "t", `workspaces: [{name: source, mountPath: /src}], steps: [{image: i, command: [git, clone, url, /src]}]`),
-			want: `the task looks like a clone and may replace the upload in workspace "source"; if so, remove the step that clones, ` +
-				`or move it to its own pipeline task and pass --skip TASK; --allow-clone runs it as it is`,
+			want:  strings.Replace(mayReplace, `task "first"`, "the task", 1),
 		},
-		"source in an OCI artifact": {
-			files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused + `; the source comes from task "first"`,
-		},
+		"another commit":            {files: beforeTest(inline("git checkout main; make")), want: mayReplace},
+		"source in an OCI artifact": {files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused},
 		"--only is skipped": {
 			files: beforeTest(`taskRef: {name: lint}, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`),
 			args:  Arguments{Only: []string{"first"}},
@@ -125,6 +108,8 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		},
 		"no user remains": {files: beforeTest(`taskRef: {name: lint}`), args: Arguments{Only: []string{"first"}}, want: unused},
 
+		"the steps see a deletion": {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x"))},
+		"harmless git commands":    {files: beforeTest(inline("git stash list; git clean -fdx build/; git -C /tmp/tools checkout v1"))},
 		"--skip":                   {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
 		"--allow-clone":            {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
 		"beside the upload":        {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
@@ -175,14 +160,14 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		only                     []string
 		want                     string
 	}{
-		"guarded clone ran":                      {files: guarded, status: bothRan, firstTask: catalog, want: replaces},
-		"cluster's git-clone deletes":            {files: beforeTest(catalogRef), status: bothRan, firstTask: catalog, want: replaces},
+		"guarded clone ran":                      {files: guarded, status: bothRan, firstTask: catalog, want: mayReplace},
+		"cluster's git-clone deletes":            {files: beforeTest(catalogRef), status: bothRan, firstTask: catalog, want: mayReplace},
 		"cluster's git-clone may keep the files": {files: beforeTest(catalogRef), status: bothRan, firstTask: `{steps: [{image: i}]}`, want: mayReplace},
 		"resolved git-clone deletes": {
 			files:  beforeTest(`taskRef: {resolver: bundles, params: [{name: bundle, value: b}, {name: name, value: git-clone}]}, ` + toOutput),
-			status: bothRan, firstTask: catalog, want: replaces,
+			status: bothRan, firstTask: catalog, want: mayReplace,
 		},
-		"guarded clone was skipped": {files: guarded, status: testRan},
+		"guarded clone was skipped": {files: guarded, status: testRan, want: strings.Replace(skippedTest, `"test"`, `"first"`, 1)},
 		"cluster's Task clones": {
 			files: beforeTest(`taskRef: {name: prepare}, ` + toOutput), status: bothRan,
 			firstTask: `{steps: [{script: "git clone url /workspace/output"}]}`, want: mayReplace,
@@ -190,9 +175,9 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		"cluster's Pipeline clones": {
 			files: withSpec("PipelineRun", "r", inCluster), firstTask: catalog,
 			status: bothRan + `, pipelineSpec: {tasks: [{name: first, ` + catalogRef + `}, ` + testTask + `]}`,
-			want:   strings.Replace(replaces, "pass --skip", "add the Pipeline's file with -f and pass --skip", 1),
+			want:   mayReplace,
 		},
-		"only user was skipped": {files: noClone, status: firstRan, want: unused},
+		"only user was skipped": {files: noClone, status: firstRan, want: unused + "\n" + skippedTest},
 		"--only was skipped":    {files: noClone, status: noneRan, only: []string{"test"}, want: "error: " + onlyTest},
 		"one --only ran":        {files: noClone, status: firstRan, only: []string{"first", "test"}, want: unused + "\n" + onlyTest},
 		"nothing ran":           {files: noClone, status: noneRan, want: unused + "\nevery task was skipped, so nothing ran"},
@@ -202,7 +187,7 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		completed := *r.Run.(*crds.PipelineRun)
 		require.NoError(t, yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+tc.status+`}`), &completed.Status))
 		child := decode[crds.TaskRun](t, `{metadata: {name: c}, status: {taskSpec: `+tc.firstTask+`}}`)
-		if got := verdict(r.VerifyCompleted(&completed, []runspec.Run{child})); got != tc.want {
+		if got := verdict(r.VerifyCompleted(&completed, []runspec.Run{child}, nil)); got != tc.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, tc.want)
 		}
 	}
@@ -235,4 +220,13 @@ func TestVerifyWarnsIfASavedRunHidesEditedDefinitions(t *testing.T) {
 	if !strings.HasPrefix(got, "the run in <stdin>:1") || !strings.Contains(got, "so your edits there do not apply") || strings.Count(got, "<stdin>") != 3 {
 		t.Errorf("with the definitions: %q", got)
 	}
+}
+
+func TestVerifyCompletedNamesTheChangesThatNoTaskMounts(t *testing.T) {
+	filetest.InNewDir(t)
+	r := mustBuild(t, withTasks(`{name: a, taskRef: {name: t}, workspaces: [{name: source, subPath: app}]}`), Arguments{Workspaces: []string{"source=."}})
+	completed := *r.Run.(*crds.PipelineRun)
+	require.NoError(t, yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], childReferences: [{pipelineTaskName: a}]}`), &completed.Status))
+	got := verdict(r.VerifyCompleted(&completed, nil, map[string][]string{"source": {"app/a", "apple", "lib/b"}}))
+	require.Equal(t, got, "no task's subPath has your changes to apple, lib/b")
 }

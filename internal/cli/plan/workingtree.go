@@ -75,7 +75,7 @@ func useWorkingTree(in *Input, plan *Plan) error {
 	if err != nil {
 		return err
 	}
-	return p.checkRemainingTasks(clones)
+	return p.checkRemainingTasks()
 }
 
 // replace leaves out f, and uploads the working tree to its destination.
@@ -84,7 +84,7 @@ func (p *planner) replace(f fetch) error {
 	switch {
 	case p.passesArtifact(t):
 		return fmt.Errorf("%s passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload; "+
-			"use a variant of it that clones into a workspace, or %s", t, orAsWritten)
+			"use a variant that clones into a workspace, such as Konflux's docker-build in place of docker-build-oci-ta, or %s", t, orAsWritten)
 	case len(t.path) > 1:
 		return fmt.Errorf("%s clones inside a nested pipeline, where it cannot be replaced; run that Pipeline by its name, or %s", f, orAsWritten)
 	case p.hasMatrix(t):
@@ -99,8 +99,8 @@ func (p *planner) replace(f fetch) error {
 			"or pass --clone-task %s with -w WORKSPACE=%s, or %s", f, f.name(), p.root, orAsWritten)
 	}
 	p.leaveOut(f)
-	if err := p.leaveOutCleanup(f); err != nil || f.workspace == "" {
-		return err
+	if p.leaveOutCleanup(f); f.workspace == "" {
+		return nil
 	}
 	return p.upload(f)
 }
@@ -148,37 +148,22 @@ func (p *planner) leaveOut(f fetch) {
 // runs reports whether t is still part of the run.
 func (p *planner) runs(t *sourceTask) bool { return len(t.path) == 0 || !p.args.omits(t.path[0]) }
 
-// leaveOutCleanup handles the tasks and steps that run before f and may empty its directory, which now holds the upload.
-func (p *planner) leaveOutCleanup(f fetch) error {
+// leaveOutCleanup leaves out the tasks before f that only empty its directory, which now holds the upload.
+func (p *planner) leaveOutCleanup(f fetch) {
 	for _, t := range p.tasks {
-		if t != f.task && !f.task.follows(t) || !t.uses(f.workspace) || !p.runs(t) || slices.ContainsFunc(p.fetches, func(o fetch) bool {
-			return o.task == t && t != f.task // verify checks an earlier clone
-		}) {
+		if len(t.path) != 1 || !f.task.follows(t) || !t.uses(f.workspace) || !p.runs(t) || len(t.fetches()) > 0 {
 			continue
 		}
-		deletes, doesMore := t.spec == nil, t.spec == nil && !slices.ContainsFunc(t.names, cleanupName.MatchString)
-		for i, s := range t.scripts() {
-			if !slices.Contains(p.steps[path.Join(t.path...)], i) && (t != f.task || i < f.step) {
-				deletes, doesMore = deletes || t.deletes(s, f), doesMore || s.doesMore || t == f.task
-			}
-		}
-		switch {
-		case deletes && !doesMore && len(t.path) == 1:
+		deletes := slices.ContainsFunc(t.scripts(), func(s *script) bool { return t.deletes(s, f) })
+		doesMore := slices.ContainsFunc(t.scripts(), func(s *script) bool { return s.doesMore })
+		if deletes && !doesMore || t.spec == nil && slices.ContainsFunc(t.names, cleanupName.MatchString) {
 			p.tasksLeftOut[t.path[0]] = true
-		case deletes && !p.args.AllowClone:
-			advice := "pass --skip " + path.Join(t.path...)
-			if t == f.task {
-				advice = "delete them in the step that clones"
-			}
-			return fmt.Errorf("%s may delete the files in workspace %q before %s, which the upload replaces; %s, or pass --allow-clone if it keeps them",
-				t, f.workspace, f, advice)
 		}
 	}
-	return nil
 }
 
-// checkRemainingTasks looks at what the tasks that still run do with git. replaced lists the clones that are left out.
-func (p *planner) checkRemainingTasks(replaced []fetch) error {
+// checkRemainingTasks looks at what the tasks that still run do with git.
+func (p *planner) checkRemainingTasks() error {
 	if !slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.runs(t) && !t.final }) && len(p.tasksLeftOut) > 0 && len(p.args.Only) == 0 ||
 		p.pipeline == nil && len(p.steps[""]) > 0 && len(p.steps[""]) == len(p.tasks[0].spec.Steps) {
 		if len(p.args.Skip) > 0 {
@@ -192,34 +177,8 @@ func (p *planner) checkRemainingTasks(replaced []fetch) error {
 		for _, f := range kept {
 			p.cloneTargets[f.workspace] = true
 		}
-		p.harmless[task] = len(kept)+len(p.steps[task]) > 0 && !slices.ContainsFunc(kept, func(f fetch) bool {
-			into, isUploaded := p.uploads[f.workspace]
-			return f.workspace == "" || len(replaced) == 0 || isUploaded && (contains(f.dir, into) || strings.Contains(f.dir, "$"))
-		})
-		if len(kept) == 0 && slices.ContainsFunc(slices.Collect(maps.Keys(p.uploads)), t.uses) {
-			if err := p.checkGitCommands(t); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// checkGitCommands reports whether t, which works on the upload, may publish or discard the uncommitted changes in it.
-func (p *planner) checkGitCommands(t *sourceTask) error {
-	task := path.Join(t.path...)
-	if t.pushes() {
-		p.warnings = append(p.warnings, fmt.Sprintf("%s runs git push, which may publish your uncommitted files; if so, pass --skip %s", t, task))
-		if slices.ContainsFunc(p.tasks, func(earlier *sourceTask) bool {
-			return p.runs(earlier) && len(earlier.mounts) > 0 && t.follows(earlier)
-		}) {
-			return nil // it may switch branches to publish what other tasks have tested
-		}
-	}
-	for i, s := range t.scripts() {
-		if s.resets && !slices.Contains(p.steps[task], i) && !p.args.AllowClone {
-			return fmt.Errorf("%s runs a git command such as checkout or reset, which may discard your uploaded changes; "+
-				"skip the task, or pass --allow-clone to run it as it is", fetch{task: t, step: i})
+		if len(kept) == 0 && t.pushes() && slices.ContainsFunc(slices.Collect(maps.Keys(p.uploads)), t.uses) {
+			p.warnings = append(p.warnings, fmt.Sprintf("%s runs git push, which may publish your uncommitted files; if so, pass --skip %s", t, task))
 		}
 	}
 	return nil

@@ -147,16 +147,16 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		},
 		"cleanup that does more": {
 			files: pipelineOfTasks(scripted("init", "", `rm -rf *; make`), after("init"), makeTask),
-			want:  `error: task "init" may delete the files in workspace "ws"`,
+			want:  replaced,
 		},
 		"remote task before the clone": {
 			files: pipelineOfTasks(`{name: init, taskRef: {name: prepare}, workspaces: [{name: ws}]}`, after("init"), makeTask),
-			want:  `error: task "init" may delete the files in workspace "ws" before task "fetch", which the upload replaces; pass --skip init`,
+			want:  replaced,
 		},
 		"second repository": {files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "c"), makeTask), want: replaced},
 		"second repository on top": {
 			files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "."), makeTask),
-			want:  `error: task "charts" looks like a clone`,
+			want:  `task "charts" may put a commit in "." of workspace "ws"`,
 		},
 		"only another repository": {
 			files: pipelineOfTasks(other("fetch", "https://user:token@example.com/team/lib", "."), makeTask),
@@ -204,7 +204,7 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		},
 		"reset": {
 			files: pipelineOfTasks(catalog, scripted("ci", "runAfter: [fetch], ", `git reset --hard; make`)),
-			want:  `error: step "ci/s0" runs a git command such as`,
+			want:  replaced,
 		},
 		"push": {
 			files: pipelineOfTasks(catalog, makeTask, scripted("tag", "runAfter: [test], ", `git checkout main; git push`)),
@@ -223,7 +223,8 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			files: withSpec("PipelineRun", "r", `pipelineRef: {name: p}`),
 			want:  `error: PipelineRun "r" runs Pipeline "p", which is not in your files`,
 		},
-		"no clone": {files: pipelineOfTasks(noClone), want: "on your files (-w ws=.,git=true)"},
+		"forgotten binding": {files: pipelineOfTasks(catalog, `{name: test, runAfter: [fetch], taskRef: {name: make}}`), want: "no task gets your files"},
+		"no clone":          {files: pipelineOfTasks(noClone), want: "on your files (-w ws=.,git=true)"},
 		"a service named checkout": {
 			files: pipelineOfTasks(noClone, `{name: checkout, runAfter: [test], taskRef: {name: kaniko}}`), want: "on your files (-w ws=.,git=true)",
 		},

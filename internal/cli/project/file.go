@@ -33,7 +33,7 @@ const (
 //nolint:gochecknoglobals // constant tables
 var (
 	// neverSaved lists the flags that apply to one command or one machine.
-	neverSaved = []string{"kubeconfig", "dry-run", "save", "trust", "help"}
+	neverSaved = []string{"kubeconfig", "dry-run", "output", "save", "trust", "help"}
 	// replacedWhole lists the repeatable flags that replace the saved values. The others are merged with them by name.
 	replacedWhole = []string{flagFilename, "only", "clone-task", "task"}
 	// excludes maps a flag to the saved flags that it cannot be combined with, and therefore overrides. Each --result belongs to one selection of tasks.

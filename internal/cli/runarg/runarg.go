@@ -257,3 +257,17 @@ func (f *Flags) Get(ctx context.Context, streams command.Streams, args []string)
 	}
 	return found, nil
 }
+
+// ConnectToProject returns a client for a command that names no run. With all, the client has no namespace.
+func (f *Flags) ConnectToProject(ctx context.Context, streams command.Streams, all bool) (*cluster.Client, error) {
+	if f.UseProjectCluster(ctx, streams, "", !all); all && f.Namespace != "" {
+		return nil, command.Usagef("both --namespace and --all-namespaces are set; remove one")
+	} else if all {
+		return f.Connect("", streams.Err)
+	}
+	namespace, err := f.CurrentNamespace()
+	if err != nil {
+		return nil, err
+	}
+	return f.Connect(namespace, streams.Err)
+}

@@ -10,6 +10,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/project"
+	"millrace/internal/controller/config/option"
 )
 
 // Flags holds the flags of "millrace run". Most can also be keys of the project's file.
@@ -20,6 +21,7 @@ type Flags struct {
 
 	Files, Placeholders, DisabledRules []string
 	Outputs, Secrets, Tasks            []string
+	Format                             string
 	DryRun, Plain, Watch, Save, Trust  bool
 }
 
@@ -36,7 +38,7 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.CloneTasks, "clone-task", nil,
 		"the TASK or TASK/STEP that your working tree replaces; auto guesses it, and none runs the files as written; repeatable (default: auto without -f)")
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
-		"run a task that looks like a clone on an uploaded workspace, without an error or a warning")
+		"let a task replace the uploaded files with a commit, without an error or an advance warning")
 	flags.StringArrayVar(&f.Results, "result", nil,
 		"supply a result of a task that is left out as TASK.NAME=VALUE, with arrays and objects as for -p; "+
 			"TASK.status and TASK.reason supply those variables; repeatable")
@@ -45,7 +47,9 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 			"source_branch, target_branch and git_tag default to the git checkout, and target_namespace to -n; repeatable")
 	flags.StringVar(&f.ServiceAccount, "service-account", "", "ServiceAccount of the run; a task keeps one that taskRunSpecs sets")
 	flags.StringSliceVar(&f.DisabledRules, "disable", nil, "lint rules to switch off, separated by commas")
-	flags.BoolVar(&f.DryRun, "dry-run", false, "print the run as YAML, without contacting the cluster")
+	flags.BoolVar(&f.DryRun, "dry-run", false, "print the run, without contacting the cluster")
+	flags.Lookup("dry-run").Value = clientAsTrue{flags.Lookup("dry-run").Value}
+	flags.VarP(option.Choice(&f.Format, "yaml", "json"), "output", "o", "output format of --dry-run: yaml or json")
 	flags.BoolVar(&f.Plain, "plain", false, "print every log line instead of the live view, as when the output is not a terminal")
 	flags.BoolVar(&f.Watch, "watch", false, "run again whenever an uploaded file or a definition changes, and cancel the previous run")
 	flags.StringArrayVar(&f.Tasks, "task", nil, "print the whole log of this pipeline task, and no other logs; all tasks still run; repeatable")
@@ -65,10 +69,19 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.VisitAll(func(flag *pflag.Flag) { flag.DefValue = strings.TrimPrefix(flag.DefValue, "[]") }) // keep "(default [])" out of the help
 }
 
+// clientAsTrue lets a boolean flag accept kubectl's --dry-run=client.
+type clientAsTrue struct{ pflag.Value }
+
+func (v clientAsTrue) Set(text string) error {
+	return v.Value.Set(strings.Replace(text, "client", "true", 1))
+}
+
 // check rejects the combinations of flags that cannot work.
 func (f *Flags) check() error {
 	var problem string
 	switch {
+	case f.Format == "json" && !f.DryRun:
+		problem = "--output applies only to --dry-run; add that flag, or use --out to download files"
 	case f.Watch && f.DryRun:
 		problem = "--dry-run starts no run to repeat; remove --watch"
 	case f.Watch && slices.Contains(f.Files, "-"):

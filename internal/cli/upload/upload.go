@@ -9,7 +9,6 @@
 package upload
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,6 @@ import (
 	"slices"
 	"strconv"
 	"sync/atomic"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,12 +31,8 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-const (
-	// reusePatience is how long a helper pod with an earlier run's PVC may take to start. The volume may be on a node that is full or gone.
-	reusePatience = time.Minute
-	// syncAttempts limits how often a sync starts over because a file has changed between hashing and sending.
-	syncAttempts = 3
-)
+// syncAttempts limits how often a sync starts over because a file has changed between hashing and sending.
+const syncAttempts = 3
 
 // An Uploader sends one run's directories to their Volumes.
 type Uploader struct {
@@ -145,14 +139,9 @@ func (u Uploader) uploadOnce(ctx context.Context, run metav1.Object, registry cr
 			})
 		}
 	}
-	startCtx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	if u.Volumes.reuses() {
-		defer time.AfterFunc(reusePatience, func() { cancel(errors.New("the pod that copies the files did not start within a minute")) }).Stop()
-	}
-	pushes, started := helperpod.UseRegistry(helper, registry), false
-	err = u.WithHelper(startCtx, helper, func(c cluster.Container) (err error) {
-		started = true
+	runner, pushes := u.Runner, helperpod.UseRegistry(helper, registry)
+	runner.HasOtherVolumes = u.Volumes.reuses()
+	err = runner.WithHelper(ctx, helper, func(c cluster.Container) (err error) {
 		// Print nothing until all snapshots are done. The CLI's output may be redirected to a file in an uploaded directory, which printing would change.
 		for _, source := range pending {
 			<-source.snapshot.done
@@ -168,9 +157,6 @@ func (u Uploader) uploadOnce(ctx context.Context, run metav1.Object, registry cr
 		}
 		return err
 	})
-	if err != nil && !started {
-		err = cmp.Or(context.Cause(startCtx), err)
-	}
 	return inputs, err
 }
 

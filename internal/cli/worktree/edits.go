@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -19,8 +20,9 @@ import (
 )
 
 const (
-	maxEdits    = 100 // limits the size of the run's annotation
-	newestFiles = 3   // how many files stand for the latest changes where git knows nothing
+	// MaxEdits is how many changed files the steps check. It limits the size of the run's annotation.
+	MaxEdits    = 100
+	newestFiles = 3 // how many files stand for the latest changes where git knows nothing
 )
 
 // A change is a file that git reports.
@@ -28,6 +30,7 @@ type change struct {
 	name    string // relative to the source, in Unicode NFC
 	kind    int
 	deleted bool
+	entry   *uploads.Entry // has only a name if the file is deleted
 }
 
 // The kinds of change, most important first.
@@ -37,33 +40,68 @@ const (
 	unpushed
 )
 
-// Edits returns the files of tree that differ from HEAD, or that unpushed commits have changed. If there are none, it returns the directory itself.
-func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.File) {
+// changes returns the files of tree that differ from HEAD, or that unpushed commits have changed, most important first.
+func (s Source) changes(ctx context.Context, tree *uploads.Tree) []change {
 	entries := map[string]*uploads.Entry{}
 	for i, e := range tree.Entries {
 		if !e.Mode.IsDir() {
 			entries[norm.NFC.String(e.Name)] = &tree.Entries[i]
 		}
 	}
-	limit := maxEdits
-	changes, known := listChanges(ctx, s.Root, ".")
+	listed, known := listChanges(ctx, s.Root, ".")
 	if !known {
-		limit, changes = newestFiles, pure.Map(slices.Collect(maps.Keys(entries)), func(name string) change { return change{name: name, kind: untracked} })
+		listed = pure.Map(slices.Collect(maps.Keys(entries)), func(name string) change { return change{name: name, kind: untracked} })
 	}
-	changes = slices.DeleteFunc(changes, func(c change) bool { // JSON would change a name that is not UTF-8
-		return entries[c.name] == nil && !c.deleted || !utf8.ValidString(c.name) || slices.Contains(s.Definitions, filepath.Join(s.Root, c.name))
+	for i, c := range listed {
+		listed[i].entry, listed[i].deleted = cmp.Or(entries[c.name], &uploads.Entry{Name: c.name}), c.deleted && entries[c.name] == nil
+	}
+	slices.SortFunc(listed, func(a, b change) int {
+		return cmp.Or(a.kind-b.kind, b.entry.ModTime().Compare(a.entry.ModTime()), strings.Compare(a.name, b.name))
 	})
-	entryOf := func(c change) *uploads.Entry { return cmp.Or(entries[c.name], &uploads.Entry{Name: c.name}) }
-	slices.SortFunc(changes, func(a, b change) int {
-		return cmp.Or(a.kind-b.kind, entryOf(b).ModTime().Compare(entryOf(a).ModTime()), strings.Compare(a.name, b.name))
+	seen, others := map[string]bool{}, 0
+	return slices.DeleteFunc(listed, func(c change) bool {
+		if seen[c.name] || entries[c.name] == nil && !c.deleted || !utf8.ValidString(c.name) { // JSON would change a name that is not UTF-8
+			return true
+		}
+		if seen[c.name] = true; !s.IsDefinition(c.name) {
+			others++
+		}
+		return !known && others > newestFiles
 	})
-	for _, c := range changes {
-		e := entryOf(c)
+}
+
+// IsDefinition reports whether the command has read definitions from a file of s.
+func (s Source) IsDefinition(name string) bool {
+	return slices.Contains(s.Definitions, filepath.Join(s.Root, name))
+}
+
+// Changed returns the names of the user's changes in tree.
+func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
+	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
+}
+
+// Versions returns a file's content, if it exists, and then its committed and pushed versions.
+func (s Source) Versions(ctx context.Context, name string) (texts []string) {
+	if content, err := os.ReadFile(filepath.Join(s.Root, name)); err == nil {
+		texts = append(texts, string(content))
+	}
+	for _, revision := range []string{"HEAD", "@{upstream}", "origin/HEAD"} {
+		if content, err := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name); err == nil {
+			texts = append(texts, content)
+		}
+	}
+	return texts
+}
+
+// Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself.
+func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.File) {
+	for _, c := range s.changes(ctx, tree) {
+		e := c.entry
 		file := edits.File{Path: path.Join(s.Into, e.Name)}
-		if len(files) == limit || slices.ContainsFunc(files, func(f edits.File) bool { return f.Path == file.Path }) {
+		if len(files) == MaxEdits || s.IsDefinition(c.name) {
 			continue
 		}
-		if entries[c.name] != nil {
+		if !c.deleted {
 			file.Uploaded, _ = edits.SumFile(filepath.Join(s.Root, e.Name), e.Size) // the upload reports an unreadable file
 		}
 		if c.kind == uncommitted && e.Size <= edits.SumBytes {
@@ -101,13 +139,13 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		case code == "??":
 			changes = append(changes, change{name: name, kind: untracked})
 		default:
-			changes = append(changes, change{name, uncommitted, strings.Contains(code, "D")})
+			changes = append(changes, change{name: name, kind: uncommitted, deleted: strings.Contains(code, "D")})
 		}
 	}
 	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") != "" {
 		names, _ := repository.Run(ctx, "log", "-20", "-z", "--format=", "--name-only", "--no-show-signature", "HEAD", "--not", "--remotes", "--", ".")
 		for name := range strings.FieldsFuncSeq(names, isEnd) { // there are none without a commit
-			changes = append(changes, change{nameOf(name), unpushed, !Exists(filepath.Join(root, nameOf(name)))})
+			changes = append(changes, change{name: nameOf(name), kind: unpushed, deleted: !Exists(filepath.Join(root, nameOf(name)))})
 		}
 	}
 	return changes, true

@@ -177,7 +177,7 @@ func (w *Watcher) list() listing {
 			continue
 		}
 		if info, err := os.Stat(file); err == nil && info.IsDir() {
-			addDir(file, isManifest)
+			addDir(file, IsManifest)
 		} else {
 			files[file] = stat(file)
 		}
@@ -189,7 +189,8 @@ func (w *Watcher) list() listing {
 	return files
 }
 
-func isManifest(name string) bool {
+// IsManifest reports whether a file of this name may hold Kubernetes objects.
+func IsManifest(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name)))
 }
 

@@ -219,19 +219,19 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches, internal/cli/cmd/cancel,
-  internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs,
-  internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources, internal/cli/cmd/run,
-  internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
+internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
+  internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list,
+  internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources,
+  internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
   internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire,
   workqueue]
-internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
+internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, reconcile/call]
 internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
-internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal, reconcile/call,
-  reconcile/resolution]
+internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
+  internal/controller/config/option, reconcile/call, reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
   internal/controller/manager, internal/controller/settings, internal/remote/resolver]
@@ -239,8 +239,8 @@ internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, interna
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
-internal/cli/cmd/list: [crds, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec, internal/cli/terminal, reconcile/call,
-  test/util/require]
+internal/cli/cmd/list: [crds, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec, internal/cli/terminal,
+  internal/controller/config/option, reconcile/call, test/util/require]
 internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/man: [internal/cli/command, internal/cli/man, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config,
@@ -265,15 +265,15 @@ internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, inter
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
-  internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/live, internal/cli/logs,
-  internal/cli/plan, internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads,
-  test/simulation/apiserver, test/util/filetest, test/util/require, test/util/testserver]
+  internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/lint, internal/cli/live,
+  internal/cli/logs, internal/cli/plan, internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits,
+  internal/files/uploads, test/simulation/apiserver, test/util/filetest, test/util/require, test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/pac,
-  internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
+internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
+  internal/base/pac, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
 internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
@@ -291,7 +291,7 @@ internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal
 internal/cli/runspec: [crds, reconcile/rerun]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
-  internal/cli/terminal, test/util/require]
+  internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/terminal: []
 internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
   internal/cli/runspec, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]

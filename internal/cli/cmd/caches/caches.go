@@ -20,6 +20,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runarg"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
 )
@@ -27,6 +28,8 @@ import (
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
+	var all bool
+	var format string
 	c := &cobra.Command{
 		Use:   "cache list | clear NAME... [flags]",
 		Short: "list or clear a namespace's build caches",
@@ -34,51 +37,63 @@ func New(streams command.Streams) *cobra.Command {
 			"millrace cache clear makes the named caches start empty, for every branch and pull request.",
 		ValidArgs: []string{"list", "clear"},
 		RunE: func(c *cobra.Command, args []string) error {
-			if !slices.Equal(args, []string{"list"}) && (len(args) < 2 || args[0] != "clear") {
-				return command.Usagef("use millrace cache list, or millrace cache clear NAME")
+			if !slices.Equal(args, []string{"list"}) && (len(args) < 2 || args[0] != "clear" || all) {
+				return command.Usagef("use millrace cache list, or millrace cache clear NAME in one namespace")
 			}
-			target.UseProjectCluster(c.Context(), streams, "", true)
-			namespace, err := target.CurrentNamespace()
+			client, err := target.ConnectToProject(c.Context(), streams, all)
 			if err != nil {
 				return err
 			}
-			client, err := target.Connect(namespace, streams.Err)
-			if err != nil {
-				return err
-			}
-			request := client.API.Get().AbsPath(resolution.RequestPath(namespace, buildcache.RecordName))
-			record, err := call.Get[crds.ResolutionRequest](c.Context(), request, crds.KindResolutionRequest)
-			if apierrors.IsNotFound(err) {
-				record = &crds.ResolutionRequest{}
-			} else if err != nil {
+			records, err := readRecords(c.Context(), client)
+			if err != nil && !apierrors.IsNotFound(err) {
 				return fmt.Errorf("read the list of caches: %w", err)
+			} else if args[0] == "clear" {
+				return clearCaches(c.Context(), streams, client, cmp.Or(append(records, &crds.ResolutionRequest{})...), args[1:])
 			}
-			if args[0] == "clear" {
-				return clearCaches(c.Context(), streams, client, record, args[1:])
-			}
-			return list(streams, namespace, buildcache.Entries(record, time.Now()))
+			return list(streams, client, format, records)
 		},
 	}
+	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list the caches of every namespace")
+	c.Flags().VarP(option.Choice(&format, "table", "json", "yaml"), "output", "o", "output format of the list: table, json or yaml")
 	target.AddNamespaceFlags(c.Flags())
 	return c
 }
 
-func list(streams command.Streams, namespace string, entries []buildcache.Entry) error {
-	if len(entries) == 0 {
-		streams.Println("Namespace", namespace, "has no caches")
-		return nil
+func readRecords(ctx context.Context, client *cluster.Client) ([]*crds.ResolutionRequest, error) {
+	if client.Namespace == "" {
+		request := client.API.Get().AbsPath("/apis", crds.APIVersionResolution, "resolutionrequests")
+		return cluster.List[crds.ResolutionRequest](ctx, request.Param("fieldSelector", "metadata.name="+buildcache.RecordName))
 	}
-	lines := []string{"NAME\tSCOPE\tSIZE\tSAVED\tEXPIRES\tPLATFORM\tREPOSITORY"}
-	for _, e := range entries {
-		size := terminal.ByteSize(e.Size)
-		if e.Filled {
-			size = "off (filled a volume)"
+	request := client.API.Get().AbsPath(resolution.RequestPath(client.Namespace, buildcache.RecordName))
+	record, err := call.Get[crds.ResolutionRequest](ctx, request, crds.KindResolutionRequest)
+	return []*crds.ResolutionRequest{cmp.Or(record, &crds.ResolutionRequest{})}, err
+}
+
+func list(streams command.Streams, client *cluster.Client, format string, records []*crds.ResolutionRequest) error {
+	byNamespace, lines := map[string][]buildcache.Entry{}, []string{"NAME\tSCOPE\tSIZE\tSAVED\tEXPIRES\tPLATFORM\tREPOSITORY"}
+	if client.Namespace == "" {
+		lines[0] += "\tNAMESPACE"
+	}
+	for _, record := range records {
+		for _, e := range buildcache.Entries(record, time.Now()) {
+			size := terminal.ByteSize(e.Size)
+			if e.Filled {
+				size = "off (filled a volume)"
+			}
+			cells := []string{
+				command.TableCell(e.Name), command.TableCell(e.Scope.String()), size,
+				e.Saved.Format(time.RFC3339), e.Started.Add(buildcache.MaxAge).Format(time.DateOnly),
+				command.TableCell(cmp.Or(e.Platform, "-")), command.TableCell(e.Repository), record.Namespace,
+			}
+			byNamespace[record.Namespace] = append(byNamespace[record.Namespace], e)
+			lines = append(lines, strings.Join(cells[:1+strings.Count(lines[0], "\t")], "\t"))
 		}
-		lines = append(lines, strings.Join([]string{
-			command.TableCell(e.Name), command.TableCell(e.Scope.String()), size,
-			e.Saved.Format(time.RFC3339), e.Started.Add(buildcache.MaxAge).Format(time.DateOnly),
-			command.TableCell(cmp.Or(e.Platform, "-")), command.TableCell(e.Repository),
-		}, "\t"))
+	}
+	if format != "table" {
+		return command.PrintJSONOrYAML(streams.Out, format, byNamespace)
+	} else if len(byNamespace) == 0 {
+		streams.Println(client.Place(), "has no caches")
+		return nil
 	}
 	return command.WriteColumns(streams.Out, lines)
 }

@@ -27,6 +27,8 @@ func New(streams command.Streams) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			if tail < 0 {
 				return command.Usagef("--tail=%d is negative; use a number of lines, or 0 for none", tail)
+			} else if watch && output == "yaml" {
+				return command.Usagef("--watch prints one line for each change; use -o json")
 			}
 			ref, err := target.Resolve(c.Context(), streams, args)
 			if err != nil {
@@ -39,7 +41,7 @@ func New(streams command.Streams) *cobra.Command {
 			out, run := streams.Out, describe.Target{Kind: ref.Kind, Namespace: ref.Key.Namespace, Name: ref.Key.Name}
 			width, height := command.TerminalSize(out)
 			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, JSON: output == "json", ClusterFlags: target.CommandLine()}
-			opts.Usage = true
+			opts.Usage, opts.YAML = true, output == "yaml"
 			if !watch {
 				return describe.Print(c.Context(), rc, run, opts, out)
 			}
@@ -61,7 +63,7 @@ func New(streams command.Streams) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&watch, "watch", "w", false, "update the output until the run completes")
-	c.Flags().VarP(option.Choice(&output, "text", "json"), "output", "o", "output format: text or json")
+	c.Flags().VarP(option.Choice(&output, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	c.Flags().IntVar(&tail, "tail", describe.DefaultLogLines, "log lines to show for each failed step")
 	target.AddFlags(c.Flags())
 	return c

@@ -22,7 +22,7 @@ import (
 func New(streams command.Streams) *cobra.Command {
 	var format string
 	var strict bool
-	var assignments, disabled []string
+	var files, assignments, disabled []string
 	c := &cobra.Command{
 		Use:   "lint FILE|DIR|-... [flags]",
 		Short: "check Tekton YAML without a cluster",
@@ -30,7 +30,7 @@ func New(streams command.Streams) *cobra.Command {
 			"results against the definitions in the same files. It searches directories recursively, reads\n" +
 			"stdin for -, and skips other kinds. It exits with 1 if there are errors.",
 		RunE: func(c *cobra.Command, paths []string) error {
-			if len(paths) == 0 {
+			if paths = append(paths, files...); len(paths) == 0 {
 				return command.Usagef("nothing to check: specify files, directories, or - for stdin")
 			}
 			cfg, err := lintConfig(assignments)
@@ -61,7 +61,9 @@ func New(streams command.Streams) *cobra.Command {
 			return command.ErrReported
 		},
 	}
-	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "output format: text or json")
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
+	c.Flags().StringArrayVarP(&files, "filename", "f", nil, "a file or directory to check, like an argument; repeatable")
+	c.Flags().Lookup("filename").DefValue = "" // keep "(default [])" out of the help
 	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors, as kubectl does")
 	c.Flags().StringArrayVar(&assignments, "set", nil, "KEY=VALUE from feature-flags or config-defaults to assume; repeatable (default: Tekton's defaults)")
 	c.Flags().StringSliceVar(&disabled, "disable", nil, "rules to switch off, separated by commas; each finding ends with its rule's name")

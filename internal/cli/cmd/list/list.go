@@ -22,6 +22,7 @@ import (
 	"millrace/internal/cli/runarg"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
 )
 
@@ -30,38 +31,32 @@ func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var all bool
 	var limit int
+	var format string
 	c := &cobra.Command{
 		Use:   "list [flags]",
 		Short: "list the latest runs",
 		Long: "millrace list shows every unfinished run and the latest completed runs, newest first. It leaves\n" +
 			"out the runs that are part of a PipelineRun. The first column can be passed to the other commands.",
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) (err error) {
-			target.UseProjectCluster(c.Context(), streams, "", !all)
-			namespace, place := "", "The cluster"
-			switch {
-			case limit < 0:
+		RunE: func(c *cobra.Command, _ []string) error {
+			if limit < 0 {
 				return command.Usagef("--limit=%d is negative; use a number of runs, or 0 for only the unfinished ones", limit)
-			case all && target.Namespace != "":
-				return command.Usagef("both --namespace and --all-namespaces are set; remove one")
-			case !all:
-				if namespace, err = target.CurrentNamespace(); err != nil {
-					return err
-				}
-				place = "Namespace " + namespace
 			}
-			client, err := target.Connect(namespace, streams.Err)
+			client, err := target.ConnectToProject(c.Context(), streams, all)
 			if err != nil {
 				return err
 			}
 			runs, err := listRuns(c.Context(), client)
-			if err != nil {
+			shown := latestRuns(runs, limit)
+			switch {
+			case err != nil:
 				return err
-			} else if len(runs) == 0 {
-				streams.Println(place, "has no runs")
+			case format != "table":
+				return command.PrintJSONOrYAML(streams.Out, format, append([]listedRun{}, shown...))
+			case len(runs) == 0:
+				streams.Println(client.Place(), "has no runs")
 				return nil
 			}
-			shown := latestRuns(runs, limit)
 			err = printRuns(streams.Out, shown, all, time.Now())
 			if len(shown) < len(runs) {
 				streams.Printf("Showing %d of %d runs; raise --limit to see more\n", len(shown), len(runs))
@@ -71,13 +66,14 @@ func New(streams command.Streams) *cobra.Command {
 	}
 	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list the runs of every namespace")
 	c.Flags().IntVar(&limit, "limit", 20, "how many completed runs to show")
+	c.Flags().VarP(option.Choice(&format, "table", "json", "yaml"), "output", "o", "output format: table, json or yaml")
 	target.AddNamespaceFlags(c.Flags())
 	return c
 }
 
 // A listedRun holds the fields of a TaskRun or PipelineRun that millrace list shows.
 type listedRun struct {
-	Kind     string `json:"-"`
+	Kind     string `json:"kind"`
 	Metadata struct {
 		Name              string    `json:"name"`
 		Namespace         string    `json:"namespace"`
@@ -85,8 +81,8 @@ type listedRun struct {
 	} `json:"metadata"`
 	Status struct {
 		Conditions     crds.Conditions `json:"conditions"`
-		StartTime      time.Time       `json:"startTime"`
-		CompletionTime time.Time       `json:"completionTime"`
+		StartTime      time.Time       `json:"startTime,omitzero"`
+		CompletionTime time.Time       `json:"completionTime,omitzero"`
 	} `json:"status"`
 }
 

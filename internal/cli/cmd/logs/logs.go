@@ -22,6 +22,9 @@ func New(streams command.Streams) *cobra.Command {
 			"Logs that could not be read are reported at the end." + runarg.Help,
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
+			if cfg.Tail == 0 || cfg.Tail < -1 {
+				return command.Usagef("--tail=%d is not a number of lines; use 1 or more, or -1 for all", cfg.Tail)
+			}
 			ref, err := target.Resolve(c.Context(), streams, args)
 			if err != nil {
 				return err
@@ -42,6 +45,8 @@ func New(streams command.Streams) *cobra.Command {
 	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
 	c.Flags().BoolVar(&cfg.Failed, "failed", false, "print only the failed step of each failed task; with -f, after the run completes")
 	c.Flags().BoolVar(&cfg.ExitStatus, "exit-status", false, "exit with 1 unless the run has succeeded")
+	c.Flags().Int64Var(&cfg.Tail, "tail", -1, "print only this many of each step's existing lines, or -1 for all")
+	c.Flags().BoolVar(&cfg.Timestamps, "timestamps", false, "print the time before each line")
 	c.Flags().StringArrayVar(&cfg.Tasks, "task", nil, "print only the logs of this pipeline task; repeatable")
 	c.Flags().Lookup("task").DefValue = "" // keep "(default [])" out of the help
 	target.AddFlags(c.Flags())

@@ -21,7 +21,7 @@ func New(streams command.Streams) *cobra.Command {
 	var access cluster.Flags
 	var cluster prune.Cluster
 	var format string
-	var dryRun bool
+	var dryRun, all bool
 	c := &cobra.Command{
 		Use:   "prune [NAMESPACE] --dry-run [flags]",
 		Short: "list the runs that cleanup would delete",
@@ -33,7 +33,9 @@ func New(streams command.Streams) *cobra.Command {
 			if !dryRun {
 				return command.Usagef("only the controller deletes runs: add --dry-run, or set the controller's --prune-interval")
 			}
-			if len(args) > 0 {
+			if len(args) > 0 && (all || cluster.Namespace != "") || all && cluster.Namespace != "" {
+				return command.Usagef("pass only one of NAMESPACE, -n and -A")
+			} else if len(args) > 0 {
 				cluster.Namespace = args[0]
 			}
 			rc, err := access.RESTConfig(streams.Err)
@@ -65,7 +67,9 @@ func New(streams command.Streams) *cobra.Command {
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the runs without deleting them (required)")
 	c.Flags().Var(option.Text(&cluster.SystemNamespace, "tekton-pipelines"), "namespace", "namespace where Millrace is installed")
-	c.Flags().VarP(option.Choice(&format, "table", "json"), "output", "o", "output format: table or json")
+	c.Flags().StringVarP(&cluster.Namespace, "run-namespace", "n", "", "list only the runs of this namespace")
+	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list the runs of every namespace, which is the default")
+	c.Flags().VarP(option.Choice(&format, "table", "json", "yaml"), "output", "o", "output format: table, json or yaml")
 	access.AddFlags(c.Flags())
 	return c
 }

@@ -40,12 +40,7 @@ func New(streams command.Streams) *cobra.Command {
 			if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
 				return command.Usagef("%q is not the name of a pipeline or a PipelineRun; %s", args[0], elsewhere)
 			}
-			target.UseProjectCluster(c.Context(), streams, "", true)
-			namespace, err := target.CurrentNamespace()
-			if err != nil {
-				return err
-			}
-			client, err := target.Connect(namespace, streams.Err)
+			client, err := target.ConnectToProject(c.Context(), streams, false)
 			if err != nil {
 				return err
 			}

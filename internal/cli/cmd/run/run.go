@@ -77,7 +77,7 @@ func (r *runner) run(ctx context.Context) error {
 	case first.err != nil && (!r.Watch || !errors.As(first.err, new(command.InputError))): // --watch waits for the user to correct a file
 		return first.err
 	case r.DryRun:
-		return command.PrintJSONOrYAML(r.Out, "yaml", first.plan.Run)
+		return command.PrintJSONOrYAML(r.Out, r.Format, first.plan.Run)
 	}
 	ctx, streams, stop := r.CatchSignals(ctx)
 	defer stop()

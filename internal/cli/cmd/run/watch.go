@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"millrace/internal/base/pure"
@@ -24,7 +22,7 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 	// The time makes this line unique, so that the watcher can recognize a file that receives the command's output through a pipe.
 	greeting := "-- Watching for changes since " + this.input.ReadAt.Format(time.DateTime) + "; press Ctrl-C to stop\n"
 	say(greeting)
-	options.Watcher = worktree.NewWatcher(func(file string) bool { return r.Save && isProjectFile(file) || isOwnOutput(file, greeting) })
+	options.Watcher = worktree.NewWatcher(func(file string) bool { return r.Save && isProjectFile(file) || worktree.IsOwnOutput(file, greeting) })
 	for dirs := []string(nil); ; this = r.plan(ctx) {
 		err := this.err
 		if err == nil || len(this.plan.Uploads) > 0 { // a plan that has failed early does not know the directories
@@ -54,29 +52,3 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 }
 
 func isProjectFile(file string) bool { return filepath.Base(file) == project.FileName }
-
-// isOwnOutput reports whether file receives this process's output: directly, or through a program such as tee. In the second case, the
-// file has greeting near its end.
-func isOwnOutput(file, greeting string) bool {
-	info, err := os.Stat(file)
-	if err != nil || !info.Mode().IsRegular() {
-		return false
-	}
-	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
-		if own, err := stream.Stat(); err == nil && os.SameFile(info, own) {
-			return true
-		}
-	}
-	if out, err := os.Stdout.Stat(); err != nil || out.Mode()&(os.ModeNamedPipe|os.ModeSocket) == 0 {
-		return false
-	}
-	opened, err := os.Open(file)
-	if err != nil {
-		return false
-	}
-	defer opened.Close()
-	const searched = 1 << 20
-	var end strings.Builder
-	_, _ = io.Copy(&end, io.NewSectionReader(opened, max(info.Size()-searched, 0), searched)) // search whatever was read
-	return strings.Contains(end.String(), strings.TrimSpace(greeting))
-}

@@ -1,0 +1,82 @@
+package execute
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
+)
+
+// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace.
+func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (changed map[string][]string, warnings []string) {
+	changed = map[string][]string{}
+	sent, _ := e.uploader.Sent()
+	isOwn := func(file string) bool {
+		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
+	}
+	for _, s := range e.plan.Uploads {
+		for _, name := range s.Changed(ctx, sent[s.Root]) {
+			if worktree.IsManifest(name) && len(changed[s.Workspace]) <= worktree.MaxEdits { // more files cause a warning anyway
+				warnings = append(warnings, bypassedDefinitions(filepath.Join(s.Dir, name), s.Versions(ctx, name), runs)...)
+			}
+			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
+				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
+			}
+		}
+		if n := len(changed[s.Workspace]); n > worktree.MaxEdits {
+			warnings = append(warnings, fmt.Sprintf("the steps checked only %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
+		}
+		saved, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
+		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
+			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
+		} else if len(saved) > 0 {
+			names := pure.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
+			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
+		}
+	}
+	return changed, warnings
+}
+
+// bypassedDefinitions warns if a changed file defines something that one of the runs took from the cluster or a resolver.
+// The file's earlier versions count too, because the user may have deleted or renamed the definition.
+func bypassedDefinitions(file string, versions []string, runs []runspec.Run) []string {
+	for _, text := range versions {
+		if !strings.Contains(text, crds.Group) {
+			continue
+		}
+		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true})
+		if err != nil {
+			return []string{fmt.Sprintf("cannot tell what %s defines: %v", file, err)}
+		}
+		for _, o := range in.Objects {
+			if slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }) {
+				return []string{fmt.Sprintf("%s has your changes to %s %q, but the run may have used a copy from the cluster or a resolver; "+
+					"refer to it by name, and keep it in the directory of your Pipeline", file, o.Kind, o.Name)}
+			}
+		}
+	}
+	return nil
+}
+
+// mayReferTo relies on the labels in which the controller names a resolved definition. A StepAction has none.
+func mayReferTo(run runspec.Run, o *lint.Object) bool {
+	task, ok := run.(*crds.TaskRun)
+	switch pipeline, _ := run.(*crds.PipelineRun); {
+	case !ok:
+		return o.Kind == crds.KindPipeline && pipeline.Spec.PipelineRef != nil && pipeline.Labels[crds.LabelPipeline] == o.Name
+	case task.Spec.TaskRef != nil:
+		return o.Kind == crds.KindTask && task.Labels[crds.LabelTask] == o.Name || o.Kind == crds.KindStepAction && task.Spec.TaskRef.Resolver != "hub"
+	default:
+		return o.Kind == crds.KindStepAction && task.Spec.TaskSpec != nil && slices.ContainsFunc(task.Spec.TaskSpec.Steps, func(s crds.Step) bool {
+			return s.Ref != nil && (s.Ref.Name == o.Name || s.Ref.Resolver != "")
+		})
+	}
+}
