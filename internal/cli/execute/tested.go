@@ -36,7 +36,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	case len(found.warnings) == 0:
 		warnings = append(warnings, "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, "+
 			"and that the controller is 0.6.0 or later")
-	case !e.plan.AllowClone && (found.anyReverted || e.plan.SeemsToReplaceUpload(completed, children)):
+	case found.anyLost && !e.plan.AllowClone && e.plan.SeemsToReplaceUpload(completed, children): // a test may also clean up after itself
 		err = errors.Join(err, errors.New("a commit replaced your changes before any step had tested them; leave that task out, or pass --allow-clone"))
 	}
 	if e.Warn(warnings...); len(warnings) > 0 {
@@ -79,9 +79,9 @@ func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []run
 
 // evidence sums up what the steps have reported.
 type evidence struct {
-	seen, unseen           []string // the tasks whose steps all had the user's changes, and the others
-	anyIntact, anyReverted bool
-	warnings               []string
+	seen, unseen       []string // the tasks whose steps all had the user's changes, and the others
+	anyIntact, anyLost bool
+	warnings           []string
 }
 
 func weighEvidence(runs []runspec.Run) (found evidence) {
@@ -107,7 +107,7 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version of it, or of another file, may not have been tested",
 					r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, name+"/"+r.Step))
 			}
-			group, named[r.State+r.Path], found.anyReverted = &found.unseen, true, found.anyReverted || r.State == edits.Reverted
+			group, named[r.State+r.Path], found.anyLost = &found.unseen, true, found.anyLost || r.State == edits.Reverted || r.State == edits.Removed
 		}
 		if !slices.Contains(*group, name) && (len(reports) > 0 || !task.IsFailed()) { // a failed task may have been stopped before a step could report
 			*group = append(*group, name)

@@ -83,9 +83,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 				shell(t, "app", fmt.Sprintf([]string{"w main saved%d", "w saved%d x"}[random.IntN(2)], round))
 				script += " and a save"
 			}
-			if err := r.reportWhatWasTested(t.Context(), run); (err != nil) != (status == "True" && strings.Contains(report, edits.Reverted)) {
-				t.Fatalf("seed %d, round %d: got %v for the report %q", seed, round, err, report)
-			}
+			must(t, r.reportWhatWasTested(t.Context(), run))
 
 			warned, want := strings.Contains(r.printed.String(), "warning"), shell(t, "app", "cat main; echo build; ls")
 			if status == "True" && (!warned && tested != want || warned && script == "BUILD") {
@@ -103,12 +101,13 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
 	const doubt = ", so your version of it, or of another file, may not have been tested"
 	for reports, want := range map[string]evidence{
-		"a=s intact,b=,finally=s removed during f": {seen: []string{"a"}, unseen: []string{"b", "finally"}, anyIntact: true},
+		"a=s intact,b=,finally=s removed during f": {seen: []string{"a"}, unseen: []string{"b", "finally"}, anyIntact: true, anyLost: true},
 		"b=s reverted during f,c=s reverted before f": {
-			unseen: []string{"b", "c"}, anyReverted: true, warnings: []string{`f was reverted during step "b/s"` + doubt},
+			unseen: []string{"b", "c"}, anyLost: true, warnings: []string{`f was reverted during step "b/s"` + doubt},
 		},
 		"a=s removed during gen.c\nt rewritten during f g": {
-			unseen: []string{"a"}, warnings: []string{`gen.c was moved or removed during step "a/s"` + doubt, `f g was rewritten during step "a/t"` + doubt},
+			unseen: []string{"a"}, anyLost: true,
+			warnings: []string{`gen.c was moved or removed during step "a/s"` + doubt, `f g was rewritten during step "a/t"` + doubt},
 		},
 	} {
 		got := weighEvidence(pure.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
