@@ -28,3 +28,21 @@ func TestStepWarnsInItsLogIfTheReportDoesNotFit(t *testing.T) {
 	p.sh("rm "+file.Path, "-max_message", "200", "-edits", edits.EncodeFlag([]edits.File{file})).wantExit(0).
 		wantStderr("warning: " + file.Path + " was removed during this step")
 }
+
+func TestStepCountsTheAlteredFilesAndNamesTheOneThatMattersMost(t *testing.T) {
+	for script, want := range map[string]string{
+		":":                   "removed before D/gone",
+		"rm b":                "removed during D/b (one of 2 altered files)",
+		"rm a; printf old >b": "reverted during D/b (one of 3 altered files)",
+	} {
+		p := newPod(t)
+		var files []edits.File
+		for _, name := range []string{"gone", "a", "b"} {
+			files = append(files, edits.File{Path: p.path(name), Uploaded: edits.Sum(strings.NewReader("new"), 3), Committed: edits.Sum(strings.NewReader("old"), 3)})
+		}
+		p.must(os.WriteFile(p.path("a"), []byte("new"), 0o644))
+		p.must(os.WriteFile(p.path("b"), []byte("new"), 0o644))
+		step := p.sh("cd "+p.path(".")+"; "+script, "-edits", edits.EncodeFlag(files)).wantExit(0)
+		step.wantMessage("3/Edits", strings.ReplaceAll(want, "D", p.path(".")))
+	}
+}

@@ -105,7 +105,8 @@ const (
 	During = "during"
 )
 
-// A Report is what one step has found. Unless all files are intact, it names one that is not.
+// A Report is what one step has found. Unless all files are intact, it describes one that is not: a reverted file, or else one that the
+// step itself has altered. If there are more, Path ends with their number.
 type Report struct{ Step, State, When, Path string }
 
 // ParseReports parses lines that each hold a step's name, a space and the result of Check.
@@ -128,7 +129,7 @@ func Check(files []File) (finish func() string) {
 	}
 	finishWatch := watchAbsent(absent)
 	return func() string {
-		report, appeared := Intact, finishWatch()
+		report, altered, appeared := Report{}, 0, finishWatch()
 		for i, f := range files {
 			state, when := states[i], Before
 			switch now, modified := f.inspect(); {
@@ -137,11 +138,19 @@ func Check(files []File) (finish func() string) {
 			case state == Intact && (modified != times[i] || appeared[f.Path]): // the command may have put the file back, as git stash pop does
 				state, when = Rewritten, During
 			}
-			if state != Intact && (report == Intact || state == Reverted) {
-				report = state + " " + when + " " + strings.ReplaceAll(f.Path, "\n", " ")
+			if state == Intact {
+				continue
+			}
+			if altered++; altered == 1 || report.State != Reverted && (state == Reverted || when == During && report.When == Before) {
+				report = Report{State: state, When: when, Path: strings.ReplaceAll(f.Path, "\n", " ")}
 			}
 		}
-		return report
+		if altered == 0 {
+			return Intact
+		} else if altered > 1 {
+			report.Path += " (one of " + strconv.Itoa(altered) + " altered files)"
+		}
+		return report.State + " " + report.When + " " + report.Path
 	}
 }
 
