@@ -103,3 +103,13 @@ func (r *validationReport) warnRetryPolicyWithoutRetries(run *crds.TaskRun) {
 		}
 	}
 }
+
+// warnPipelineWithoutRetries warns of a retry policy if no task of a pipeline can be retried. A nested pipeline may have such a task.
+func (r *validationReport) warnPipelineWithoutRetries(annotations map[string]string, spec *crds.PipelineSpec) {
+	mayRetry := func(t crds.PipelineTask) bool { return t.Retries > 0 || t.PipelineRef != nil || t.PipelineSpec != nil }
+	for _, name := range retryControls() {
+		if _, ok := annotations[name]; ok && !slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), mayRetry) {
+			r.warnf(annotationPath(nil, name), "has no effect without retries: set retries in a pipeline task")
+		}
+	}
+}

@@ -75,6 +75,11 @@ func TestValidationReportsRetryAnnotationThatWouldHaveNoEffect(t *testing.T) {
 		if got := fmt.Sprint(validation.TaskRun(run, validation.Options{})); got != want {
 			t.Errorf("%d retries: got %s, want %s", retries, got, want)
 		}
+		pipeline := &crds.Pipeline{Spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", TaskRef: run.Spec.TaskRef, Retries: retries}}}}
+		pipeline.Annotations, want = policy, strings.Replace(want, "spec.retries", "retries in a pipeline task", 1)
+		if got := fmt.Sprint(validation.Pipeline(pipeline, validation.Options{})); got != want {
+			t.Errorf("a Pipeline with %d retries: got %s, want %s", retries, got, want)
+		}
 	}
 	custom := &crds.EmbeddedTask{Metadata: crds.PipelineTaskMetadata{Annotations: policy}}
 	custom.APIVersion, custom.Kind = "example.dev/v1", "Wait"

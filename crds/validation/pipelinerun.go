@@ -42,7 +42,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 		r.warnAboutCacheTasks(run.Annotations, spec.PipelineSpec)
 		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
 		if len(run.OwnerReferences) == 0 { // a nested run inherits its parent's annotation
-			r.warnRetryMemoryWithoutRetries(run.Annotations, spec.PipelineSpec)
+			r.warnPipelineWithoutRetries(run.Annotations, spec.PipelineSpec)
 		}
 	}
 	r.validatePipelineRefOrSpec(spec, fldPath)

@@ -17,11 +17,3 @@ func (r *validationReport) warnRetryMemoryExcluded(annotations map[string]string
 			crds.TaskRunReasonStepOOM, crds.AnnotationRetryOn)
 	}
 }
-
-// warnRetryMemoryWithoutRetries warns if no task of a pipeline can be retried. A nested pipeline may have such a task.
-func (r *validationReport) warnRetryMemoryWithoutRetries(annotations map[string]string, spec *crds.PipelineSpec) {
-	mayRetry := func(t crds.PipelineTask) bool { return t.Retries > 0 || t.PipelineRef != nil || t.PipelineSpec != nil }
-	if _, ok := annotations[crds.AnnotationRetryMemory]; ok && !slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), mayRetry) {
-		r.warnf(annotationPath(nil, crds.AnnotationRetryMemory), "has no effect without retries: set retries in a pipeline task")
-	}
-}
