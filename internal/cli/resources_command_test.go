@@ -48,6 +48,8 @@ taskRunSpecs:
     computeResources: {requests: {memory: 128Mi}, limits: {memory: 128Mi}} # a guess: twice the memory at which it was killed
 `)
 	}
+	_, report, _ := runCLI(t, nil, "resources", "ci", "-o", "yaml")
+	require.Contains(t, report, "- computeResources:\n    limits:\n      cpu: 1\n      memory: 1312Mi\n", "  measurements: 3\n", "  step: go\n  task: build\n")
 	_, out, _ := runCLI(t, nil, "describe", "ci-1")
 	require.Contains(t, out, "build : link  at least 64Mi  -        -      -         -        -      out of memory\n")
 	code, _, errOut := runCLI(t, nil, "resources", "typo")

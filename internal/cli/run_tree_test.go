@@ -137,3 +137,41 @@ func TestTaskOfTheClusterResolverIsCheckedAndCanComeFromTheHub(t *testing.T) {
 	require.Equal(t, []int{code, len(server.Objects("pipelineruns"))}, []int{exitFailed, 0})
 	require.Contains(t, p.dryRun(0, "--from-hub", "s2i"), "resolver: hub")
 }
+
+func TestRunListsTheSecretKeysThatAClusterTaskNeeds(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("namespaces/team")
+	server.Forbid("/storageclasses")
+	server.Apply("tasks/team/unit", "spec: {steps: [{image: i, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}")
+	p := treeProject(t, "taskRef: {name: unit}")
+	code, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
+	require.Contains(t, errOut, `Secret "api": pass --secret api/token=env:VARIABLE`)
+	server.Apply("secrets/team/api", "data: {other: eA==}")
+	again, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
+	require.Contains(t, errOut, `Secret "api": add the key token, or pass --secret api/token=env:VARIABLE`)
+	require.Equal(t, []int{code, again, len(server.Objects("pipelineruns"))}, []int{exitFailed, exitFailed, 0})
+}
+
+func TestUnsetVariableOfASecretIsTheOnlyError(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("namespaces/team")
+	server.Forbid("/storageclasses")
+	p := treeProject(t, "taskSpec: {workspaces: [{name: source}], steps: [{image: i, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}")
+	_, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig, "--secret", "api/token=env:NOT_SET")
+	require.Contains(t, errOut, "the environment variable is empty or not set")
+	requireAbsent(t, errOut, "lacks")
+}
+
+func TestRunAcceptsGitCommandsWhoseEffectTheStepsCheck(t *testing.T) {
+	for _, script := range []string{"git stash list", "git clean -fdx build/", "git -C /tmp/tools checkout v1"} {
+		requireAbsent(t, treeProject(t, oneStep("s", script+"; make test")).dryRun(0), "warning")
+	}
+}
+
+func TestRunReportsAWrongKindOfTaskAndAWrongTypeOfParam(t *testing.T) {
+	require.Contains(t, treeProject(t, "taskRef: {name: unit, kind: task}").dryRun(exitUsage), "taskRef.apiVersion")
+	file := writeInput(t, `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r},
+  spec: {params: [{name: a, value: x}], taskSpec: {params: [{name: a, type: array}], steps: [{image: i}]}}}`)
+	_, _, errOut := runCLI(t, nil, "run", "-f", file, "--dry-run")
+	require.Contains(t, errOut, `warning: the run will fail, because TaskRun "r" requires a value of type array for the param "a"`)
+}

@@ -27,6 +27,9 @@ func TestWhyCommandPrintsTheReplicaResponse(t *testing.T) {
 	if code != 0 || errOut != "" || !strings.Contains(out, "taskruns update release-test 7→9: idle → ready") {
 		t.Errorf("%d %q\n%s", code, errOut, out)
 	}
+	if _, out, _ = runCLI(t, nil, "why", "ci/release", "--server", server.URL, "-o", "yaml"); !strings.Contains(out, "\nkey: ci/release\n") {
+		t.Errorf("as YAML:\n%s", out)
+	}
 	code, _, errOut = runCLI(t, nil, "why", "ci/release", "--controller=taskrun", "--server="+server.URL)
 	if code != exitFailed || errOut != "millrace: no taskrun of that name is known: ci/release\n" {
 		t.Errorf("%d %q", code, errOut)

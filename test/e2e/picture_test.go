@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/crds"
@@ -53,9 +54,10 @@ func (s space) drawPicture(name string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	api, options := typedcorev1.NewForConfigOrDie(rc).RESTClient(), describe.Options{Colour: true, Usage: true, LogLines: describe.DefaultLogLines}
 	var summary strings.Builder
 	target := describe.Target{Kind: crds.KindPipelineRun, Namespace: s.ns, Name: name}
-	if err := describe.Print(s.t.Context(), rc, target, describe.Options{Colour: true, Usage: true, LogLines: describe.DefaultLogLines}, &summary); err != nil {
+	if err := describe.Print(s.t.Context(), api, target, options, &summary); err != nil {
 		s.t.Fatal(err)
 	}
 	lines := strings.Split("\x1b[36m"+pictureCommand+"\x1b[0m\n"+strings.TrimSpace(strings.ReplaceAll(summary.String(), s.ns, "ci")), "\n")

@@ -134,8 +134,7 @@ Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
 
 Critical path: Ns queueing, Ns pod start, Ns steps
 
-✗ upload failed in step upload with exit code 1
-  StepFailed: "step-upload" exited with code 1: Error`)
+✗ upload failed in step upload with exit code 1`)
 	out, err := millrace(t, cli, "rerun", strings.Fields(out)[2], "--failed", "-f")
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ package check
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"path"
@@ -59,6 +58,9 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 			var exists bool
 			if lacking[i], exists = unmet(ctx, client, byObject[object]); len(lacking[i]) > 0 && exists {
 				lines[i] = "\n  " + object + ": add the key " + pure.List(slices.Compact(pure.Map(lacking[i], func(n plan.Need) string { return n.Key })))
+				if lacking[i][0].Kind == plan.KindSecret {
+					lines[i] += ", or " + advice(byObject[object], *client)
+				}
 			} else if len(lacking[i]) > 0 {
 				lines[i] = "\n  " + object + ": " + advice(lacking[i], *client)
 			}
@@ -102,18 +104,17 @@ func requestFor(client *cluster.Client, n plan.Need) *rest.Request {
 
 // unmet returns those uses of one object that lack the object, or their key in it.
 func unmet(ctx context.Context, client *cluster.Client, needs []plan.Need) (_ []plan.Need, exists bool) {
-	accept := "application/json"
-	if !slices.ContainsFunc(needs, func(n plan.Need) bool { return n.Key != "" }) { // leaves a Secret's data in the cluster
-		accept += ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
+	type keys struct{ Data, BinaryData map[string]any }
+	var object *keys
+	var err error
+	if slices.ContainsFunc(needs, func(n plan.Need) bool { return n.Key != "" }) {
+		object, err = cluster.Read[keys](ctx, requestFor(client, needs[0]))
+	} else { // leaves a Secret's data in the cluster
+		_, err = cluster.Read[metav1.PartialObjectMetadata](ctx, requestFor(client, needs[0]))
 	}
-	var object struct {
-		Data       map[string]any `json:"data"`
-		BinaryData map[string]any `json:"binaryData"`
-	}
-	raw, err := call.Body(requestFor(client, needs[0]).SetHeader("Accept", accept).Do(ctx))
 	if apierrors.IsNotFound(err) {
 		return needs, false
-	} else if err != nil || json.Unmarshal(raw, &object) != nil {
+	} else if err != nil || object == nil {
 		return nil, true
 	}
 	return slices.DeleteFunc(slices.Clone(needs), func(n plan.Need) bool {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/klog/v2"
 
 	"millrace/reconcile/call"
 )
@@ -34,7 +34,9 @@ func (a Flags) Connect(namespace string, stderr io.Writer) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.WarningHandler = policyWarnings{config.WarningHandler}
+	if a.Linted {
+		config.WarningHandler = policyWarnings{config.WarningHandler}
+	}
 	core, err := typedcorev1.NewForConfig(config)
 	if err != nil {
 		return nil, err
@@ -44,6 +46,15 @@ func (a Flags) Connect(namespace string, stderr io.Writer) (*Client, error) {
 	return c, nil
 }
 
+// ConnectCurrent is like Connect, for the CurrentNamespace.
+func (a Flags) ConnectCurrent(stderr io.Writer) (*Client, error) {
+	namespace, err := a.CurrentNamespace()
+	if err != nil {
+		return nil, err
+	}
+	return a.Connect(namespace, stderr)
+}
+
 // ScopeFlags returns the flags that select the namespace and cluster, for a kubectl command that is suggested to the user.
 func (c *Client) ScopeFlags() string {
 	return strings.TrimSpace("-n " + c.Namespace + " " + c.KubectlFlags)
@@ -51,26 +62,54 @@ func (c *Client) ScopeFlags() string {
 
 // Get reads an object of the core API group.
 func Get[T any](ctx context.Context, c *Client, resource, name string) (*T, error) {
-	return readJSON[T](ctx, c.API.Get().Namespace(c.Namespace).Resource(resource).Name(name))
+	return Read[T](ctx, c.API.Get().Namespace(c.Namespace).Resource(resource).Name(name))
+}
+
+// Read sends a request, and decodes the response. Its result is never nil. Like List and Each, it requests only the metadata if T has nothing else.
+func Read[T any](ctx context.Context, request *rest.Request) (*T, error) {
+	object := new(T)
+	return object, decode[T](ctx, request, "PartialObjectMetadata", object)
+}
+
+type page[T any] struct {
+	Metadata metav1.ListMeta
+	Items    []*T
 }
 
 // List sends a list request and returns the items of the response.
 func List[T any](ctx context.Context, request *rest.Request) ([]*T, error) {
-	response, err := readJSON[struct{ Items []*T }](ctx, request)
-	return response.Items, err
+	var all page[T]
+	err := decode[T](ctx, request, "PartialObjectMetadataList", &all)
+	return all.Items, err
 }
 
-func readJSON[T any](ctx context.Context, request *rest.Request) (*T, error) {
-	object := new(T)
-	raw, err := call.Body(request.SetHeader("Accept", "application/json").Timeout(time.Minute).Do(ctx))
-	if err != nil {
-		return object, err
+// Each is like List, but keeps only one page in memory. It calls newRequest for each page.
+func Each[T any](ctx context.Context, newRequest func() *rest.Request, visit func(*T)) error {
+	for token := ""; ; {
+		var some page[T]
+		if err := decode[T](ctx, newRequest().Param("limit", "250").Param("continue", token), "PartialObjectMetadataList", &some); err != nil {
+			return err
+		}
+		for _, item := range some.Items {
+			visit(item)
+		}
+		if token = some.Metadata.Continue; token == "" {
+			return nil
+		}
 	}
-	return object, json.Unmarshal(raw, object)
 }
 
-// WithoutLog returns a context in which client-go logs nothing. Otherwise it would log each broken exec stream, which the caller already reports.
-func WithoutLog(ctx context.Context) context.Context { return klog.NewContext(ctx, klog.Logger{}) }
+func decode[T any](ctx context.Context, request *rest.Request, metadataKind string, into any) error {
+	accept := "application/json"
+	if _, ok := any((*T)(nil)).(*metav1.PartialObjectMetadata); ok {
+		accept += ";as=" + metadataKind + ";g=meta.k8s.io;v=v1,application/json"
+	}
+	raw, err := call.Body(request.SetHeader("Accept", accept).Timeout(time.Minute).Do(ctx))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(raw, into)
+}
 
 // Place names the client's namespace, at the start of a sentence.
 func (c *Client) Place() string {

@@ -21,7 +21,11 @@ import (
 )
 
 // Flags select a cluster and a namespace, as in kubectl.
-type Flags struct{ Kubeconfig, Context, Namespace string }
+type Flags struct {
+	Kubeconfig, Context, Namespace string
+
+	Linted bool // the command has printed lint's findings, which admission's warnings would repeat
+}
 
 // AddFlags adds --kubeconfig and --context.
 func (a *Flags) AddFlags(flags *pflag.FlagSet) {

@@ -24,6 +24,11 @@ func (c *Client) RunRequest(request *rest.Request, kind string) *rest.Request {
 	return request.AbsPath("/apis", crds.APIVersion).NamespaceIfScoped(c.Namespace, c.Namespace != "").Resource(strings.ToLower(kind) + "s")
 }
 
+// TopLevel returns a request for the runs of a kind that are not part of a PipelineRun.
+func (c *Client) TopLevel(kind string) *rest.Request {
+	return c.RunRequest(c.API.Get(), kind).Param("labelSelector", "!"+runspec.LabelPipelineTask)
+}
+
 func (c *Client) sendRun(ctx context.Context, request *rest.Request, kind string) (runspec.Run, error) {
 	if kind == crds.KindTaskRun {
 		return call.Get[crds.TaskRun](ctx, c.RunRequest(request, kind), kind)
@@ -94,15 +99,20 @@ func (c *Client) DeleteRun(ctx context.Context, run metav1.Object) error {
 
 // Poll reads a run repeatedly until done returns true or an error. If the API server is unavailable, Poll retries for up to a minute.
 func Poll[T any](ctx context.Context, c *Client, kind, name string, done func(*T) (bool, error)) error {
+	read := func(ctx context.Context) (*T, error) {
+		return call.Get[T](ctx, c.RunRequest(c.API.Get(), kind).Name(name), kind)
+	}
+	return poll(ctx, wait.Backoff{Duration: 20 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}, time.Minute, read, done)
+}
+
+func poll[T any](ctx context.Context, delay wait.Backoff, maxOutage time.Duration, read func(context.Context) (T, error), done func(T) (bool, error)) error {
 	lastRead := time.Now()
-	backoff := wait.Backoff{Duration: 20 * time.Millisecond, Factor: 1.02, Cap: time.Second, Steps: 1000}
-	return backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
-		run, err := call.Get[T](ctx, c.RunRequest(c.API.Get(), kind).Name(name), kind)
-		switch {
+	return delay.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		switch run, err := read(ctx); {
 		case err == nil:
 			lastRead = time.Now()
 			return done(run)
-		case apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || time.Since(lastRead) > time.Minute:
+		case apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || time.Since(lastRead) > maxOutage:
 			return false, err
 		default:
 			return false, nil
@@ -128,17 +138,10 @@ const maxOutage = 5 * time.Minute
 
 // AwaitRun returns a run once it has completed. It polls, because the run is still going only if its logs could not be followed.
 func (c *Client) AwaitRun(ctx context.Context, run metav1.Object) (completed runspec.Run, err error) {
-	lastRead := time.Now()
-	err = wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
-		switch current, err := c.GetRun(ctx, runspec.Kind(run), run.GetName()); {
-		case err == nil:
-			lastRead, completed = time.Now(), current
-			return current.IsDone(), nil
-		case apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || time.Since(lastRead) > maxOutage:
-			return false, err
-		default:
-			return false, nil
-		}
+	read := func(ctx context.Context) (runspec.Run, error) { return c.GetRun(ctx, runspec.Kind(run), run.GetName()) }
+	err = poll(ctx, wait.Backoff{Duration: time.Second}, maxOutage, read, func(current runspec.Run) (bool, error) {
+		completed = current
+		return current.IsDone(), nil
 	})
 	return completed, err
 }

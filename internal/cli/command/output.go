@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 	"unicode"
+	"unicode/utf16"
 
 	"sigs.k8s.io/yaml"
 
@@ -17,14 +18,36 @@ import (
 
 // PrintJSONOrYAML prints a value in the format "json" or "yaml".
 func PrintJSONOrYAML(out io.Writer, format string, report any) error {
-	text, err := json.MarshalIndent(report, "", "  ")
-	if err == nil && format == "yaml" {
-		text, err = yaml.JSONToYAML(text)
+	if format == "json" {
+		return WriteJSON(out, report, "  ")
 	}
-	if err != nil {
-		return fmt.Errorf("print as %s: %w", format, err)
+	text, err := yaml.Marshal(report)
+	if err == nil {
+		_, err = out.Write(text)
 	}
-	_, err = fmt.Fprintln(out, strings.TrimSpace(string(text)))
+	return err
+}
+
+// WriteJSON also escapes the control characters that JSON allows in strings, such as U+009B,
+// because a terminal would interpret them.
+func WriteJSON(out io.Writer, report any, indent string) error {
+	var raw, escaped strings.Builder
+	encoder := json.NewEncoder(&raw)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", indent)
+	if err := encoder.Encode(report); err != nil {
+		return fmt.Errorf("print as JSON: %w", err)
+	}
+	for _, r := range raw.String() {
+		if r == '\n' || unicode.IsPrint(r) {
+			escaped.WriteRune(r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&escaped, `\u%04x`, unit)
+		}
+	}
+	_, err := io.WriteString(out, escaped.String())
 	return err
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/cli/live"
+	"millrace/internal/cli/terminal"
 )
 
 // SignalContext returns a context that the first SIGINT or SIGTERM cancels, or one of the other signals. A second SIGINT or SIGTERM exits
@@ -91,7 +91,7 @@ func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc) {
 func (s Streams) ConfirmAfterInterrupt(ctx context.Context, question string) bool {
 	interrupt, _ := errors.AsType[InterruptedError](context.Cause(ctx))
 	in := s.Keyboard()
-	if interrupt.onNext == nil || in == nil || !IsTerminal(s.Err) || live.InBackground(in) {
+	if interrupt.onNext == nil || in == nil || !IsTerminal(s.Err) || terminal.InBackground(in) {
 		return false
 	}
 	answer := make(chan string, 2)

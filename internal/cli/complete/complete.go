@@ -7,49 +7,28 @@ package complete
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/cli/cluster"
 )
 
 // Patience is the timeout for the API requests of one shell completion.
 const Patience = 3 * time.Second
 
-const pageSize = 500
-
-// Cluster lists names for completion. Create one with New.
-type Cluster struct {
-	client           metadata.Interface
-	defaultNamespace string
-}
-
-// New returns a Cluster for rc. defaultNamespace is offered if namespaces cannot be listed.
-func New(rc *rest.Config, defaultNamespace string) (*Cluster, error) {
-	rc = metadata.ConfigFor(rc)
-	rc.WarningHandlerWithContext = rest.NoWarnings{} // a printed API warning would corrupt the user's command line
-	client, err := metadata.NewForConfig(rc)
-	if err != nil {
-		return nil, fmt.Errorf("create the metadata client: %w", err)
-	}
-	return &Cluster{client, defaultNamespace}, nil
-}
-
-// Namespaces returns the sorted names of the namespaces that start with prefix.
-func (c *Cluster) Namespaces(ctx context.Context, prefix string) []string {
+// Namespaces returns the sorted names of the namespaces that start with prefix. If they cannot be listed, it offers the client's.
+func Namespaces(ctx context.Context, c *cluster.Client, prefix string) []string {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	names, ok := c.listNames(ctx, schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}, "", prefix)
-	if !ok && strings.HasPrefix(c.defaultNamespace, prefix) {
-		return []string{c.defaultNamespace}
+	names, err := listNames(ctx, func() *rest.Request { return c.API.Get().Resource("namespaces") }, prefix)
+	if err != nil && len(names) == 0 && strings.HasPrefix(c.Namespace, prefix) {
+		return []string{c.Namespace}
 	}
 	return names
 }
@@ -62,23 +41,23 @@ type Scope struct {
 
 // Runs returns the completions of word, which starts NAME, NAMESPACE/NAME or KIND/NAME. A run is
 // followed by "\tKIND". whole is false if some completions are only "KIND/" or "NAMESPACE/".
-func (c *Cluster) Runs(ctx context.Context, scope Scope, word string) (words []string, whole bool) {
+func Runs(ctx context.Context, c *cluster.Client, scope Scope, word string) (words []string, whole bool) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	kinds := []string{crds.KindTaskRun, crds.KindPipelineRun}
 	if scope.Kind != "" {
 		kinds = []string{scope.Kind}
 	}
-	namespace := cmp.Or(scope.Namespace, c.defaultNamespace)
+	namespace := cmp.Or(scope.Namespace, c.Namespace)
 	if first, prefix, hasSlash := strings.Cut(word, "/"); hasSlash {
 		if kind := RunKind(first); kind != "" {
 			kinds = slices.DeleteFunc(kinds, func(k string) bool { return k != kind })
 		} else {
 			namespace = first
 		}
-		return c.runNames(ctx, kinds, namespace, first+"/", prefix), true
+		return runNames(ctx, c, kinds, namespace, first+"/", prefix), true
 	}
-	words = c.runNames(ctx, kinds, namespace, "", word)
+	words = runNames(ctx, c, kinds, namespace, "", word)
 	runs := len(words)
 	for _, kind := range kinds {
 		if name := strings.ToLower(kind); strings.HasPrefix(name, word) {
@@ -86,7 +65,7 @@ func (c *Cluster) Runs(ctx context.Context, scope Scope, word string) (words []s
 		}
 	}
 	if scope.Namespace == "" {
-		for _, name := range c.Namespaces(ctx, word) {
+		for _, name := range Namespaces(ctx, c, word) {
 			words = append(words, name+"/")
 		}
 	}
@@ -94,13 +73,13 @@ func (c *Cluster) Runs(ctx context.Context, scope Scope, word string) (words []s
 }
 
 // runNames returns the sorted runs whose names start with prefix, each as qualifier+"NAME\tKIND".
-func (c *Cluster) runNames(ctx context.Context, kinds []string, namespace, qualifier, prefix string) (words []string) {
+func runNames(ctx context.Context, c *cluster.Client, kinds []string, namespace, qualifier, prefix string) (words []string) {
 	if namespace == "" { // a list would cover all namespaces
 		return nil
 	}
-	kindByName := map[string]string{}
+	kindByName, in := map[string]string{}, &cluster.Client{API: c.API, Namespace: namespace}
 	for _, kind := range kinds {
-		names, _ := c.listNames(ctx, RunResource(kind), namespace, prefix)
+		names, _ := listNames(ctx, func() *rest.Request { return in.RunRequest(in.API.Get(), kind) }, prefix)
 		for _, name := range names {
 			kindByName[name] = kind
 		}
@@ -111,22 +90,12 @@ func (c *Cluster) runNames(ctx context.Context, kinds []string, namespace, quali
 	return words
 }
 
-// listNames returns the sorted names that start with prefix. ok is false if the first request
-// failed.
-func (c *Cluster) listNames(ctx context.Context, resource schema.GroupVersionResource, namespace, prefix string) (names []string, ok bool) {
-	for token := ""; ; {
-		list, err := c.client.Resource(resource).Namespace(namespace).List(ctx, metav1.ListOptions{Limit: pageSize, Continue: token})
-		if err != nil {
-			return names, ok
+// listNames returns the sorted names that start with prefix. After an error, it returns those that it has found.
+func listNames(ctx context.Context, newRequest func() *rest.Request, prefix string) (names []string, err error) {
+	err = cluster.Each(ctx, newRequest, func(o *metav1.PartialObjectMetadata) {
+		if strings.HasPrefix(o.Name, prefix) {
+			names = append(names, o.Name)
 		}
-		ok = true
-		for i := range list.Items {
-			if name := list.Items[i].Name; strings.HasPrefix(name, prefix) {
-				names = append(names, name)
-			}
-		}
-		if token = list.Continue; token == "" {
-			return names, true
-		}
-	}
+	})
+	return names, err
 }

@@ -8,28 +8,25 @@ import (
 	"testing/synctest"
 	"time"
 
-	"k8s.io/client-go/rest"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/complete"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/testserver"
 )
 
 // newCluster returns a client and its API server. The argument own is the kubeconfig's namespace. The server returns lists in pages of two objects.
-func newCluster(t *testing.T, own string) (*complete.Cluster, *testserver.Server) {
+func newCluster(t *testing.T, own string) (*cluster.Client, *testserver.Server) {
 	t.Helper()
 	server := testserver.Start(t, apiserver.Config{PageCap: 2})
 	server.Handle("", func(w http.ResponseWriter, r *http.Request) {
-		if accept := r.Header.Get("Accept"); !strings.Contains(accept, "as=PartialObjectMetadataList") || r.FormValue("limit") != "500" {
-			t.Errorf("got the request %s for %s, want a list of only metadata with the limit 500", r.URL, accept)
+		if accept := r.Header.Get("Accept"); !strings.Contains(accept, "as=PartialObjectMetadataList") || r.FormValue("limit") != "250" {
+			t.Errorf("got the request %s for %s, want a list of only metadata with the limit 250", r.URL, accept)
 		}
 		server.Model.ServeHTTP(w, r)
 	})
-	c, err := complete.New(server.Config(), own)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c, server
+	return &cluster.Client{API: typedcorev1.NewForConfigOrDie(server.Config()).RESTClient(), Namespace: own}, server
 }
 
 func TestShellCompletionFiltersNamesByPrefix(t *testing.T) {
@@ -51,12 +48,12 @@ func TestShellCompletionFiltersNamesByPrefix(t *testing.T) {
 		"ci/x":    nil,
 		"nowhere": nil,
 	} {
-		got, whole := c.Runs(t.Context(), complete.Scope{}, word)
+		got, whole := complete.Runs(t.Context(), c, complete.Scope{}, word)
 		if !slices.Equal(got, want) || whole != (word != "" && word != "ci") {
 			t.Errorf("%q becomes %q, %v; want %q", word, got, whole, want)
 		}
 	}
-	if got := c.Namespaces(t.Context(), "ci"); !slices.Equal(got, []string{"ci", "cinema"}) {
+	if got := complete.Namespaces(t.Context(), c, "ci"); !slices.Equal(got, []string{"ci", "cinema"}) {
 		t.Errorf("got the namespaces %q, want ci and cinema", got)
 	}
 }
@@ -66,7 +63,7 @@ func TestCompletionOffersKubeconfigNamespaceIfListingNamespacesIsForbidden(t *te
 	c, server := newCluster(t, "team-a")
 	server.Forbid("")
 	for word, want := range map[string][]string{"": {"taskrun/", "pipelinerun/", "team-a/"}, "te": {"team-a/"}, "x": nil} {
-		if got, _ := c.Runs(t.Context(), complete.Scope{}, word); !slices.Equal(got, want) {
+		if got, _ := complete.Runs(t.Context(), c, complete.Scope{}, word); !slices.Equal(got, want) {
 			t.Errorf("%q becomes %q, want %q", word, got, want)
 		}
 	}
@@ -75,11 +72,8 @@ func TestCompletionOffersKubeconfigNamespaceIfListingNamespacesIsForbidden(t *te
 func TestErrorsYieldNoCompletions(t *testing.T) {
 	c, server := newCluster(t, "team-a")
 	server.Forbid("")
-	if got, _ := c.Runs(t.Context(), complete.Scope{}, "team-a/"); got != nil {
+	if got, _ := complete.Runs(t.Context(), c, complete.Scope{}, "team-a/"); got != nil {
 		t.Errorf("without permission: got %q, want no completions", got)
-	}
-	if _, err := complete.New(&rest.Config{Host: "::"}, ""); err == nil {
-		t.Error("New accepted an invalid host")
 	}
 }
 
@@ -89,7 +83,7 @@ func TestShellCompletionTimesOutOnASlowServer(t *testing.T) {
 		server.Handle("", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 		for _, word := range []string{"", "ci/b"} {
 			begun := time.Now()
-			c.Runs(t.Context(), complete.Scope{}, word)
+			complete.Runs(t.Context(), c, complete.Scope{}, word)
 			if took := time.Since(begun); took != complete.Patience {
 				t.Errorf("completing %q took %s, want %s", word, took, complete.Patience)
 			}

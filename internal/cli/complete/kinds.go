@@ -3,8 +3,6 @@ package complete
 import (
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"millrace/crds"
 )
 
@@ -24,9 +22,4 @@ func RunKind(word string) string {
 		return crds.KindTaskRun
 	}
 	return ""
-}
-
-// RunResource returns the API resource of crds.KindPipelineRun or crds.KindTaskRun.
-func RunResource(kind string) schema.GroupVersionResource {
-	return schema.GroupVersionResource{Group: crds.Group, Version: crds.Version, Resource: strings.ToLower(kind) + "s"}
 }

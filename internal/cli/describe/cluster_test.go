@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
@@ -22,8 +23,8 @@ import (
 	"millrace/test/util/testserver"
 )
 
-// A cluster is an API server with runs in the namespace ci. Tests edit the objects in place, and store copies them to the server.
-type cluster struct {
+// A fakeCluster is an API server with runs in the namespace ci. Tests edit the objects in place, and store copies them to the server.
+type fakeCluster struct {
 	*testserver.Server
 
 	t       *testing.T
@@ -31,9 +32,9 @@ type cluster struct {
 	log     string                     // of every container
 }
 
-func newCluster(t *testing.T) *cluster {
+func newCluster(t *testing.T) *fakeCluster {
 	t.Helper()
-	c := &cluster{Server: testserver.Start(t, apiserver.Config{}), t: t, objects: map[string][]metav1.Object{},
+	c := &fakeCluster{Server: testserver.Start(t, apiserver.Config{}), t: t, objects: map[string][]metav1.Object{},
 		log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
 	c.Handle("", func(w http.ResponseWriter, r *http.Request) {
 		if isList := !strings.Contains(r.URL.Path, "runs/"); r.Method != http.MethodGet || isList && r.FormValue("labelSelector") == "" {
@@ -46,7 +47,7 @@ func newCluster(t *testing.T) *cluster {
 }
 
 // store replaces the server's runs and pods with c.objects, and returns a client configuration for the server.
-func (c *cluster) store() *rest.Config {
+func (c *fakeCluster) store() rest.Interface {
 	for _, resource := range []string{"pipelineruns", "taskruns", "customruns", "pods"} {
 		for _, stored := range c.Objects(resource) {
 			c.Remove(resource, stored.Key())
@@ -56,11 +57,11 @@ func (c *cluster) store() *rest.Config {
 			c.Put(resource, object)
 		}
 	}
-	return c.Config()
+	return typedcorev1.NewForConfigOrDie(c.Config()).RESTClient()
 }
 
 // takeRequests returns the requests since its previous call. Object requests are returned as paths, and log requests as paths with their query.
-func (c *cluster) takeRequests() (objects, logs []string) {
+func (c *fakeCluster) takeRequests() (objects, logs []string) {
 	for _, request := range c.TakeRequests() {
 		_, request, _ = strings.Cut(request, "/namespaces/ci/")
 		if path, _, _ := strings.Cut(request, "?"); strings.HasSuffix(path, "/log") {
@@ -79,16 +80,15 @@ func at(second int) metav1.Time {
 	return metav1.NewTime(epoch.Add(time.Duration(second) * time.Second))
 }
 
-func (c *cluster) summary(name string, now int) *Summary {
+func (c *fakeCluster) summary(name string, now int) *Summary {
 	c.t.Helper()
-	client, err := newClient(c.store(), DefaultLogLines)
-	require.NoError(c.t, err)
+	client := newClient(c.store(), DefaultLogLines)
 	s, err := client.summary(c.t.Context(), Target{Namespace: "ci", Name: name}, func() time.Time { return at(now).Time })
 	require.NoError(c.t, err)
 	return s
 }
 
-func (c *cluster) text(name string, now int) string {
+func (c *fakeCluster) text(name string, now int) string {
 	c.t.Helper()
 	return strings.Join(render(c.summary(name, now), Options{Width: 90}, 0), "\n") + "\n"
 }
@@ -100,11 +100,11 @@ func condition(status corev1.ConditionStatus, reason, message string) crds.Condi
 // A pipelineFixture builds a PipelineRun and its children in the fake cluster.
 type pipelineFixture struct {
 	*crds.PipelineRun
-	cluster *cluster
+	cluster *fakeCluster
 }
 
 // pipelineRun adds a running PipelineRun that was created and started at second 0.
-func (c *cluster) pipelineRun(name, spec string) pipelineFixture {
+func (c *fakeCluster) pipelineRun(name, spec string) pipelineFixture {
 	pr := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(0)}}
 	require.NoError(c.t, yaml.UnmarshalStrict([]byte(spec), &pr.Status.PipelineSpec))
 	pr.Status.StartTime, pr.Status.Conditions = new(at(0)), condition("Unknown", "Running", "")
@@ -144,7 +144,7 @@ func (p pipelineFixture) custom(task string, created int) *crds.CustomRun {
 // A taskFixture is a TaskRun with two steps, "main" and "report". Its methods move the TaskRun through its lifecycle.
 type taskFixture struct {
 	*crds.TaskRun
-	cluster *cluster
+	cluster *fakeCluster
 	pod     *corev1.Pod
 }
 

@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/cli/command"
 	"millrace/reconcile/rerun"
 	"millrace/reconcile/retrywait"
 	"millrace/test/util/golden"
@@ -22,8 +23,8 @@ import (
 )
 
 // Each scenario creates a PipelineRun named "run". The tests run describe on it 100 seconds after its start.
-var scenarios = map[string]func(c *cluster){
-	"failed": func(c *cluster) {
+var scenarios = map[string]func(c *fakeCluster){
+	"failed": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: clone}, {name: lint, runAfter: [clone], onError: continue}, {name: build, runAfter: [clone]},
 			{name: test, runAfter: [build], `+shards(2)+`}, {name: docs}, {name: deploy, runAfter: [test]}], finally: [{name: notify}]}`)
 		p.Spec.PipelineRef = &crds.PipelineRef{Name: "release"}
@@ -38,7 +39,7 @@ var scenarios = map[string]func(c *cluster){
 				{Input: "fix", Operator: "in", Values: []string{"main"}}}}}
 		p.complete(80, "False", "Failed", "Tasks Completed: 5 (Failed: 2 (Ignored: 1), Cancelled 0), Skipped: 2")
 	},
-	"waiting": func(c *cluster) {
+	"waiting": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: compile}, {name: huge}, {name: pull}, {name: sidecar}, {name: quota}, {name: flaky}, {name: resolve},
 			{name: approve}, {name: held}, {name: deploy, runAfter: [compile, huge]}], finally: [{name: notify}]}`)
 		p.Status.Annotations = map[string]string{crds.AnnotationMaxParallel: "8"}
@@ -53,7 +54,7 @@ var scenarios = map[string]func(c *cluster){
 		p.task("resolve", 0).reports("Unknown", "ResolvingTaskRef", "awaiting remote resource")
 		p.custom("approve", 0)
 	},
-	"fail-fast": func(c *cluster) {
+	"fail-fast": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: slow}, {name: also}, {name: unit}], finally: [{name: notify}]}`)
 		p.Status.Annotations = map[string]string{crds.StatusFailedFirst: "unit"}
 		p.task("slow", 0).scheduled(0).cancelled(2, 31, `TaskRun cancelled as task "unit" failed (millrace.dev/fail-fast).`)
@@ -62,7 +63,7 @@ var scenarios = map[string]func(c *cluster){
 		p.task("notify", 31).scheduled(31).ran(33, 35, 0)
 		p.complete(35, "False", "Failed", `Tasks Completed: 4 (Failed: 2, Cancelled 1), Skipped: 0; fail-fast: task "unit" failed first`)
 	},
-	"limited-matrix": func(c *cluster) {
+	"limited-matrix": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: test, matrix: {params: [{name: shard, value: "$(params.shards[*])"}]}}]}`)
 		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", rerun.AnnotationCombinations + "test": "256"}
 		for i := range 18 {
@@ -72,13 +73,13 @@ var scenarios = map[string]func(c *cluster){
 		p.task("test#18", 90).scheduled(90).running(93)
 		p.task("test#19", 90).scheduled(90)
 	},
-	"stopped-matrix": func(c *cluster) {
+	"stopped-matrix": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: test, `+shards(4)+`}]}`)
 		p.task("test#0", 0).scheduled(0).ran(1, 9, 0)
 		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "test", Reason: crds.SkippingReasonGracefullyStopped}}
 		p.complete(9, "False", "Cancelled", `PipelineRun "run" was cancelled`)
 	},
-	"nested": func(c *cluster) {
+	"nested": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: approve}, {name: deploy, runAfter: [approve]}, {name: broken}]}`)
 		cr := p.custom("approve", 0)
 		cr.Status = crds.CustomRunStatus{StartTime: new(at(2)), CompletionTime: new(at(20)), Conditions: condition("True", "Approved", "")}
@@ -90,7 +91,7 @@ var scenarios = map[string]func(c *cluster){
 		inner.complete(60, "False", "Failed", "")
 		p.complete(60, "False", "Failed", "Tasks Completed: 3 (Failed: 2, Cancelled 0), Skipped: 0")
 	},
-	"rerun": func(c *cluster) {
+	"rerun": func(c *fakeCluster) {
 		p := c.pipelineRun("run",
 			`{tasks: [{name: build}, {name: test, runAfter: [build], `+shards(2)+`}, {name: sign, params: [{name: d, value: $(tasks.build.results.digest)}]},
 			{name: push, runAfter: [sign]}, {name: cel}]}`)
@@ -104,12 +105,12 @@ var scenarios = map[string]func(c *cluster){
 			{Name: "cel", Reason: crds.SkippingReasonWhen, WhenExpressions: crds.WhenExpressions{{CEL: "'a' == 'b'"}}}}
 		p.complete(40, "True", "Completed", "Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 3")
 	},
-	"timed-out": func(c *cluster) {
+	"timed-out": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: approve}]}`)
 		p.custom("approve", 0).Spec.Status = crds.CustomRunSpecStatusCancelled
 		p.complete(5, "False", "PipelineRunTimeout", `PipelineRun "run" failed to finish within "5s"`)
 	},
-	"results": func(c *cluster) {
+	"results": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: build}]}`)
 		p.task("build", 0).scheduled(0).ran(1, 9, 0).Status.Results = []crds.TaskRunResult{{Name: "version", Value: crds.NewString("1.0")}}
 		p.Status.Results = []crds.PipelineRunResult{
@@ -123,47 +124,47 @@ var scenarios = map[string]func(c *cluster){
 		}
 		p.complete(9, "True", "Succeeded", "")
 	},
-	"deleted": func(c *cluster) {
+	"deleted": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: build}, {name: test, runAfter: [build]}]}`)
 		p.task("build", 0).scheduled(0).ran(1, 2, 1).OwnerReferences[0].UID = "an earlier run with this name"
 		p.task("test", 30).scheduled(35).ran(38, 50, 0).podDeleted()
 		p.complete(50, "True", "Succeeded", "")
 	},
-	"invalid": func(c *cluster) {
+	"invalid": func(c *fakeCluster) {
 		c.pipelineRun("run", `{tasks: [{name: a, runAfter: [b]}, {name: b, runAfter: [a, missing]}]}`).
 			complete(0, "False", "PipelineInvalidGraph", "a and b form a cycle")
 	},
-	"queued": func(c *cluster) {
+	"queued": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: a}]}`)
 		p.Status.StartTime, p.Status.Conditions = nil, condition("Unknown", crds.ReasonQueued, `group "prod" is held by PipelineRun "other"`)
 	},
-	"pending": func(c *cluster) {
+	"pending": func(c *fakeCluster) {
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
 	},
-	"kueue": func(c *cluster) {
+	"kueue": func(c *fakeCluster) {
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
 		p.Labels = map[string]string{"kueue.x-k8s.io/queue-name": "pipelines-queue"}
 		p.Annotations = map[string]string{crds.AnnotationLocalSource: "source"}
 	},
-	"uploading": func(c *cluster) {
+	"uploading": func(c *fakeCluster) {
 		p := c.pipelineRun("run", "null")
 		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
 		p.Annotations = map[string]string{crds.AnnotationLocalSource: "source"}
 	},
-	"paused": func(c *cluster) {
+	"paused": func(c *fakeCluster) {
 		c.log = "entrypoint: paused for debugging after exit code 1\n"
 		p := c.pipelineRun("run", `{tasks: [{name: debugged}, {name: other}]}`)
 		p.task("debugged", 0).scheduled(0).running(1).Annotations = map[string]string{crds.AnnotationDebug: "true"}
 		p.task("other", 0).scheduled(0).running(1)
 	},
-	"resolving": func(c *cluster) {
+	"resolving": func(c *fakeCluster) {
 		c.pipelineRun("run", "null").Status.Conditions = condition("Unknown", "ResolvingPipelineRef", "awaiting remote resource")
 	},
 }
 
-func scenario(t *testing.T, name string) *cluster {
+func scenario(t *testing.T, name string) *fakeCluster {
 	t.Helper()
 	c := newCluster(t)
 	scenarios[name](c)
@@ -361,7 +362,7 @@ func mutate(v reflect.Value, change func(reflect.Value)) {
 func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, name := range []string{"failed", "waiting", "nested", "rerun", "limited-matrix"} {
-		client, _ := newClient(scenario(t, name).store(), 0)
+		client := newClient(scenario(t, name).store(), 0)
 		snap, err := client.fetch(t.Context(), Target{Namespace: "ci", Name: "run"})
 		require.NoError(t, err)
 		for range 100 {
@@ -405,7 +406,7 @@ func TestTextFromRunsCannotSendEscapeCodes(t *testing.T) {
 		})
 		out := strings.Join(slices.Concat(render(s, Options{}, 0), (&watcher{}).changes(s)), "\n")
 		var encoded strings.Builder
-		require.NoError(t, writeJSON(&encoded, s, ""))
+		require.NoError(t, command.WriteJSON(&encoded, s, ""))
 		if text := out + encoded.String(); strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
 			t.Errorf("%s: the output has control characters: %q", name, text)
 		}

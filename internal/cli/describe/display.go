@@ -4,15 +4,8 @@ import (
 	"io"
 	"strings"
 	"sync"
-)
 
-// Terminal control sequences.
-const (
-	enterAlternateScreen = "\x1b[?1049h"
-	leaveAlternateScreen = "\x1b[?1049l"
-	cursorHome           = "\x1b[H"
-	eraseLine            = "\x1b[2K"
-	eraseBelow           = "\x1b[J"
+	"github.com/charmbracelet/x/ansi"
 )
 
 // A display draws frames on a terminal's alternate screen, which has no scrollback. It is safe for
@@ -31,13 +24,13 @@ func (d *display) draw(lines []string) error {
 	defer d.mu.Unlock()
 	var text strings.Builder
 	if d.frame == nil {
-		text.WriteString(enterAlternateScreen)
+		text.WriteString(ansi.SetModeAltScreenSaveCursor)
 	}
-	text.WriteString(cursorHome)
+	text.WriteString(ansi.CursorHomePosition)
 	for _, line := range lines {
-		text.WriteString(eraseLine + line + "\n")
+		text.WriteString(ansi.EraseEntireLine + line + "\n")
 	}
-	text.WriteString(eraseBelow)
+	text.WriteString(ansi.EraseScreenBelow)
 	d.frame = append([]string{}, lines...)
 	_, err := io.WriteString(d.out, text.String())
 	return err
@@ -52,7 +45,7 @@ func (d *display) leave() (frame []string, err error) {
 
 func (d *display) leaveLocked() (frame []string, err error) {
 	if frame, d.frame = d.frame, nil; frame != nil {
-		_, err = io.WriteString(d.out, leaveAlternateScreen)
+		_, err = io.WriteString(d.out, ansi.ResetModeAltScreenSaveCursor)
 	}
 	return frame, err
 }

@@ -2,10 +2,8 @@ package describe
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +16,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/cluster"
 )
 
 // Millrace and Tekton both set these labels on child runs and pods.
@@ -47,12 +47,8 @@ type client struct {
 	logs     map[logKey][]string // logs of failed steps, which no longer change
 }
 
-func newClient(rc *rest.Config, logLines int) (*client, error) {
-	core, err := typedcorev1.NewForConfig(rc)
-	if err != nil {
-		return nil, fmt.Errorf("create the API client: %w", err)
-	}
-	return &client{core: core, logLines: logLines, logs: map[logKey][]string{}}, nil
+func newClient(api rest.Interface, logLines int) *client {
+	return &client{core: typedcorev1.New(api), logLines: logLines, logs: map[logKey][]string{}}
 }
 
 // summary reads a run and the logs of its failures.
@@ -71,21 +67,23 @@ func (c *client) summary(ctx context.Context, target Target, now func() time.Tim
 func (c *client) fetch(ctx context.Context, target Target) (*snapshot, error) {
 	snap := &snapshot{}
 	if target.Kind != crds.KindTaskRun {
-		err := c.get(ctx, target, crds.ResourcePipelineRuns, &snap.pipelineRun)
+		run, err := get[crds.PipelineRun](ctx, c, target, crds.ResourcePipelineRuns)
 		if err == nil {
+			snap.pipelineRun = run
 			return snap, c.fetchChildren(ctx, snap)
 		}
 		if target.Kind != "" || !apierrors.IsNotFound(err) {
 			return nil, err
 		}
 	}
-	err := c.get(ctx, target, crds.ResourceTaskRuns, &snap.taskRun)
+	run, err := get[crds.TaskRun](ctx, c, target, crds.ResourceTaskRuns)
 	if target.Kind == "" && apierrors.IsNotFound(err) {
 		return nil, fmt.Errorf("namespace %q has no PipelineRun or TaskRun named %q", target.Namespace, target.Name)
 	}
 	if err != nil {
 		return nil, err
 	}
+	snap.taskRun = run
 	c.fetchPods(ctx, snap, target.Namespace, labelTaskRun+"="+target.Name)
 	return snap, nil
 }
@@ -129,11 +127,7 @@ func hasChildren(runs []*crds.PipelineRun, kind string) bool {
 }
 
 func childSelector(parents []*crds.PipelineRun) string {
-	names := make([]string, len(parents))
-	for i, parent := range parents {
-		names[i] = parent.Name
-	}
-	return labelPipelineRun + " in (" + strings.Join(names, ",") + ")"
+	return labelPipelineRun + " in (" + strings.Join(pure.Map(parents, (*crds.PipelineRun).GetName), ",") + ")"
 }
 
 func (c *client) fetchPods(ctx context.Context, snap *snapshot, namespace, selector string) {
@@ -143,27 +137,22 @@ func (c *client) fetchPods(ctx context.Context, snap *snapshot, namespace, selec
 	}
 }
 
-func (c *client) get(ctx context.Context, target Target, resource string, into any) error {
-	request := c.core.RESTClient().Get().AbsPath("/apis", crds.APIVersion).Namespace(target.Namespace).Resource(resource).Name(target.Name)
-	return decode(ctx, request, into, "get "+path.Join(resource, target.Name)+" in namespace "+target.Namespace)
+func get[T any](ctx context.Context, c *client, target Target, resource string) (*T, error) {
+	run, err := cluster.Read[T](ctx, c.request(crds.APIVersion, target.Namespace, resource).Name(target.Name))
+	if err != nil {
+		return nil, fmt.Errorf("get %s/%s in namespace %s: %w", resource, target.Name, target.Namespace, err)
+	}
+	return run, nil
 }
 
 func list[T any](ctx context.Context, c *client, apiVersion, namespace, resource, selector string) ([]*T, error) {
-	var response struct{ Items []*T }
-	request := c.core.RESTClient().Get().AbsPath("/apis", apiVersion).Namespace(namespace).Resource(resource).Param("labelSelector", selector)
-	err := decode(ctx, request, &response, "list "+resource+" in namespace "+namespace)
-	return response.Items, err
+	runs, err := cluster.List[T](ctx, c.request(apiVersion, namespace, resource).Param("labelSelector", selector))
+	if err != nil {
+		return nil, fmt.Errorf("list %s in namespace %s: %w", resource, namespace, err)
+	}
+	return runs, nil
 }
 
-func decode(ctx context.Context, request *rest.Request, into any, operation string) error {
-	result := request.SetHeader("Accept", "application/json").Do(ctx)
-	raw, _ := result.Raw()
-	err := result.Error() // unlike Raw, Error returns the API server's message
-	if err == nil {
-		err = json.Unmarshal(raw, into)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", operation, err)
-	}
-	return nil
+func (c *client) request(apiVersion, namespace, resource string) *rest.Request {
+	return c.core.RESTClient().Get().AbsPath("/apis", apiVersion).Namespace(namespace).Resource(resource)
 }

@@ -2,7 +2,6 @@ package describe
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 )
 
 // liveLogLines is the most log lines that a Live shows below a task.
@@ -29,20 +29,14 @@ type Live struct {
 }
 
 // NewLive returns the table of a run that has just been created. It keeps no reference to run.
-func NewLive(rc *rest.Config, run metav1.Object) (*Live, error) {
-	c, err := newClient(rc, 0)
-	if err != nil {
-		return nil, err
+func NewLive(api rest.Interface, run metav1.Object) *Live {
+	l := &Live{client: newClient(api, 0), snap: &snapshot{}}
+	if runspec.Kind(run) == crds.KindPipelineRun {
+		runspec.Convert(run, &l.snap.pipelineRun)
+	} else {
+		runspec.Convert(run, &l.snap.taskRun)
 	}
-	raw, err := json.Marshal(run)
-	if err != nil {
-		return nil, err
-	}
-	l := &Live{client: c, snap: &snapshot{}}
-	if kindOf(run) == crds.KindPipelineRun {
-		return l, json.Unmarshal(raw, &l.snap.pipelineRun)
-	}
-	return l, json.Unmarshal(raw, &l.snap.taskRun)
+	return l
 }
 
 // Refresh reads the run and its children. If that fails, the table keeps its rows and shows the error.

@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
+	"millrace/internal/cli/runspec"
 	"millrace/reconcile/rerun"
 )
 
@@ -87,7 +88,7 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 	owned := map[key]metav1.Object{}
 	for _, object := range b.children[pr.Name] {
 		if metav1.IsControlledBy(object, pr) {
-			owned[key{kindOf(object), object.GetName()}] = object
+			owned[key{runspec.Kind(object), object.GetName()}] = object
 		}
 	}
 	byTask := map[string][]child{}
@@ -101,17 +102,6 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 		byTask[task] = append(byTask[task], child{crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object})
 	}
 	return byTask
-}
-
-func kindOf(run metav1.Object) string {
-	switch run.(type) {
-	case *crds.PipelineRun:
-		return crds.KindPipelineRun
-	case *crds.CustomRun:
-		return crds.KindCustomRun
-	default:
-		return crds.KindTaskRun
-	}
 }
 
 // tasks returns the pipeline's tasks twice: as declared, and in dependency order.

@@ -59,14 +59,15 @@ const (
 type renderer struct {
 	*Summary
 	clusterFlags               string
-	coloured                   bool
+	coloured, brief            bool
 	timed                      bool // some row has times, and there is room for them
 	width, nameWidth, barWidth int
 	from, to                   time.Time // the ends of the timeline
 }
 
 func newRenderer(s *Summary, opts Options) *renderer {
-	return &renderer{Summary: s, clusterFlags: opts.ClusterFlags, coloured: opts.Colour, width: min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)}
+	width := min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)
+	return &renderer{Summary: s, clusterFlags: opts.ClusterFlags, coloured: opts.Colour, brief: opts.Brief, width: width}
 }
 
 // render returns the lines of the text output. If height is not 0, it returns at most that many.
@@ -375,7 +376,9 @@ func (r *renderer) failure(f *Failure) []string {
 		style, title = styleOf(Ignored), title+" (ignored)"
 	}
 	lines := r.wrapped(style.colour, "", style.icon+" "+title, 3)
-	lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
+	if !r.brief || f.ExitCode == nil || strings.TrimSuffix(f.Message, ": Error") != fmt.Sprintf("%q exited with code %d", f.Container, *f.ExitCode) {
+		lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
+	}
 	for _, line := range f.Log {
 		for line = truncate(plainLogLine(line), maxLogColumns); ; {
 			var head string

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/test/util/golden"
@@ -61,8 +60,7 @@ func TestLiveHeadingOfARunThatTheCommandWillStart(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", CreationTimestamp: at(0), Labels: map[string]string{crds.LabelUploading: uploading}},
 		}
 		run.Spec.Status = crds.PipelineRunSpecStatusPending
-		table, err := NewLive(&rest.Config{}, run) // sends no request
-		require.NoError(t, err)
+		table := NewLive(nil, run) // sends no request
 		if got := strings.Join(table.Render(Options{}, 10, at(3).Time, nil), "\n"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/internal/cli/command"
 	"millrace/test/util/require"
 )
 
@@ -19,7 +20,7 @@ func TestJSONHasTheExactResultsOfTheRunItself(t *testing.T) {
 			`{"name":"no-text","value":""},{"name":"no-elements","value":[]},{"name":"no-keys","value":{}}]`,
 	} {
 		var out strings.Builder
-		require.NoError(t, writeJSON(&out, c.summary(name, 100), ""))
+		require.NoError(t, command.WriteJSON(&out, c.summary(name, 100), ""))
 		var got struct{ Results json.RawMessage }
 		if err := json.Unmarshal([]byte(out.String()), &got); err != nil || string(got.Results) != want {
 			t.Errorf("%s: got %s and %v, want %s", name, got.Results, err, want)

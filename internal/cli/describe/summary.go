@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/base/pure"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/stepusage"
 )
 
@@ -218,7 +219,7 @@ func startDelay(run metav1.Object) string {
 		return "for the upload and in the queue"
 	case uploaded:
 		return "for the upload"
-	case kindOf(run) == crds.KindPipelineRun:
+	case runspec.Kind(run) == crds.KindPipelineRun:
 		return "in the queue"
 	default:
 		return ""

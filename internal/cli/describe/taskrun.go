@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/externalqueue"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/stepusage"
 	"millrace/reconcile/retrywait"
 )
@@ -300,7 +301,7 @@ func startDetail(t *Task, tr *crds.TaskRun) string {
 func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) string {
 	queue, uploading := externalqueue.Controller(run), run.GetLabels()[crds.LabelUploading] != ""
 	switch {
-	case pending && queue != "" && !uploading && kindOf(run) == crds.KindPipelineRun:
+	case pending && queue != "" && !uploading && runspec.Kind(run) == crds.KindPipelineRun:
 		return "waiting for " + queue + " to admit it"
 	case uploading && queue != "", pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
 		return "waiting for millrace run to upload its files; if that command has ended, delete this run and use millrace run again"

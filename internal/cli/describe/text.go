@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/width"
+	"github.com/charmbracelet/x/ansi"
 
 	"millrace/internal/cli/terminal"
 )
@@ -38,39 +38,16 @@ func plainLogLine(line string) string {
 	return terminal.Plain(strings.ReplaceAll(line, "\t", "    "), "")
 }
 
-func runeColumns(r rune) int {
-	if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
-		return 2
-	}
-	return 1
-}
+// columns returns the width of text on a terminal.
+func columns(text string) int { return ansi.StringWidth(text) }
 
-// columns returns the width of text, which has no escape sequences, on a terminal.
-func columns(text string) int {
-	n := 0
-	for _, r := range text {
-		n += runeColumns(r)
-	}
-	return n
-}
-
-// splitAt splits text after at most n columns.
+// splitAt splits text, which has no escape sequences, after at most n columns.
 func splitAt(text string, n int) (head, tail string) {
-	for i, r := range text {
-		if n -= runeColumns(r); n < 0 {
-			return text[:i], text[i:]
-		}
-	}
-	return text, ""
+	head = ansi.Truncate(text, max(n, 0), "")
+	return head, text[len(head):]
 }
 
-func truncate(text string, n int) string {
-	if columns(text) <= n {
-		return text
-	}
-	head, _ := splitAt(text, n-1)
-	return head + "…"
-}
+func truncate(text string, n int) string { return ansi.Truncate(text, max(n, 1), "…") }
 
 // truncateMiddle keeps both ends of a name, because similar names often differ only at the end.
 func truncateMiddle(text string, n int) string {

@@ -9,6 +9,11 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
+
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/sleep"
+	"millrace/internal/cli/terminal"
 )
 
 // A Screen returns the terminal's current size.
@@ -26,14 +31,11 @@ const (
 // before it returns, so the caller must turn SIGINT into a cancellation of ctx. Without one, it
 // prints a line for each change of state. JSON output has one summary per change, each on one line.
 // Read errors go to errOut.
-func Watch(ctx context.Context, rc *rest.Config, target Target, opts Options, screen Screen, out, errOut io.Writer) error {
-	c, err := newClient(rc, opts.LogLines)
-	if err != nil {
-		return err
-	}
-	w := &watcher{client: c, opts: opts, screen: screen, out: out, errOut: errOut, display: display{out: out}, now: time.Now, sleep: sleep}
+func Watch(ctx context.Context, api rest.Interface, target Target, opts Options, screen Screen, out, errOut io.Writer) error {
+	c := newClient(api, opts.LogLines)
+	w := &watcher{client: c, opts: opts, screen: screen, out: out, errOut: errOut, display: display{out: out}, now: time.Now, sleep: sleep.For}
 	if screen != nil && !opts.JSON {
-		stop := w.display.leaveOnSuspend()
+		stop := terminal.OnSuspend(&w.display.mu, func() { _, _ = w.display.leaveLocked() }) // the next draw reports a broken terminal
 		defer stop()
 	}
 	return w.run(ctx, target)
@@ -93,22 +95,13 @@ func (w *watcher) poll(ctx context.Context, target Target) error {
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
-}
-
 func (w *watcher) show(s *Summary) error {
 	switch {
 	case w.opts.JSON:
 		if len(w.changes(s)) == 0 {
 			return nil
 		}
-		return writeJSON(w.out, s, "")
+		return command.WriteJSON(w.out, s, "")
 	case w.screen != nil:
 		opts := w.opts
 		width, height := w.screen()
@@ -117,7 +110,8 @@ func (w *watcher) show(s *Summary) error {
 			_, err := w.display.leave()
 			return errors.Join(err, writeLines(w.out, render(s, opts, 0)))
 		}
-		return w.display.draw(w.fitScreen(s, opts, width, max(height-1, 1)))
+		// A frame must not scroll, because the cursor cannot return to lines that have left the screen.
+		return w.display.draw(pure.Map(render(s, opts, max(height-1, 1)), func(line string) string { return truncate(line, width) }))
 	case !s.Done:
 		return writeLines(w.out, w.changes(s))
 	case w.states == nil: // the run had already completed
@@ -125,18 +119,6 @@ func (w *watcher) show(s *Summary) error {
 	default:
 		return writeLines(w.out, paragraphs(w.changes(s), render(s, w.opts, 0)))
 	}
-}
-
-// fitScreen renders a frame that does not scroll, because the cursor cannot return to lines that
-// have left the screen. It truncates the lines that are wider than the screen.
-func (w *watcher) fitScreen(s *Summary, opts Options, width, height int) []string {
-	lines := render(s, opts, height)
-	for i, line := range lines {
-		if bare := sgrPattern.ReplaceAllString(line, ""); columns(bare) > width {
-			lines[i] = truncate(bare, width)
-		}
-	}
-	return lines
 }
 
 // changes returns a line for each task whose state or detail has changed since the last call.

@@ -17,9 +17,8 @@ import (
 )
 
 // watch runs `describe --watch` on the PipelineRun "run". Between polls, watch advances the clock 10s and calls the next function in events.
-func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
-	client, err := newClient(c.store(), DefaultLogLines)
-	require.NoError(c.t, err)
+func (c *fakeCluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
+	client := newClient(c.store(), DefaultLogLines)
 	var stdout, stderr strings.Builder
 	polls := 0
 	w := &watcher{client: client, opts: opts, screen: screen, out: &stdout, errOut: &stderr, display: display{out: &stdout}}
@@ -37,7 +36,7 @@ func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, err
 }
 
 // progressing returns a cluster with a running PipelineRun, and the updates that complete it. One update is a no-op.
-func progressing(t *testing.T) (*cluster, []func()) {
+func progressing(t *testing.T) (*fakeCluster, []func()) {
 	t.Helper()
 	c := newCluster(t)
 	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}], finally: [{name: last}]}`)
@@ -55,7 +54,7 @@ func progressing(t *testing.T) (*cluster, []func()) {
 }
 
 // outage returns callbacks to run one per poll. The first makes every TaskRun list request fail. The last ends the outage, after the given number of polls.
-func (c *cluster) outage(polls int) []func() {
+func (c *fakeCluster) outage(polls int) []func() {
 	var restore func()
 	events := slices.Repeat([]func(){func() {}}, polls)
 	events[0] = func() { restore = c.Fail("/taskruns$", apierrors.NewServiceUnavailable("restarting")) }
@@ -135,9 +134,9 @@ func TestWatchRedrawsInPlaceOnASmallTerminal(t *testing.T) {
 }
 
 func TestWatchOfATallRunLeavesOnlyItsLastFrameOnTheMainScreen(t *testing.T) {
-	for want, last := range map[string]func(*cluster){
-		"context canceled": func(*cluster) {},
-		"PipelineRun ci/run was deleted before it completed": func(c *cluster) { clear(c.objects) },
+	for want, last := range map[string]func(*fakeCluster){
+		"context canceled": func(*fakeCluster) {},
+		"PipelineRun ci/run was deleted before it completed": func(c *fakeCluster) { clear(c.objects) },
 	} {
 		c := newCluster(t)
 		p := c.pipelineRun("run", `{}`)
@@ -183,9 +182,9 @@ func TestWatchRetriesDuringAShortAPIOutage(t *testing.T) {
 }
 
 func TestWatchEndsWhenTheRunIsDeletedOrReplaced(t *testing.T) {
-	for _, change := range []func(*cluster){
-		func(c *cluster) { clear(c.objects) },
-		func(c *cluster) { c.objects["pipelineruns"][0].SetUID("new") },
+	for _, change := range []func(*fakeCluster){
+		func(c *fakeCluster) { clear(c.objects) },
+		func(c *fakeCluster) { c.objects["pipelineruns"][0].SetUID("new") },
 	} {
 		c, _ := progressing(t)
 		if _, _, err := c.watch(Options{}, nil, func() { change(c) }); fmt.Sprint(err) != "PipelineRun ci/run was deleted before it completed" {

@@ -136,7 +136,7 @@ func (d *Downloader) receive(ctx context.Context, c cluster.Container, o plan.Ou
 	stream, sink := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := d.Call(cluster.WithoutLog(ctx), c, nil, sink, "pack", path.Join(helperpod.WorkspacePath(o.Workspace), o.Path))
+		err := d.Call(ctx, c, nil, sink, "pack", path.Join(helperpod.WorkspacePath(o.Workspace), o.Path))
 		_ = sink.CloseWithError(err)
 		sent <- err
 	}()

@@ -21,6 +21,7 @@ import (
 
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/describe"
 	"millrace/internal/cli/download"
 	"millrace/internal/cli/helperpod"
 	"millrace/internal/cli/live"
@@ -84,7 +85,9 @@ func Run(ctx context.Context, client *cluster.Client, p *plan.Plan, options Opti
 	if err := e.create(current); err != nil {
 		return cmp.Or(outdated(current), err)
 	}
-	e.showView(current)
+	if e.view != nil {
+		e.view.Show(current, describe.NewLive(client.API, e.run))
+	}
 	if err := e.start(current); err != nil {
 		e.view.Close()
 		return cmp.Or(outdated(current), err)

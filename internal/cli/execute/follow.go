@@ -16,18 +16,6 @@ import (
 	"millrace/internal/cli/runspec"
 )
 
-// showView puts the run's table on the screen, if there is one.
-func (e *execution) showView(ctx context.Context) {
-	if e.view == nil {
-		return
-	}
-	if table, err := describe.NewLive(e.client.REST, e.run); err != nil {
-		e.view = nil // plain lines need no table
-	} else {
-		e.view.Show(ctx, table)
-	}
-}
-
 // follow prints the run's logs and summary, and returns the completed run. Failing to print either is only a warning, so that the exit
 // code is still the run's result.
 func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
@@ -53,8 +41,8 @@ func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
 	_, err = fmt.Fprintln(e.Out)
 	warn(err)
 	width, _ := command.TerminalSize(e.Out)
-	options := describe.Options{Colour: e.Colour(), Width: width, LogLines: describe.DefaultLogLines, ClusterFlags: e.client.KubectlFlags}
-	if err := describe.Print(ctx, e.client.REST, target, options, e.Out); err != nil {
+	options := describe.Options{Colour: e.Colour(), Width: width, LogLines: describe.DefaultLogLines, ClusterFlags: e.client.KubectlFlags, Brief: true}
+	if err := describe.Print(ctx, e.client.API, target, options, e.Out); err != nil {
 		warn(fmt.Errorf("%w\n%s: %s: %s", err, runspec.Name(completed), completed.Succeeded().Reason, completed.Succeeded().Message))
 	}
 	if e.view.Omitted() {
@@ -65,11 +53,7 @@ func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
 }
 
 func (e *execution) printLogs(ctx context.Context, target describe.Target) error {
-	api, err := logs.NewAPI(e.client.REST)
-	if err != nil {
-		return err
-	}
-	source, streams := logs.Cluster(api), e.OnScreen()
+	source, streams := logs.Cluster(logs.NewAPI(e.client.API)), e.OnScreen()
 	shell := debugshell.New(e.client, streams)
 	config := logs.Config{
 		Kind: target.Kind, Follow: true, Tasks: e.Tasks, Progress: shell.Share(streams.Err), Colour: e.Colour(),

@@ -104,7 +104,7 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 			}
 			// Later steps only find what an earlier one did, and cleanup is expected.
 			if !named[r.State+r.Path] && (r.State != edits.Removed || task.Labels["tekton.dev/memberOf"] != "finally") {
-				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version of it, or of another file, may not have been tested",
+				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version may not have been tested",
 					r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, name+"/"+r.Step))
 			}
 			group, named[r.State+r.Path], found.anyLost = &found.unseen, true, found.anyLost || r.State == edits.Reverted || r.State == edits.Removed

@@ -3,11 +3,12 @@ package execute
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
@@ -21,10 +22,53 @@ import (
 	"millrace/test/util/require"
 )
 
-// sharedClaimRun binds two workspaces to one PVC. Its scripts reveal nothing, so only the steps' evidence can cause a warning.
-const sharedClaimRun = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {
+// sharedClaimRun binds two workspaces to one PVC. Its scripts reveal nothing, so only the steps' evidence can cause a warning. The task
+// "unit" may be skipped, and takes its Task from the cluster.
+const sharedClaimRun = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {
   workspaces: [{name: source, persistentVolumeClaim: {claimName: c}}, {name: app, subPath: app, persistentVolumeClaim: {claimName: c}}],
-  taskSpec: {workspaces: [{name: source}, {name: app}], steps: [{image: i, script: ./ci}]}}}`
+  pipelineSpec: {workspaces: [{name: source}, {name: app}], tasks: [
+    {name: build, workspaces: [{name: source}, {name: app}], taskSpec: {workspaces: [{name: source}, {name: app}], steps: [{image: i, script: ./ci}]}},
+    {name: unit, when: [{cel: "true"}], taskRef: {name: unit}, workspaces: [{name: app}]}]}}}`
+
+// startOnWorkingTree does what millrace run does without -f, until the run of sharedClaimRun starts.
+func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
+	t := n.t
+	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(sharedClaimRun)})
+	must(t, err)
+	tree, err := worktree.ParseSource("", ".")
+	p, err := plan.New(plan.Input{
+		Arguments: plan.Arguments{Caches: []string{"app/build"}}, Definitions: set,
+		WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
+	})
+	must(t, err)
+	r := n.createFor(p)
+	must(t, r.start(t.Context()))
+	run, err := r.client.GetRun(t.Context(), crds.KindPipelineRun, r.execution.run.GetName())
+	must(t, err)
+	return r, run
+}
+
+// lastLines completes a run of sharedClaimRun, and returns what the command then prints. A task without an entry in reports is skipped.
+func (n *namespace) lastLines(r *localRun, status string, reports map[string]string) string {
+	var children, skipped []string
+	for task, spec := range map[string]string{"build": "{}", "unit": "{taskRef: {name: unit}}"} {
+		report, ran := reports[task]
+		if !ran {
+			skipped = append(skipped, "{name: "+task+", reason: Because}")
+			continue
+		}
+		children = append(children, fmt.Sprintf("{kind: TaskRun, name: %s-%s, pipelineTaskName: %[2]s}", r.run.Name, task))
+		n.Apply("taskruns/ci/"+r.run.Name+"-"+task, fmt.Sprintf(`{spec: %s, status: {annotations: {%s: %q}},
+			metadata: {labels: {tekton.dev/pipelineRunUID: %q, tekton.dev/pipelineTask: %s, tekton.dev/task: %[5]s}}}`,
+			spec, crds.StatusEdits, report, r.run.UID, task))
+	}
+	n.Apply("pipelineruns/ci/"+r.run.Name, "status: {childReferences: ["+strings.Join(children, ",")+"], skippedTasks: ["+strings.Join(skipped, ",")+"]}")
+	completed, err := r.client.AwaitRun(n.t.Context(), n.complete(r, status).run)
+	must(n.t, err)
+	r.printed.Reset()
+	must(n.t, r.reportWhatWasTested(n.t.Context(), completed))
+	return r.printed.String()
+}
 
 // runStep runs a script in one of a run's workspaces, between the checks that the entrypoint makes. It returns the output and the report.
 func (n *namespace) runStep(run runspec.Run, workspace, script string) (output, report string) {
@@ -42,8 +86,16 @@ func (n *namespace) runStep(run runspec.Run, workspace, script string) (output, 
 
 // Guarantee 4: success without a warning means that the edit was tested.
 func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
-	const build = `mkdir -p build; [ build/out -nt main ] || cp main build/out; cat build/out; ls; ` // the rule of make
-	userEdits := []string{"w main $V", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":"}
+	const (
+		build   = `mkdir -p build; [ build/out -nt main ] || cp main build/out; cat build/out; ls; ` // the rule of make
+		task    = `w ../unit.yaml "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: $NAME}, spec: {description: v$V}}"`
+		publish = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD; cp ../unit.yaml $CLUSTER"
+	)
+	userEdits := []string{
+		"w main $V", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":",
+		"NAME=unit; " + task, "NAME=renamed; " + task + "; git add -A; " + commit + " -m $V", "NAME=unit; " + task + "; " + publish,
+		"NAME=unit; " + task + "; " + publish + "; w main $V",
+	}
 	resets := []string{
 		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git diff --quiet HEAD main || w main other; BUILD",
 		"git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
@@ -51,55 +103,69 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	counts := map[string]int{}
 	for seed := range uint64(5) {
 		n, random := newNamespace(t, "app/main=first", "app/extra", ".gitignore=build"), rand.New(rand.NewPCG(seed, 80))
-		shell(t, ".", "git config --global user.name n; git config --global user.email e; git init -q; git add .; "+commit+" -m first")
+		inCluster := filepath.Join(t.TempDir(), "unit.yaml")
+		shell(t, ".", "git config --global user.name n; git config --global user.email e; git init -q; cd app; V=first NAME=unit CLUSTER="+
+			inCluster+"; "+task+"; "+publish)
 		for round := range 10 {
-			shell(t, "app", fmt.Sprintf("V=%d; %s", round, userEdits[random.IntN(len(userEdits))]))
-			set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(sharedClaimRun)})
-			must(t, err)
-			tree, err := worktree.ParseSource("", ".")
-			p, err := plan.New(plan.Input{
-				Arguments: plan.Arguments{Caches: []string{"app/build"}}, Definitions: set,
-				WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
-			})
-			must(t, err)
-			r := n.createFor(p)
-			must(t, r.start(t.Context()))
-			run, err := r.client.GetRun(t.Context(), crds.KindTaskRun, r.execution.run.GetName())
-			must(t, err)
-
-			script, status := "BUILD", []string{"True", "True", "False"}[random.IntN(3)]
+			shell(t, "app", fmt.Sprintf("V=%d CLUSTER=%s; %s", round, inCluster, userEdits[random.IntN(len(userEdits))]))
+			r, run := n.startOnWorkingTree()
+			script, status := "BUILD", []string{"True", "True", "True", "False"}[random.IntN(4)]
 			if status == "False" { // the run fails before it builds, so the cache stays behind the sources
 				script = ":"
-			} else if random.IntN(2) == 0 {
+			} else if random.IntN(3) == 0 {
 				script = resets[random.IntN(len(resets))]
 			}
 			tested, report := n.runStep(run, "app", strings.Replace(script, "BUILD", build, 1))
-			n.Apply("taskruns/ci/"+run.GetName(), fmt.Sprintf(
-				`status: {completionTime: %q, conditions: [{type: Succeeded, status: %q}], annotations: {%s: %q}}`,
-				time.Now().Format(time.RFC3339), status, crds.StatusEdits, report))
-			run, err = r.client.AwaitRun(t.Context(), run)
-			must(t, err)
-			if random.IntN(5) == 0 { // the user goes on working
+			reports := map[string]string{"build": report}
+			if random.IntN(6) > 0 {
+				_, reports["unit"] = n.runStep(run, "app", ":")
+				tested += require.ReadFile(t, inCluster)
+			}
+			if random.IntN(6) == 0 { // the user goes on working
 				shell(t, "app", fmt.Sprintf([]string{"w main saved%d", "w saved%d x"}[random.IntN(2)], round))
 				script += " and a save"
 			}
-			must(t, r.reportWhatWasTested(t.Context(), run))
+			printed := n.lastLines(r, status, reports)
 
-			warned, want := strings.Contains(r.printed.String(), "warning"), shell(t, "app", "cat main; echo build; ls")
-			if status == "True" && (!warned && tested != want || warned && script == "BUILD") {
-				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, &r.printed)
+			warned, want := strings.Contains(printed, "warning"), shell(t, "app", "cat main; echo build; ls; cat ../unit.yaml")
+			if status == "True" && (!warned && tested != want || warned && script == "BUILD" && tested == want) {
+				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, printed)
 			}
-			require.Equal(t, strings.Contains(r.printed.String(), "Your latest changes were seen"), !warned)
-			counts[fmt.Sprint(status, " ", warned)]++
+			if seen := strings.Contains(printed, "Your latest changes were seen"); seen && warned || !seen && !warned && status == "True" {
+				t.Fatalf("seed %d, round %d: the last line contradicts the warnings:\n%s", seed, round, printed)
+			}
+			for _, outcome := range []string{"were seen", "was skipped", "has your changes to Task", "changed after the upload", "during step"} {
+				counts[outcome] += strings.Count(printed, outcome)
+			}
 		}
 	}
-	if counts["True true"] < 5 || counts["True false"] < 10 {
+	if slices.Min(slices.Collect(maps.Values(counts))) < 3 {
 		t.Errorf("too few cases: %v", counts)
 	}
 }
 
+func TestLastLinesSayWhatHappenedToTheFiles(t *testing.T) {
+	const doubt = ", so your version may not have been tested\nThe run may not have tested all of your changes; see the warnings above\n"
+	for _, tc := range []struct{ edit, first, second, want string }{
+		{"w main.c new", ":", "cat main.c", "Your latest changes were seen by "},
+		{"w main.c new", "mkdir src; mv main.c src", ":", `main.c was moved or removed during step "build/s"` + doubt},
+		{"w main.c new; w gen.c new", "rm gen.c", "cp main.c gen.c", `gen.c was moved or removed during step "build/s"` + doubt},
+		{"w main.c new; w gen.c new", "rm gen.c", "git checkout -q main.c", `main.c (one of 2 altered files) was reverted during step "build/s"` + doubt},
+		{"touch -d 2001-01-01 gen.c", "rm -r ./*", ":", `gen.c was moved or removed during step "build/s"` + doubt},
+	} {
+		n := newNamespace(t, "app/main.c=old", "app/gen.c=old")
+		shell(t, ".", "git init -q; git add .; "+commit+" -m first; cd app; "+tc.edit)
+		r, run := n.startOnWorkingTree()
+		_, first := n.runStep(run, "app", tc.first)
+		_, second := n.runStep(run, "app", tc.second)
+		printed := n.lastLines(r, "True", map[string]string{"build": first + second, "unit": ""})
+		require.Contains(t, printed, tc.want)
+		require.Equal(t, strings.Contains(printed, "not seen by build"), false)
+	}
+}
+
 func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
-	const doubt = ", so your version of it, or of another file, may not have been tested"
+	const doubt = ", so your version may not have been tested"
 	for reports, want := range map[string]evidence{
 		"a=s intact,b=,finally=s removed during f": {seen: []string{"a"}, unseen: []string{"b", "finally"}, anyIntact: true, anyLost: true},
 		"b=s reverted during f,c=s reverted before f": {

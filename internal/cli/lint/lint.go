@@ -82,15 +82,6 @@ func (in *Inputs) Rivals(o *Object) []*Object {
 	})
 }
 
-// Check is Load for callers that need only the report.
-func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
-	in, err := Load(paths, stdin, cfg)
-	if err != nil {
-		return Report{}, err
-	}
-	return in.Report, nil
-}
-
 // Load reads files and directories, and checks them together. The path "-" is stdin.
 func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	files, err := findFiles(paths, cfg.Overrides)

@@ -3,6 +3,7 @@ package lint
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -56,7 +57,7 @@ func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 		require.WriteFile(t, name, text)
 	}
 	want := Report{Objects: 4, Errors: 1, UncheckedTasks: 1, Findings: []Finding{
-		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, ruleMissingParam},
+		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, RuleMissingParam},
 		{"run.yaml", 4, 18, Warning, "spec.taskRef.name",
 			`Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
 	}}
@@ -170,4 +171,13 @@ func TestLintReportsAByteThatIsNotUTF8(t *testing.T) {
 			t.Errorf("%q: got %s, want %s", input, got, want)
 		}
 	}
+}
+
+// Check is Load for tests that need only the report.
+func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
+	in, err := Load(paths, stdin, cfg)
+	if err != nil {
+		return Report{}, err
+	}
+	return in.Report, nil
 }

@@ -43,7 +43,7 @@ func (r referenceChecker) find(kind, name string, resolver crds.ResolverRef, at 
 	}
 	switch m := r.index.find(r.referrer, kind, name); {
 	case len(m.nearest) == 0:
-		r.referrer.report(ruleMissingDefinition, Warning, at.Child("name").String(),
+		r.referrer.report(RuleMissingDefinition, Warning, at.Child("name").String(),
 			fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
 	case m.likeliest == nil:
 		r.referrer.report(ruleAmbiguousDefinition, Warning, at.Child("name").String(),

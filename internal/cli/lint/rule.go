@@ -19,17 +19,20 @@ const (
 	ruleAnnotation          Rule = "annotation"
 	ruleUnknownVariable     Rule = "unknown-variable"
 	ruleResolverParam       Rule = "resolver-param"
-	ruleMissingParam        Rule = "missing-param"
 	ruleUnknownParam        Rule = "unknown-param"
 	ruleParamType           Rule = "param-type"
-	ruleWorkspace           Rule = "workspace"
 	ruleUnknownResult       Rule = "unknown-result"
 	ruleUnknownTask         Rule = "unknown-task"
-	ruleMissingDefinition   Rule = "missing-definition"
 	ruleAmbiguousDefinition Rule = "ambiguous-definition"
 
 	// RuleDuplicateKey finds a key that replaces an earlier one.
 	RuleDuplicateKey Rule = "duplicate-key"
+	// RuleMissingDefinition finds a reference to a definition that is not in the files.
+	RuleMissingDefinition Rule = "missing-definition"
+	// RuleMissingParam finds a required param that is not passed.
+	RuleMissingParam Rule = "missing-param"
+	// RuleWorkspace finds a workspace that is not bound, or not declared.
+	RuleWorkspace Rule = "workspace"
 	// RuleUnknownField finds a field that the API lacks.
 	RuleUnknownField Rule = "unknown-field"
 	// RulePortability finds YAML that runs only on Millrace. Its findings are always warnings.
@@ -39,8 +42,8 @@ const (
 func allRules() []Rule {
 	return []Rule{
 		ruleSyntax, RuleDuplicateKey, ruleUnquotedValue, RuleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
-		ruleUnknownVariable, ruleResolverParam, ruleMissingParam, ruleUnknownParam, ruleParamType, ruleWorkspace,
-		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
+		ruleUnknownVariable, ruleResolverParam, RuleMissingParam, ruleUnknownParam, ruleParamType, RuleWorkspace,
+		ruleUnknownResult, ruleUnknownTask, RuleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
 	}
 }
 

@@ -19,16 +19,8 @@ func suggest(written string, known []string, fallback string) string {
 	if len(known) > maxSuggestionCandidates || len(written) > maxSuggestionBytes {
 		return fallback
 	}
-	best, least := "", min(len(written)/2, 2)+1
-	for _, name := range known {
-		if len(name)-len(written) >= least {
-			continue
-		}
-		if d := yamlread.Distance(strings.ToLower(written), strings.ToLower(name)); d < least {
-			best, least = name, d
-		}
-	}
-	if best == "" {
+	best := yamlread.Nearest(written, known)
+	if best == "" || yamlread.Distance(strings.ToLower(written), strings.ToLower(best)) > 2 {
 		return fallback
 	}
 	return fmt.Sprintf("did you mean %q?", best)

@@ -59,7 +59,7 @@ func (u *use) checkParams(params crds.Params, matrix *crds.Matrix, at *field.Pat
 	}
 	for _, name := range u.requiredParams {
 		if !passed[name] && !u.propagated.hasParam(name) &&
-			!u.errorf(ruleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
+			!u.errorf(RuleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
 			break
 		}
 	}
@@ -104,7 +104,7 @@ func checkEmbeddedParams(o *Object, declared crds.ParamSpecs, params crds.Params
 func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 	for _, name := range u.requiredWorkspaces {
 		if !bound[name] && !u.propagated.hasWorkspace(name) &&
-			!u.errorf(ruleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
+			!u.errorf(RuleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
 			break
 		}
 	}
@@ -115,9 +115,9 @@ func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 func (u *use) checkWorkspaceBinding(name string, optionalInPipeline bool, at *field.Path) {
 	switch optional, declared := u.workspaceOptional[name]; {
 	case !declared && !optionalInPipeline && u.propagated == nil:
-		u.errorf(ruleWorkspace, at, "%s has no workspace %q: remove the binding, or declare it there", u.title, name)
+		u.errorf(RuleWorkspace, at, "%s has no workspace %q: remove the binding, or declare it there", u.title, name)
 	case declared && optionalInPipeline && !optional:
-		u.errorf(ruleWorkspace, at, "%s requires the workspace %q, but the Pipeline's is optional: make both optional or both required", u.title, name)
+		u.errorf(RuleWorkspace, at, "%s requires the workspace %q, but the Pipeline's is optional: make both optional or both required", u.title, name)
 	}
 }
 

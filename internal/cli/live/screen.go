@@ -3,15 +3,14 @@ package live
 import (
 	"io"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/charmbracelet/x/ansi"
-	"golang.org/x/sys/unix"
 	"golang.org/x/term"
+
+	"millrace/internal/cli/terminal"
 )
 
 // A Screen keeps a frame below the text that is written to a terminal. It is safe for concurrent use.
@@ -19,8 +18,8 @@ import (
 // Between writes, the cursor rests on an empty line above the frame. So the Screen need not know how the terminal has rewrapped
 // the frame after a resize, and keys that the user types damage nothing. No terminal mode stays changed, and no input is read.
 type Screen struct {
-	out       *os.File
-	suspended chan os.Signal
+	out         *os.File
+	stopHandler func()
 
 	mu    sync.Mutex
 	frame []string
@@ -29,44 +28,18 @@ type Screen struct {
 
 // NewScreen returns a Screen for the terminal out. Call Close before the process exits, and not earlier: Ctrl-Z has no effect afterwards.
 func NewScreen(out *os.File) *Screen {
-	s := &Screen{out: out, suspended: make(chan os.Signal, 1)}
-	// Without a shell with job control, as under ssh -t, nothing would resume a suspended process.
-	if session, err := unix.Getsid(0); err == nil && session != syscall.Getpgrp() && !signal.Ignored(syscall.SIGTSTP) {
-		signal.Notify(s.suspended, syscall.SIGTSTP)
-	}
-	go func() {
-		for range s.suspended {
-			s.suspend()
-		}
-	}()
+	s := &Screen{out: out}
+	s.stopHandler = terminal.OnSuspend(&s.mu, func() {
+		s.frame = nil
+		_ = s.update("") // there is nowhere to report a broken terminal
+	})
 	return s
 }
 
 // Close removes the frame.
 func (s *Screen) Close() {
-	signal.Stop(s.suspended)
-	close(s.suspended)
+	s.stopHandler()
 	s.draw(nil)
-}
-
-// suspend removes the frame, and stops the process until the shell resumes it.
-func (s *Screen) suspend() {
-	s.mu.Lock() // hold the lock until SIGCONT, because SIGSTOP is asynchronous
-	defer s.mu.Unlock()
-	s.frame = nil
-	_ = s.update("") // there is nowhere to report a broken terminal
-	continued := make(chan os.Signal, 1)
-	signal.Notify(continued, syscall.SIGCONT)
-	defer signal.Stop(continued)
-	if syscall.Kill(os.Getpid(), syscall.SIGSTOP) == nil {
-		<-continued
-	}
-}
-
-// InBackground reports whether the process is a background job of the terminal. Such a job must not draw on the terminal or read from it.
-func InBackground(terminal *os.File) bool {
-	group, err := unix.IoctlGetInt(int(terminal.Fd()), unix.TIOCGPGRP)
-	return err == nil && group != syscall.Getpgrp()
 }
 
 // Write prints whole lines above the frame, where they stay in the scrollback.
@@ -96,7 +69,7 @@ func (s *Screen) draw(frame []string) {
 func (s *Screen) update(text string) error {
 	width, height := s.size()
 	frame := s.frame[:min(len(s.frame), height)]
-	if InBackground(s.out) { // the shell owns the cursor
+	if terminal.InBackground(s.out) { // the shell owns the cursor
 		frame, s.shown = nil, false
 	}
 	var out strings.Builder

@@ -22,6 +22,7 @@ import (
 
 	"millrace/internal/cli/describe"
 	"millrace/internal/cli/logs"
+	"millrace/internal/cli/sleep"
 )
 
 const (
@@ -120,10 +121,7 @@ func (v *View) refresh(ctx context.Context, run describe.Target) {
 	for delay := minRefreshDelay; ctx.Err() == nil; delay = min(2*delay, maxRefreshDelay) {
 		start := time.Now()
 		v.table.Refresh(ctx, run)
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(max(minRefreshDelay, 5*time.Since(start)), maxRefreshDelay)): // a large run is read less often
-		}
+		_ = sleep.For(ctx, min(max(minRefreshDelay, 5*time.Since(start)), maxRefreshDelay)) // a large run is read less often
 		select {
 		case <-ctx.Done():
 		case <-time.After(delay - minRefreshDelay):

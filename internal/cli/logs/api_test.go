@@ -8,6 +8,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/internal/cli/logs"
 	"millrace/test/simulation/apiserver"
@@ -23,10 +24,9 @@ const (
 // follow follows the log of the run ci/build, and compares it with want.
 func follow(t *testing.T, server *testserver.Server, want string) {
 	t.Helper()
-	cluster, err := logs.NewAPI(server.Config())
-	require.NoError(t, err)
+	cluster := logs.NewAPI(typedcorev1.NewForConfigOrDie(server.Config()).RESTClient())
 	var out strings.Builder
-	err = logs.Print(t.Context(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
+	err := logs.Print(t.Context(), cluster, types.NamespacedName{Namespace: "ci", Name: "build"}, logs.Config{Follow: true}, &out)
 	if err != nil || out.String() != want {
 		t.Errorf("following the log printed %q and returned %v, want %q", &out, err, want)
 	}
@@ -44,10 +44,10 @@ func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
 	follow(t, server, "[s] hello\n")
 	const get = "GET /apis/tekton.dev/v1/namespaces/ci/"
 	want := []string{
-		get + "taskruns/build",
-		get + "pipelineruns/build",
+		get + "taskruns/build?timeout=1m0s",
+		get + "pipelineruns/build?timeout=1m0s",
 		get + "taskruns?fieldSelector=metadata.name%3Dbuild&resourceVersion=7000&watch=true",
-		get + "taskruns/build",
+		get + "taskruns/build?timeout=1m0s",
 		"GET /api/v1/namespaces/ci/pods/p/log?container=step-s&timestamps=true",
 	}
 	require.Equal(t, server.TakeRequests(), want)

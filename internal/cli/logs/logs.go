@@ -19,6 +19,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/cli/command"
+	"millrace/reconcile/call"
 )
 
 // A Cluster provides runs and container logs.
@@ -66,7 +69,7 @@ type Config struct {
 	ExitStatus bool
 	// Progress receives the condition of a run that keeps Follow waiting. Optional.
 	Progress io.Writer
-	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
+	// Explain, if set, is called every few seconds while a TaskRun's pod is pending, to find out why. If it returns text, Print
 	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
 	// OmitFailures leaves it to the caller to say why runs have failed.
@@ -91,9 +94,6 @@ type Config struct {
 	// Patience is how long Follow retries an unavailable API server. Default: 5 minutes.
 	Patience time.Duration
 }
-
-// ErrRunFailed is part of the error that [Print] returns for a failed run with Config.ExitStatus.
-var ErrRunFailed = errors.New("the run has failed")
 
 // Print writes the logs of a TaskRun or PipelineRun to out. It returns an error if key matches no
 // run, if it matches both a TaskRun and a PipelineRun, or if a log could not be read.
@@ -135,7 +135,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case cfg.ExitStatus && condition.Status == corev1.ConditionFalse:
-		p.failures = append(p.failures, ErrRunFailed)
+		return cmp.Or(errors.Join(p.failures...), command.ErrReported)
 	case cfg.ExitStatus && condition.Status != corev1.ConditionTrue && !cfg.Follow:
 		p.failures = append(p.failures, fmt.Errorf("%s %s has not completed; add --follow to wait for its result", kind, key))
 	}
@@ -165,20 +165,13 @@ func findRun(ctx context.Context, c Cluster, kind string, key types.NamespacedNa
 	case apierrors.IsNotFound(errTask) && apierrors.IsNotFound(errPipeline):
 		return nil, nil, fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
 	default:
-		return nil, nil, errors.Join(ignoreNotFound(errTask), ignoreNotFound(errPipeline))
+		return nil, nil, errors.Join(call.UnlessGone(errTask), call.UnlessGone(errPipeline))
 	}
 }
 
 func explainNotFound(err error, kind string, key types.NamespacedName) error {
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("there is no %s %s", kind, key)
-	}
-	return err
-}
-
-func ignoreNotFound(err error) error {
-	if apierrors.IsNotFound(err) {
-		return nil
 	}
 	return err
 }

@@ -153,7 +153,7 @@ func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 func TestLogsCommandReportsRunStatusIfThereAreNoLogs(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]string{
 		corev1.ConditionTrue:  "-- PipelineRun ci/build has no log: Why: because\n<nil>",
-		corev1.ConditionFalse: "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",
+		corev1.ConditionFalse: "-- PipelineRun ci/build has failed: Why: because\nalready reported",
 		corev1.ConditionUnknown: "-- PipelineRun ci/build has no log yet: Why: because\n" +
 			"PipelineRun ci/build has not completed; add --follow to wait for its result",
 	} {

@@ -10,6 +10,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
+
+	"millrace/internal/cli/sleep"
 )
 
 const (
@@ -62,12 +64,7 @@ func (t *retrier) waitToRetry(ctx context.Context, err error) error {
 		t.warned = true
 		t.noteOutage(err)
 	}
-	select {
-	case <-time.After(t.delay.next(limit)):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
+	return sleep.For(ctx, t.delay.next(limit))
 }
 
 // noteOutage prints a notice, unless another request has printed one since this request first failed.

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,6 +110,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
+		case apierrors.IsBadRequest(err) && p.Explain != nil: // a pod that cannot mount a volume changes no status
+			scheduling.report(ctx, p, key, run, &position)
+			run, err = p.pollRun(ctx, key, run, pollDelay.next(maxPollDelay))
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
 			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		default:
@@ -220,12 +224,7 @@ func sidecarContainers(run *crds.TaskRun) (all []container) {
 	return all
 }
 
-func nameOrUnnamed(name string, i int) string {
-	if name == "" {
-		return fmt.Sprintf("unnamed-%d", i)
-	}
-	return name
-}
+func nameOrUnnamed(name string, i int) string { return cmp.Or(name, fmt.Sprintf("unnamed-%d", i)) }
 
 // containerName joins prefix and name, truncated to a DNS label.
 func containerName(prefix, name string) string {

@@ -60,7 +60,7 @@ func (d declarations) bindParams(params *crds.Params, assignments []string) erro
 }
 
 // checkRequired returns an error that names each required param and workspace that a run lacks.
-func (d declarations) checkRequired(params crds.Params, bindings []crds.WorkspaceBinding) error {
+func (e *embedder) checkRequired(d declarations, params crds.Params, bindings []crds.WorkspaceBinding) error {
 	var errs []error
 	values := variables.Values(d.params, params)
 	for _, spec := range d.params {
@@ -74,6 +74,8 @@ func (d declarations) checkRequired(params crds.Params, bindings []crds.Workspac
 			}
 		case !ok:
 			errs = append(errs, fmt.Errorf("%s requires the param %q; pass -p %s=VALUE", d.owner, spec.Name, spec.Name))
+		case variables.Check(crds.ParamSpecs{spec}, params) != nil:
+			e.warnf("the run will fail, because %s requires a value of type %s for the param %q; change the value or the type", d.owner, kind, spec.Name)
 		}
 	}
 	for _, w := range d.workspaces {
@@ -113,7 +115,7 @@ func parseValue(spec crds.ParamSpec, text string) (crds.ParamValue, error) {
 		var elements []string
 		if strings.HasPrefix(strings.TrimSpace(text), "[") {
 			if json.Unmarshal([]byte(text), &elements) != nil {
-				return crds.ParamValue{}, errors.New(`the param is an array; use a,b or a JSON array of strings, such as '["a","b"]'`)
+				return crds.ParamValue{}, errors.New(`the value must be an array; use a,b or a JSON array of strings, such as '["a","b"]'`)
 			}
 		} else if text != "" {
 			elements = strings.Split(text, ",")
@@ -123,7 +125,7 @@ func parseValue(spec crds.ParamSpec, text string) (crds.ParamValue, error) {
 		var keys map[string]string
 		if json.Unmarshal([]byte(text), &keys) != nil || keys == nil {
 			return crds.ParamValue{},
-				fmt.Errorf(`the param is an object; use -p %s.KEY=VALUE, or a JSON object of strings, such as '{"KEY":"VALUE"}'`, spec.Name)
+				fmt.Errorf(`the value must be an object; use %s.KEY=VALUE, or a JSON object of strings, such as '{"KEY":"VALUE"}'`, spec.Name)
 		}
 		return crds.NewObject(keys), nil
 	default:

@@ -83,7 +83,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		dropUnusedInputs(run, args)
 	}
 	e.supplyInputs(pipelineDeclarations(owner, run.Spec.PipelineSpec), &run.Spec.Params, &run.Spec.Workspaces)
-	e.missing = slices.Insert(e.missing, 0, pipelineDeclarations(owner, run.Spec.PipelineSpec).checkRequired(run.Spec.Params, run.Spec.Workspaces))
+	e.missing = slices.Insert(e.missing, 0, e.checkRequired(pipelineDeclarations(owner, run.Spec.PipelineSpec), run.Spec.Params, run.Spec.Workspaces))
 	e.warnOfRemoteDefinitions(target, local)
 	e.noteEarlierUpload(written, run.Spec.Workspaces)
 	return sealLiterals(&run.ObjectMeta, &run.Spec)
@@ -163,7 +163,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	declared := taskDeclarations(cmp.Or(local, target), spec)
 	e.supplyInputs(declared, &run.Spec.Params, &run.Spec.Workspaces)
 	e.noteEarlierUpload(written, run.Spec.Workspaces)
-	e.missing = append(e.missing, declared.checkRequired(run.Spec.Params, run.Spec.Workspaces))
+	e.missing = append(e.missing, e.checkRequired(declared, run.Spec.Params, run.Spec.Workspaces))
 	if spec != nil {
 		if err := e.inlineStepActions(cmp.Or(local, target), spec.Steps, visibleParams(spec.Params, run.Spec.Params)); err != nil {
 			return err

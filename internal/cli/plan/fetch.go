@@ -152,6 +152,9 @@ func (t *sourceTask) scripts() (all []*script) {
 		default:
 			s.command(pure.Map(words, text))
 		}
+		if runs && len(s.clones) == 0 && t.actions[actionKey{step.Name, step.Image}] != "" {
+			s.suspected = append(s.suspected, unknownDir)
+		}
 	}
 	return all
 }
@@ -204,17 +207,23 @@ func (t *sourceTask) fetchByParams() fetch {
 	return f
 }
 
-// commitDirs returns the directories of a workspace in which t may clone a repository, or check out a commit.
+// commitDirs returns the directories of a workspace in which t may clone a repository, or check out a commit. An unknown one has a $.
 func (t *sourceTask) commitDirs(workspace string) (dirs []string) {
-	for _, f := range t.fetches() {
+	found := t.fetches()
+	if len(found) == 0 && len(t.names) > 1 && slices.ContainsFunc(t.names[1:], cloneName.MatchString) {
+		found = []fetch{t.fetchByParams()}
+	}
+	for _, f := range found {
 		if f.workspace == workspace {
 			dirs = append(dirs, f.dir)
 		}
 	}
 	for _, s := range t.scripts() {
-		for _, name := range s.suspected {
+		for _, name := range append(s.suspected, pure.Map(s.clones, func(c gitClone) string { return c.dir })...) {
 			if in, dir := t.locate(name); in == workspace {
 				dirs = append(dirs, dir)
+			} else if strings.HasPrefix(name, "$") && !strings.HasPrefix(strings.TrimLeft(name, "${"), "HOME") {
+				dirs = append(dirs, name)
 			}
 		}
 	}

@@ -33,13 +33,14 @@ func (p *Plan) reportOn(set *definitions.Set, isUsed func(*lint.Object, lint.Fin
 	for _, o := range set.Objects {
 		for _, f := range o.Findings {
 			used[f] = used[f] || isUsed(o, f)
+			if p.args.substitution != nil && strings.HasSuffix(f.Field, "].taskRef.apiVersion") && mentions(o.Typed, "ClusterTask") {
+				dropped[f] = true // see replaceClusterTask
+			}
 		}
 	}
 	for _, f := range set.Report.Findings {
 		switch {
-		case dropped[f], f.Rule == lint.RulePortability, checkedByNew.MatchString(f.Field + ": " + f.Message), !used[f] && f.Severity == lint.Warning:
-			continue
-		case p.args.substitution != nil && strings.Contains(f.Message, "ClusterTasks were removed") && strings.Contains(f.Field, "["): // New replaces it
+		case dropped[f], f.Rule == lint.RulePortability, isCheckedByNew(f), !used[f] && f.Severity == lint.Warning:
 			continue
 		case !used[f], f.Rule == lint.RuleDuplicateKey: // as for kubectl, the last value counts
 			f.Severity = lint.Warning
@@ -67,17 +68,23 @@ func aboutOtherRuns(set *definitions.Set, used map[*lint.Object]bool) map[lint.F
 	return other
 }
 
-// checkedByNew matches the findings, as "FIELD: MESSAGE", that New reports itself once it has applied
-// -p and -w: a run's missing params and workspaces, and definitions that are not local.
-var checkedByNew = regexp.MustCompile(`^spec\.(params|workspaces): .* requires the (param|workspace) ` +
-	`|^spec\.(pipeline|task)Spec\.(params|workspaces)\[\d+\]: the run will fail: (param .* has no value|workspace .* is not bound)` +
-	`|is not in these files`)
+// runInput matches the fields of a run that list or declare its params and workspaces.
+var runInput = regexp.MustCompile(`^spec\.((params|workspaces)|(pipeline|task)Spec\.(params|workspaces)\[\d+\])$`)
 
-// assumesDefaultTimeout reports whether f compares a timeout with the default of timeouts.pipeline, which the cluster may have changed.
+// isCheckedByNew reports whether New reports a finding itself, once it has applied -p and -w: a run's missing params and workspaces,
+// and definitions that are not local. For an embedded spec, these are admission's warnings.
+func isCheckedByNew(f lint.Finding) bool {
+	return f.Rule == lint.RuleMissingDefinition ||
+		runInput.MatchString(f.Field) && (f.Rule == lint.RuleMissingParam || f.Rule == lint.RuleWorkspace || f.Severity == lint.Warning)
+}
+
+// assumesDefaultTimeout reports whether f may compare a timeout with the default of timeouts.pipeline, which the cluster may have changed.
 func assumesDefaultTimeout(o *lint.Object, f lint.Finding) bool {
 	run, ok := o.Typed.(*crds.PipelineRun)
-	return ok && (run.Spec.Timeouts == nil || run.Spec.Timeouts.Pipeline == nil) && strings.Contains(f.Message, "timeouts.pipeline")
+	return ok && (run.Spec.Timeouts == nil || run.Spec.Timeouts.Pipeline == nil) && timeoutField.MatchString(f.Field)
 }
+
+var timeoutField = regexp.MustCompile(`^spec\.(timeouts\.(tasks|finally)|taskRunSpecs\[\d+\]\.timeout)$`)
 
 // isInOmittedTask reports whether field is inside a task that --skip or --only leaves out. field is a path in o, the top-level Pipeline or PipelineRun.
 func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {

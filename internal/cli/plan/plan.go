@@ -107,7 +107,7 @@ func New(in Input) (*Plan, error) {
 		if in.WorkingTree == nil || slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return f.Rule != lint.RuleUnknownField }) {
 			return p, e.missing[0]
 		}
-		if mentions(lintErrors, `unknown field "serviceAccountName"`) { // the value is lost, so the cluster cannot be checked for it
+		if slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return f.Field == "spec.serviceAccountName" }) { // its value is lost
 			e.missing = append(e.missing, errors.New("if the cluster lacks that ServiceAccount, also pass --service-account default"))
 		}
 	}

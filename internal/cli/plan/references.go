@@ -86,7 +86,7 @@ func (e *embedder) findInRepository(kind string, remote crds.ResolverRef) (local
 		why = "no local file of that path holds just that " + kind
 	default:
 		for _, f := range file.Report.Findings {
-			if f.Severity == lint.Error && !checkedByNew.MatchString(f.Field+": "+f.Message) {
+			if f.Severity == lint.Error && !isCheckedByNew(f) {
 				return nil, errors.New(f.String())
 			}
 		}

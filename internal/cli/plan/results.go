@@ -232,7 +232,7 @@ func (w *wantedResult) set(spec crds.ParamSpec, text string) error {
 	value, err := parseValue(spec, text)
 	switch {
 	case err != nil:
-		return errors.New(strings.NewReplacer("the param is", "the result is", "use -p ", "use --result ").Replace(err.Error()))
+		return err
 	case value.Type == crds.ParamTypeObject:
 		return w.setKeys(spec, value.ObjectVal)
 	}

@@ -19,6 +19,8 @@ import (
 const (
 	maxVariableBytes = 1000      // stops assignments such as A=$A$A from growing without bound
 	maxScriptBytes   = 256 << 10 // stops a variable that makes sh -c run itself
+
+	unknownDir = "$DIR"
 )
 
 var tektonVariable = regexp.MustCompile(`^\$\(\w+[.\[]\S*\)$`)
@@ -67,9 +69,10 @@ func (s *script) read(text string) {
 			return
 		}
 	}
+	s.doesMore = true
 	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, "#")
-		s.unknownCommand([]string{line})
+		s.unknownCommand(line)
 	}
 }
 
@@ -188,14 +191,16 @@ func (s *script) command(words []string) {
 		s.copy(operands)
 	case name == "find" && !slices.Contains(args, "-exec"):
 	case !slices.Contains(housekeeping, name):
-		s.unknownCommand(words)
+		s.doesMore = true
+		for line := range strings.FieldsFuncSeq(strings.Join(words, " "), func(r rune) bool { return strings.ContainsRune("\n;&", r) }) {
+			s.unknownCommand(line)
+		}
 	}
 }
 
 // unknownCommand handles a command that may wrap git, as timeout and eval do, or may be another program that clones.
-func (s *script) unknownCommand(words []string) {
-	s.doesMore = true
-	words = strings.FieldsFunc(strings.Join(words, " "), func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"'[](),;`, r) })
+func (s *script) unknownCommand(line string) {
+	words := strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"'[](),;`, r) })
 	i := slices.IndexFunc(words, func(word string) bool {
 		return slices.Contains([]string{"git", "repo", "hg", "svn"}, word) || strings.HasPrefix(strings.TrimLeft(word, "${"), "GIT") ||
 			strings.Contains(word, "-git")
@@ -238,7 +243,7 @@ func (s *script) copy(operands []string) {
 	case strings.HasSuffix(from, "*") || strings.HasSuffix(from, "."):
 		last.dir = s.resolve(operands[len(operands)-1])
 	default:
-		last.dir = "" // the result depends on whether the destination exists
+		last.dir = unknownDir // the result depends on whether the destination exists
 	}
 }
 

@@ -19,7 +19,7 @@ func TestScriptFindsTheURLRevisionAndDirectoryOfEachClone(t *testing.T) {
 		"cd a && git clone u b; cd b; git checkout -q v1":                               "[{u v1 /w/a/b}]",
 		"git init; git remote add origin u; git fetch origin r; git checkout r":         "[{u r /w}]",
 		"git clone u /tmp/r; cp -a /tmp/r/. /src":                                       "[{u  /src}]",
-		"git clone u /tmp/r; mv /tmp/r /src":                                            "[{u  }]",
+		"git clone u /tmp/r; mv /tmp/r /src":                                            "[{u  $DIR}]",
 		`/ko-app/git-init -url="$URL" -revision r -path=/src`:                           "[{https://host/app.git r /src}]",
 		`git clone $(params.url) $UNKNOWN`:                                              "[{$(params.url)  $UNKNOWN}]",
 		"cat <<E\ngit clone u\nE\n(cd /tmp); case a in a) git clone u d;; esac":         "[{u  /w/d}]",

@@ -79,7 +79,7 @@ func (p *planner) uploadWithoutClone() error {
 		}
 	}
 	for _, t := range p.tasks {
-		if p.runs(t) && !p.args.AllowClone && (p.isRepositoryURL(paramLike(t.params, urlParam)) || len(candidates) == 0 && p.mentionsRepository(t)) {
+		if p.runs(t) && !p.args.AllowClone && p.isRepositoryURL(paramLike(t.params, urlParam)) {
 			return fmt.Errorf("%s gets the repository's URL, so it may fetch the source itself; pass --clone-task %s if it only clones, "+
 				"--allow-clone if it does not clone, or %s", t, cmp.Or(path.Join(t.path...), "STEP"), strings.TrimPrefix(orAsWritten, "pass "))
 		}
@@ -111,20 +111,6 @@ func displayURL(address string) string {
 func (p *planner) isRepositoryURL(value string) bool {
 	own, _ := p.isOwn(value)
 	return own || repositoryURLName.MatchString(normalize(wholeParam(value)))
-}
-
-// mentionsRepository reports whether a param or step of t contains the address of this repository.
-func (p *planner) mentionsRepository(t *sourceTask) bool {
-	parts := []any{t.params}
-	if t.spec != nil {
-		parts = append(parts, valuesOf(t.inherited).Text(jsonOf(t.spec.Steps)))
-	}
-	text, placeholders := p.Definitions.Unmask(jsonOf(parts))
-	text = strings.ToLower(strings.ReplaceAll(text, ":", "/")) // an SSH address has a colon after the host
-	return slices.Contains(placeholders, "repo_url") || slices.ContainsFunc(p.WorkingTree.Checkout.Remotes, func(remote string) bool {
-		_, address, _ := strings.Cut(strings.ToLower(remote), "://")
-		return strings.Contains(text, strings.ReplaceAll(address, ":", "/"))
-	})
 }
 
 func (p *planner) mayHoldSource(workspace string) bool {

@@ -92,9 +92,7 @@ func (p *planner) replace(f fetch) error {
 	case f.doesMore && p.runs(t):
 		return fmt.Errorf("%s clones the repository and also does other work, so it cannot be left out; move the clone to a step of its own, "+
 			"or pass --clone-task %s to leave it out anyway", f, f.name())
-	case len(p.workspaces) == 0:
-		return fmt.Errorf("%s does not clone into a workspace, and the run has none, so it cannot take an upload; add a workspace, or %s", f, orAsWritten)
-	case f.workspace == "" && !userUploads:
+	case f.workspace == "" && !userUploads, len(p.workspaces) == 0:
 		return fmt.Errorf("%s does not seem to clone into a workspace, so an upload cannot replace it; make it clone into one, "+
 			"or pass --clone-task %s with -w WORKSPACE=%s, or %s", f, f.name(), p.root, orAsWritten)
 	}

@@ -239,7 +239,7 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		},
 		"remote build": {
 			files: pipelineOfTasks(`{name: oc, taskRef: {name: oc}, params: [{name: SCRIPT, value: "oc new-build git@example.com:Team/app.git"}]}`),
-			want:  `error: task "oc" gets the repository's URL`,
+			want:  "no task gets your files",
 		},
 		"existing PVC": {
 			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}],

@@ -8,13 +8,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/version"
+
+	"millrace/internal/cli/cluster"
 )
 
 const minKubernetesVersion = "1.33"
 
 func (c *checker) checkVersion(ctx context.Context) error {
-	var server struct{ GitVersion string }
-	if err := getJSON(ctx, c.newGetRequest("/version"), &server); err != nil {
+	server, err := cluster.Read[struct{ GitVersion string }](ctx, c.newGetRequest("/version"))
+	if err != nil {
 		return err
 	}
 	c.report.Kubernetes = server.GitVersion
@@ -70,8 +72,8 @@ type crdVersion struct {
 func (c *checker) checkCRDs(ctx context.Context) {
 	const rewrite = "run kubectl get RESOURCE -A -o json | kubectl replace -f -, then remove the version from the CRD's status.storedVersions"
 	for name, supported := range crdVersions() {
-		var crd partialCRD
-		if !c.getOrAddBlocker(ctx, c.newGetRequest("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+name), &crd) {
+		crd, ok := getOrAddBlocker[partialCRD](ctx, c, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+name)
+		if !ok {
 			continue
 		}
 		if !slices.Contains(crd.Spec.Versions, crdVersion{supported[0], true}) {

@@ -4,16 +4,14 @@ package preflight
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds/validation"
+	"millrace/internal/cli/cluster"
 )
 
 // Options describe the planned installation.
@@ -44,14 +42,8 @@ type checker struct {
 
 // Check inspects a cluster. It returns an error if the API server is unreachable.
 // Anything else that it cannot read is a blocker in the report.
-func Check(ctx context.Context, rc *rest.Config, options Options) (*Report, error) {
-	rc = rest.CopyConfig(rc)
-	rc.Timeout, rc.WarningHandler = time.Minute, rest.NoWarnings{}
-	core, err := typedcorev1.NewForConfig(rc)
-	if err != nil {
-		return nil, fmt.Errorf("create the API client: %w", err)
-	}
-	c := &checker{Options: options, client: core.RESTClient(), report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
+func Check(ctx context.Context, api rest.Interface, options Options) (*Report, error) {
+	c := &checker{Options: options, client: api, report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
 	if err := c.checkVersion(ctx); err != nil {
 		return nil, fmt.Errorf("read the Kubernetes version: %w", err)
 	}
@@ -71,23 +63,14 @@ func Check(ctx context.Context, rc *rest.Config, options Options) (*Report, erro
 }
 
 func (c *checker) newGetRequest(path string) *rest.Request {
-	return c.client.Get().AbsPath(path).SetHeader("Accept", "application/json")
+	return c.client.Get().AbsPath(path).Timeout(time.Minute)
 }
 
-func getJSON(ctx context.Context, request *rest.Request, into any) error {
-	result := request.Do(ctx)
-	raw, err := result.Raw()
-	if err != nil {
-		return result.Error() // unlike err, this includes the API server's message
-	}
-	return json.Unmarshal(raw, into)
-}
-
-// getOrAddBlocker decodes the response and returns true on success. NotFound adds no blocker.
-func (c *checker) getOrAddBlocker(ctx context.Context, request *rest.Request, into any) bool {
-	err := getJSON(ctx, request, into)
-	c.reportUnreadable(impact{blocks: allSteps}, request.URL().Path, err)
-	return err == nil
+// getOrAddBlocker reads an object. NotFound adds no blocker.
+func getOrAddBlocker[T any](ctx context.Context, c *checker, path string) (_ *T, ok bool) {
+	object, err := cluster.Read[T](ctx, c.newGetRequest(path))
+	c.reportUnreadable(impact{blocks: allSteps}, path, err)
+	return object, err == nil
 }
 
 func (c *checker) reportUnreadable(in impact, path string, err error) {
@@ -106,21 +89,7 @@ func forEachObject[T any](ctx context.Context, c *checker, path, selector string
 	c.reportUnreadable(impact{blocks: allSteps}, path, listObjects(ctx, c, path, selector, visit))
 }
 
-// listObjects visits the objects of a collection, one page in memory at a time.
+// listObjects visits the objects of a collection.
 func listObjects[T any](ctx context.Context, c *checker, path, selector string, visit func(*T)) error {
-	for next := ""; ; {
-		var page struct {
-			Metadata metav1.ListMeta
-			Items    []T
-		}
-		if err := getJSON(ctx, c.newGetRequest(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page); err != nil {
-			return err
-		}
-		for i := range page.Items {
-			visit(&page.Items[i])
-		}
-		if next = page.Metadata.Continue; next == "" {
-			return nil
-		}
-	}
+	return cluster.Each(ctx, func() *rest.Request { return c.newGetRequest(path).Param("labelSelector", selector) }, visit)
 }

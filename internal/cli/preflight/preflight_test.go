@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
@@ -62,7 +63,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success " +
 			"unlimited task | shared",
 	} {
-		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
+		report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(cluster).RESTClient(), Options{RollbackTo: release})
 		require.NoError(t, err)
 		if release != firstRelease && release != previousRelease { // a warning follows the blockers
 			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
@@ -79,7 +80,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 }
 
 func TestPreflightReportMatchesGoldenFile(t *testing.T) {
-	report, err := Check(t.Context(), serve(t, "testdata/cluster.yaml"), Options{Resolvers: []string{"listed"}})
+	report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(serve(t, "testdata/cluster.yaml")).RESTClient(), Options{Resolvers: []string{"listed"}})
 	require.NoError(t, err)
 	var got strings.Builder
 	require.NoError(t, report.Print(&got))

@@ -22,8 +22,7 @@ func configMapPath(namespace, name string) string {
 }
 
 func (c *checker) configMapData(ctx context.Context, namespace, name string) map[string]string {
-	var found corev1.ConfigMap
-	c.getOrAddBlocker(ctx, c.newGetRequest(configMapPath(namespace, name)), &found)
+	found, _ := getOrAddBlocker[corev1.ConfigMap](ctx, c, configMapPath(namespace, name))
 	return found.Data
 }
 

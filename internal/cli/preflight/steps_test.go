@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"millrace/test/util/golden"
@@ -78,7 +79,7 @@ func check(t *testing.T, cluster string, options Options) *Report {
 	t.Helper()
 	var responses map[string]any
 	require.NoError(t, yaml.Unmarshal([]byte("/version: {gitVersion: v1.34.0}\n"+cluster), &responses))
-	report, err := Check(t.Context(), serveResponses(t, responses), options)
+	report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(serveResponses(t, responses)).RESTClient(), options)
 	require.NoError(t, err)
 	return report
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,7 +20,7 @@ func (c *checker) checkTakeover(ctx context.Context, run *unstructured.Unstructu
 	}
 	dryRun := func(patch string) error {
 		return c.client.Patch(types.MergePatchType).AbsPath("/apis", crds.APIVersion, "namespaces", run.GetNamespace(), strings.ToLower(run.GetKind())+"s",
-			run.GetName()).Param("dryRun", "All").Param("fieldManager", "millrace-preflight").Body([]byte(patch)).Do(ctx).Error()
+			run.GetName()).Param("dryRun", "All").Param("fieldManager", "millrace-preflight").Timeout(time.Minute).Body([]byte(patch)).Do(ctx).Error()
 	}
 	says := func(err error, text string) bool { return err != nil && strings.Contains(err.Error(), text) }
 

@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"millrace/internal/cli/git"
+	"millrace/internal/cli/worktree"
 )
 
 // A Project is the git repository that contains the current directory, or else that directory.
@@ -120,9 +121,9 @@ func (p *Project) definitionsIn(ctx context.Context, dir string) (files []string
 				files = append(files, p.relative(path))
 			}
 		// Outside a repository, the subdirectories may be unrelated projects.
-		case ignored[name], !p.inGit && dir == p.root, slices.Contains([]string{".git", ".millrace-backup", "node_modules", "vendor"}, entry.Name()):
+		case ignored[name], !p.inGit && dir == p.root, slices.Contains([]string{".git", worktree.BackupName, "node_modules", "vendor"}, entry.Name()):
 			return fs.SkipDir
-		case entry.Name() == "templates" && exists(filepath.Join(path, "..", "Chart.yaml")):
+		case entry.Name() == "templates" && worktree.Exists(filepath.Join(path, "..", "Chart.yaml")):
 			templates = name + "/"
 		}
 		return nil
@@ -139,9 +140,4 @@ func mayBeTekton(path string) bool {
 	}
 	text, err := os.ReadFile(path)
 	return err != nil || tektonObject.Match(bytes.ReplaceAll(text, []byte{0}, nil)) // UTF-16 has a zero byte beside each ASCII character
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"millrace/internal/cli/worktree"
 )
 
 // The file of saved flags may have come with a cloned repository, whose author also controls the steps. So a saved flag needs the user's approval
@@ -71,7 +73,7 @@ func (p *Project) absolute(path string) string {
 
 // realPath resolves the symlinks in an absolute path whose last elements need not exist. It returns "" for a broken symlink.
 func realPath(path string) string {
-	if !exists(path) && path != filepath.Dir(path) {
+	if !worktree.Exists(path) && path != filepath.Dir(path) {
 		if parent := realPath(filepath.Dir(path)); parent != "" {
 			return filepath.Join(parent, filepath.Base(path))
 		}
@@ -90,7 +92,7 @@ func (p *Project) needsApproval(e entry) (needs bool, target string) {
 	}
 	target = realPath(p.absolute(path))
 	for ; options != ""; options = options[:strings.LastIndex(options, ",")] { // -w prefers a directory whose name ends in the options
-		if exists(path + options) {
+		if worktree.Exists(path + options) {
 			resolved, _ := filepath.EvalSymlinks(path + options)
 			return true, p.absolute(resolved)
 		}
@@ -109,7 +111,7 @@ func (f *File) checkTrust(entries []entry, approve bool) error {
 		record := fmt.Appendf(nil, "%q %q %q\n", f.project.root, e, target)
 		marker := filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(record)))
 		switch {
-		case !needs, filepath.IsAbs(dir) && exists(marker): // a relative directory could be inside the project
+		case !needs, filepath.IsAbs(dir) && worktree.Exists(marker): // a relative directory could be inside the project
 		case !approve && target != "":
 			lacking = append(lacking, fmt.Sprintf("%s (%s)", e, target))
 		case !approve:

@@ -3,7 +3,6 @@ package rerun
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,7 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/call"
+	"millrace/internal/cli/cluster"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
@@ -41,12 +40,11 @@ func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []strin
 }
 
 // checkPVCsExist returns a rerun.UnavailableError if a PVC of the original run has been deleted.
-func (p *Preview) checkPVCsExist(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
+func (p *Preview) checkPVCsExist(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
 	for _, b := range source.Spec.Workspaces {
 		names := possiblePVCNames(source, b)
 		mayExist := func(name string) bool {
-			request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(name)
-			claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
+			claim, err := cluster.Get[metav1.PartialObjectMetadata](ctx, client, cluster.ResourceClaims, name)
 			if err != nil && !apierrors.IsNotFound(err) {
 				p.warnf("cannot check whether PVC %q exists: %v", name, err)
 				return true
@@ -99,8 +97,8 @@ func (r *listedRun) activeSince(t *metav1.Time) bool {
 
 // checkLaterRuns warns if the original run has already been rerun. It also warns if a later run
 // used one of its PVCs, and so may have overwritten the output of the reused tasks.
-func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source *crds.PipelineRun) {
-	runs, err := listRuns(ctx, api, source.Namespace, crds.KindPipelineRun, crds.ResourcePipelineRuns)
+func (p *Preview) checkLaterRuns(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) {
+	runs, err := listRuns(ctx, client, crds.KindPipelineRun)
 	if err != nil {
 		p.warnf("cannot check for later PipelineRuns: %v", err)
 	}
@@ -121,7 +119,7 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	if !slices.ContainsFunc(source.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {
 		return
 	}
-	tasks, err := listRuns(ctx, api, source.Namespace, crds.KindTaskRun, crds.ResourceTaskRuns)
+	tasks, err := listRuns(ctx, client, crds.KindTaskRun)
 	if err != nil {
 		p.warnf("cannot check whether a later TaskRun has used the same PVC: %v", err)
 	}
@@ -176,25 +174,10 @@ func topLevelRun(r *listedRun, runsByUID map[types.UID]*listedRun) metav1.OwnerR
 	return top
 }
 
-func listRuns(ctx context.Context, api rest.Interface, namespace, kind, resource string) (all []*listedRun, _ error) {
-	for token := ""; ; {
-		raw, err := call.Body(tektonRequest(api.Get(), namespace, resource).Param("limit", "500").Param("continue", token).Do(ctx))
-		if err != nil {
-			return all, err
-		}
-		var page struct {
-			Metadata metav1.ListMeta `json:"metadata"`
-			Items    []*listedRun    `json:"items"`
-		}
-		if err := json.Unmarshal(raw, &page); err != nil {
-			return all, fmt.Errorf("decode the list of %s: %w", resource, err)
-		}
-		for _, r := range page.Items {
-			r.Kind, r.Metadata.ManagedFields = kind, nil
-		}
-		all = append(all, page.Items...)
-		if token = page.Metadata.Continue; token == "" {
-			return all, nil
-		}
-	}
+func listRuns(ctx context.Context, client *cluster.Client, kind string) (all []*listedRun, err error) {
+	err = cluster.Each(ctx, func() *rest.Request { return client.RunRequest(client.API.Get(), kind) }, func(r *listedRun) {
+		r.Kind, r.Metadata.ManagedFields = kind, nil
+		all = append(all, r)
+	})
+	return all, err
 }

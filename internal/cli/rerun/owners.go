@@ -12,11 +12,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/base/pac"
-	"millrace/reconcile/call"
+	"millrace/internal/cli/cluster"
 )
 
 var (
@@ -28,7 +27,7 @@ var (
 
 // ShareInputs makes a rerun an additional owner of the PVCs and Secrets that its source uses and owns, so that they outlive the source.
 // The controller does the same for the PVCs that it has created.
-func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineRun, rerun types.NamespacedName) (warnings []string) {
+func ShareInputs(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, rerun metav1.Object) (warnings []string) {
 	type input struct{ kind, name string }
 	var inputs []input
 	for _, b := range source.Spec.Workspaces {
@@ -43,23 +42,17 @@ func ShareInputs(ctx context.Context, api rest.Interface, source *crds.PipelineR
 		}
 	}
 	for _, in := range inputs {
-		object := func(request *rest.Request) *rest.Request {
-			return request.AbsPath("/api/v1").Namespace(source.Namespace).Resource(strings.ToLower(in.kind) + "s").Name(in.name)
-		}
-		stored, err := call.Get[metav1.PartialObjectMetadata](ctx, object(api.Get()), in.kind)
+		resource := strings.ToLower(in.kind) + "s"
+		stored, err := cluster.Get[metav1.PartialObjectMetadata](ctx, client, resource, in.name)
 		// An object that the user may not read is probably not the source's own, unless its name shows that.
 		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) && !perRunSecret.MatchString(strconv.Quote(in.name)) ||
 			err == nil && !slices.ContainsFunc(stored.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID }) {
 			continue
 		}
-		var owner *crds.PipelineRun
-		if err == nil {
-			owner, err = getPipelineRun(ctx, api, rerun)
-		}
 		if err == nil {
 			patch := fmt.Sprintf(`[{"op":"add","path":"/metadata/ownerReferences/-","value":{"apiVersion":%q,"kind":%q,"name":%q,"uid":%q}}]`,
-				crds.APIVersion, crds.KindPipelineRun, owner.Name, owner.UID)
-			err = object(api.Patch(types.JSONPatchType)).Body([]byte(patch)).Do(ctx).Error()
+				crds.APIVersion, crds.KindPipelineRun, rerun.GetName(), rerun.GetUID())
+			err = client.API.Patch(types.JSONPatchType).Namespace(client.Namespace).Resource(resource).Name(in.name).Body([]byte(patch)).Do(ctx).Error()
 		}
 		if err != nil {
 			warnings = append(warnings, fmt.Sprintf("do not delete %s before the rerun completes, because it alone owns %s %s: %v",

@@ -6,15 +6,17 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"text/tabwriter"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/base/pac"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
 	"millrace/reconcile/call"
 	"millrace/reconcile/pipelinerun"
@@ -34,7 +36,7 @@ type Preview struct {
 
 // NewPreview computes the preview of a rerun of source, using the user's credentials. A check that
 // cannot be completed adds a warning.
-func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, onlyFailed bool) *Preview {
+func NewPreview(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, onlyFailed bool) *Preview {
 	p := &Preview{upload: uploadWarning(source)}
 	if p.upload != "" {
 		p.warnf("%s", p.upload)
@@ -43,16 +45,16 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.warnf("Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
 	}
 	if !onlyFailed {
-		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))
+		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, "the new run uses the current version"))
 		return p
 	}
-	get, children := childGetter(ctx, api, source.Namespace), map[string]*rerun.Record{}
+	children := map[string]*rerun.Record{}
 	plan, err := rerun.Decide(source, func(kind, name string) (_ *rerun.Record, err error) {
-		children[name], err = get(kind, name)
+		children[name], err = getChild(ctx, client, kind, name)
 		return children[name], err
 	})
 	if err == nil {
-		err = p.checkPVCsExist(ctx, api, source)
+		err = p.checkPVCsExist(ctx, client, source)
 	}
 	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
@@ -61,22 +63,20 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.Err = fmt.Errorf("cannot determine which tasks the rerun would reuse: %w", err)
 	}
 	p.Steps = plan.Steps
-	p.warnIfPipelineChanged(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
-	p.checkLaterRuns(ctx, api, source)
+	p.warnIfPipelineChanged(ctx, client, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
+	p.checkLaterRuns(ctx, client, source)
 	p.checkSharedVolumes(plan, children)
 	return p
 }
 
 // Print writes the table of tasks to tableOut, and the warnings to warningsOut.
-func (p *Preview) Print(tableOut, warningsOut io.Writer) error {
-	table := tabwriter.NewWriter(tableOut, 0, 0, 2, ' ', 0)
+func (p *Preview) Print(tableOut, warningsOut io.Writer) (err error) {
+	row := func(s rerun.Step) string {
+		return fmt.Sprintf("%s\t%s\t%s", terminal.Plain(s.Task, ""), s.Action, terminal.Plain(s.Reason, ""))
+	}
 	if len(p.Steps) > 0 {
-		_, _ = fmt.Fprintln(table, "TASK\tACTION\tREASON") // table.Flush below reports write errors
+		err = command.WriteColumns(tableOut, append([]string{"TASK\tACTION\tREASON"}, pure.Map(p.Steps, row)...))
 	}
-	for _, s := range p.Steps {
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", terminal.Plain(s.Task, ""), s.Action, terminal.Plain(s.Reason, ""))
-	}
-	err := table.Flush()
 	for _, warning := range p.Warnings {
 		_, failed := fmt.Fprintln(warningsOut, "Warning:", terminal.Plain(warning, ""))
 		err = errors.Join(err, failed)
@@ -122,7 +122,7 @@ func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipe
 }
 
 // warnIfPipelineChanged returns the Pipeline that source refers to, or nil if it is unavailable.
-func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface, source *crds.PipelineRun, warningSuffix string) *crds.Pipeline {
+func (p *Preview) warnIfPipelineChanged(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, warningSuffix string) *crds.Pipeline {
 	ref := source.Spec.PipelineRef
 	if ref == nil {
 		return nil
@@ -136,7 +136,8 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface,
 			return nil
 		}
 	}
-	pipeline, err := call.Get[crds.Pipeline](ctx, tektonRequest(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
+	request := client.API.Get().AbsPath("/apis", crds.APIVersion).Namespace(key.Namespace).Resource(crds.ResourcePipelines).Name(key.Name)
+	pipeline, err := call.Get[crds.Pipeline](ctx, request, crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
 		p.warnf("Pipeline %q has been deleted; pass --failed, which uses the spec stored in the earlier run", key.Name)
@@ -162,57 +163,30 @@ func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) 
 	return !call.Same(pipeline.Spec.WithoutDescriptions(), source.Status.PipelineSpec.WithoutDescriptions()) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
-// childGetter returns a Getter that reads child runs. For CustomRuns and PipelineRuns it copies
-// only the names of results, because rerun.Decide does not need the values.
-func childGetter(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
-	return func(kind, name string) (record *rerun.Record, err error) {
-		switch kind {
-		case crds.KindCustomRun:
-			record, err = getCustomRunRecord(ctx,
-				api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
-		case crds.KindPipelineRun:
-			record, err = getPipelineRunRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
-		default:
-			record, err = getTaskRunRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
-		}
-		if apierrors.IsNotFound(err) {
-			err = nil
-		}
-		return record, err
+// getChild is a rerun.Getter. For CustomRuns and PipelineRuns it copies only the names of results, because rerun.Decide does not need the values.
+func getChild(ctx context.Context, client *cluster.Client, kind, name string) (_ *rerun.Record, err error) {
+	var run interface {
+		metav1.Object
+		Succeeded() crds.Condition
+		IsCancelled() bool
 	}
-}
-
-func getTaskRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
-	run, err := call.Get[crds.TaskRun](ctx, request, crds.KindTaskRun)
+	if kind == crds.KindCustomRun {
+		request := client.API.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(client.Namespace).Resource(crds.ResourceCustomRuns).Name(name)
+		run, err = call.Get[crds.CustomRun](ctx, request, kind)
+	} else {
+		run, err = client.GetRun(ctx, kind, name)
+	}
 	if err != nil {
-		return nil, err
+		return nil, call.UnlessGone(err)
 	}
-	c := run.Succeeded()
-	return &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled(), Results: run.Status.Results}, nil
-}
-
-func getCustomRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
-	run, err := call.Get[crds.CustomRun](ctx, request, crds.KindCustomRun)
-	if err != nil {
-		return nil, err
-	}
-	c := run.Succeeded()
-	record := &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
-	for _, result := range run.Status.Results {
-		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
-	}
-	return record, nil
-}
-
-func getPipelineRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
-	run, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
-	if err != nil {
-		return nil, err
-	}
-	c := run.Succeeded()
-	record := &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
-	for _, result := range run.Status.Results {
-		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
+	record := &rerun.Record{Object: run, Status: run.Succeeded().Status, Reason: run.Succeeded().Reason, Cancelled: run.IsCancelled()}
+	switch run := run.(type) {
+	case *crds.TaskRun:
+		record.Results = run.Status.Results
+	case *crds.PipelineRun:
+		record.Results = pure.Map(run.Status.Results, func(r crds.PipelineRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
+	case *crds.CustomRun:
+		record.Results = pure.Map(run.Status.Results, func(r crds.CustomRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
 	}
 	return record, nil
 }

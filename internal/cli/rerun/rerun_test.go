@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/cli/cluster"
 	"millrace/test/util/reconciletest"
 	"millrace/test/util/require"
 )
@@ -58,8 +58,8 @@ spec:
   workspaces: [{name: w, secret: {secretName: mounted}}]
   pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{env: [{name: T, valueFrom: {secretKeyRef: {name: token, key: k}}}]}]}}]}`), source))
 	server := &ownedObjects{}
-	api := reconciletest.CoreClient(server).RESTClient()
-	require.Equal(t, len(ShareInputs(t.Context(), api, source, types.NamespacedName{Namespace: "ci", Name: "again"})), 0)
+	api := &cluster.Client{API: reconciletest.CoreClient(server).RESTClient(), Namespace: "ci"}
+	require.Equal(t, len(ShareInputs(t.Context(), api, source, &crds.PipelineRun{})), 0)
 	var patched []string
 	for _, request := range server.Seen {
 		if rest, ok := strings.CutPrefix(request, "PATCH /api/v1/namespaces/ci/secrets/"); ok {

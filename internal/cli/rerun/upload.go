@@ -2,17 +2,16 @@ package rerun
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/call"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/runspec"
 )
 
 // uploadedWorkspaces returns the bindings of the workspaces to which the command "millrace run" uploaded local files.
@@ -22,24 +21,26 @@ func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
 }
 
 // checkUpload returns an error if a rerun of the given run would lack the uploaded files, or would wait for a deleted PVC.
-func checkUpload(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
+func checkUpload(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
+	unusable := func(format string, args ...any) error {
+		return fmt.Errorf("%s cannot be rerun: %w; use millrace run to upload your files again", runspec.Name(source), fmt.Errorf(format, args...))
+	}
 	uploaded := uploadedWorkspaces(source)
 	if source.Labels[crds.LabelUploading] != "" || len(uploaded) > 0 && source.IsPending() {
-		return errors.New("its upload did not complete")
+		return unusable("its upload did not complete")
 	}
 	for _, b := range uploaded {
 		if b.PersistentVolumeClaim == nil {
 			continue
 		}
-		request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(b.PersistentVolumeClaim.ClaimName)
-		claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
+		claim, err := cluster.Get[metav1.PartialObjectMetadata](ctx, client, cluster.ResourceClaims, b.PersistentVolumeClaim.ClaimName)
 		switch {
 		case apierrors.IsNotFound(err) || err == nil && claim.DeletionTimestamp != nil:
-			return fmt.Errorf("the PVC of the uploaded workspace %q has been deleted", b.Name)
+			return unusable("the PVC of the uploaded workspace %q has been deleted", b.Name)
 		case err == nil && crds.UploadReplaced(source, claim):
-			return fmt.Errorf("a later run has reused the PVC of the uploaded workspace %q", b.Name)
+			return unusable("a later run has reused the PVC of the uploaded workspace %q", b.Name)
 		case err != nil && !apierrors.IsForbidden(err) && source.Labels[crds.LabelUpload] != "":
-			return fmt.Errorf("read the PVC of the uploaded workspace %q: %w", b.Name, err)
+			return unusable("read the PVC of the uploaded workspace %q: %w", b.Name, err)
 		}
 	}
 	return nil

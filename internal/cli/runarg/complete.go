@@ -1,6 +1,7 @@
 package runarg
 
 import (
+	"io"
 	"maps"
 	"slices"
 
@@ -44,11 +45,11 @@ func Complete(c *cobra.Command, args []string, word string) ([]cobra.Completion,
 // CompleteKind is Complete for a command that accepts only one kind of run.
 func CompleteKind(kind string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		cluster := completionCluster(c)
-		if cluster == nil || len(args) > 0 || flagValue(c.Flags(), "last") == "true" {
+		client, err := clusterFlagsOf(c.Flags()).ConnectCurrent(io.Discard) // a printed warning would corrupt the user's command line
+		if err != nil || len(args) > 0 || flagValue(c.Flags(), "last") == "true" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		words, isFullName := cluster.Runs(c.Context(), complete.Scope{Namespace: flagValue(c.Flags(), "namespace"), Kind: kind}, word)
+		words, isFullName := complete.Runs(c.Context(), client, complete.Scope{Namespace: flagValue(c.Flags(), "namespace"), Kind: kind}, word)
 		if !isFullName {
 			return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 		}
@@ -57,11 +58,11 @@ func CompleteKind(kind string) cobra.CompletionFunc {
 }
 
 func completeNamespace(c *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	cluster := completionCluster(c)
-	if cluster == nil {
+	client, err := clusterFlagsOf(c.Flags()).ConnectCurrent(io.Discard)
+	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	return cluster.Namespaces(c.Context(), word), cobra.ShellCompDirectiveNoFileComp
+	return complete.Namespaces(c.Context(), client, word), cobra.ShellCompDirectiveNoFileComp
 }
 
 func completeContext(c *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -70,24 +71,6 @@ func completeContext(c *cobra.Command, _ []string, _ string) ([]cobra.Completion
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return slices.Sorted(maps.Keys(file.Contexts)), cobra.ShellCompDirectiveNoFileComp
-}
-
-// completionCluster returns a client for the cluster that c's flags select, or nil on error.
-func completionCluster(c *cobra.Command) *complete.Cluster {
-	config := clusterFlagsOf(c.Flags()).ClientConfig()
-	rc, err := config.ClientConfig()
-	if err != nil {
-		return nil
-	}
-	defaultNamespace, _, err := config.Namespace()
-	if err != nil {
-		return nil
-	}
-	cluster, err := complete.New(rc, defaultNamespace)
-	if err != nil {
-		return nil
-	}
-	return cluster
 }
 
 // clusterFlagsOf returns the values of --kubeconfig and --context, or "" for an undefined flag.

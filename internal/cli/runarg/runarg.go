@@ -12,10 +12,8 @@ import (
 	"github.com/spf13/pflag"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/client-go/metadata"
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
@@ -153,16 +151,12 @@ func (f *Flags) HasNamespace(ctx context.Context, arg string) bool {
 // runExists reports whether key names a run that the user can read. It ignores errors, because the
 // command's own requests report them.
 func (f *Flags) runExists(ctx context.Context, key types.NamespacedName) bool {
-	client, err := f.metadataClient()
-	if err != nil {
-		return false
+	client, err := f.Connect(key.Namespace, io.Discard)
+	if err == nil {
+		_, err = cluster.Read[metav1.PartialObjectMetadata](ctx, client.API.Get().Resource("namespaces").Name(key.Namespace))
 	}
-	namespaces := client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"})
-	if _, err := namespaces.Get(ctx, key.Namespace, metav1.GetOptions{}); err != nil && !apierrors.IsForbidden(err) {
-		return false
-	}
-	return slices.ContainsFunc(f.kinds(), func(kind string) bool {
-		_, err := client.Resource(complete.RunResource(kind)).Namespace(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
+	return (err == nil || apierrors.IsForbidden(err)) && slices.ContainsFunc(f.kinds(), func(kind string) bool {
+		_, err := cluster.Read[metav1.PartialObjectMetadata](ctx, client.RunRequest(client.API.Get(), kind).Name(key.Name))
 		return err == nil
 	})
 }
@@ -172,30 +166,25 @@ func (f *Flags) runExists(ctx context.Context, key types.NamespacedName) bool {
 //
 // Creation times are whole seconds. Within a second, a PipelineRun wins, and then the last name.
 func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
-	namespace, err := f.CurrentNamespace()
+	client, err := f.ConnectCurrent(io.Discard)
 	if err != nil {
 		return Ref{}, err
 	}
-	client, err := f.metadataClient()
-	if err != nil {
-		return Ref{}, err
-	}
-	topLevel := metav1.ListOptions{LabelSelector: "!" + runspec.LabelPipelineTask}
 	var newest Ref
 	var created metav1.Time
 	for _, kind := range f.kinds() {
-		list, err := client.Resource(complete.RunResource(kind)).Namespace(namespace).List(ctx, topLevel)
+		runs, err := cluster.List[metav1.PartialObjectMetadata](ctx, client.TopLevel(kind))
 		if err != nil {
 			return Ref{}, fmt.Errorf("--last: list %ss: %w", kind, err)
 		}
-		for i := range list.Items {
-			if run := &list.Items[i]; !run.CreationTimestamp.Before(&created) {
-				newest, created = Ref{kind, types.NamespacedName{Namespace: namespace, Name: run.Name}}, run.CreationTimestamp
+		for _, run := range runs {
+			if !run.CreationTimestamp.Before(&created) {
+				newest, created = Ref{kind, types.NamespacedName{Namespace: run.Namespace, Name: run.Name}}, run.CreationTimestamp
 			}
 		}
 	}
 	if newest.Kind == "" {
-		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", namespace, strings.Join(f.kinds(), " or "))
+		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", client.Namespace, strings.Join(f.kinds(), " or "))
 	}
 	return newest, nil
 }
@@ -207,12 +196,12 @@ func (f *Flags) kinds() []string {
 	return []string{crds.KindTaskRun, crds.KindPipelineRun}
 }
 
-func (f *Flags) metadataClient() (metadata.Interface, error) {
-	rc, err := f.RESTConfig(io.Discard)
-	if err != nil {
-		return nil, err
+// Open is like Resolve, and also returns a client for the run's namespace.
+func (f *Flags) Open(ctx context.Context, streams command.Streams, args []string) (ref Ref, client *cluster.Client, err error) {
+	if ref, err = f.Resolve(ctx, streams, args); err == nil {
+		client, err = f.Connect(ref.Key.Namespace, streams.Err)
 	}
-	return metadata.NewForConfig(rc)
+	return ref, client, err
 }
 
 // A Stored is a run that a command has read from the cluster, and the connection that it came from.
@@ -227,11 +216,7 @@ func (r *Stored) String() string { return runspec.Name(r.Run) }
 
 // Get reads the run that args and the flags select. A name that fits both a PipelineRun and a TaskRun is an error.
 func (f *Flags) Get(ctx context.Context, streams command.Streams, args []string) (*Stored, error) {
-	ref, err := f.Resolve(ctx, streams, args)
-	if err != nil {
-		return nil, err
-	}
-	client, err := f.Connect(ref.Key.Namespace, streams.Err)
+	ref, client, err := f.Open(ctx, streams, args)
 	if err != nil {
 		return nil, err
 	}
@@ -265,9 +250,5 @@ func (f *Flags) ConnectToProject(ctx context.Context, streams command.Streams, a
 	} else if all {
 		return f.Connect("", streams.Err)
 	}
-	namespace, err := f.CurrentNamespace()
-	if err != nil {
-		return nil, err
-	}
-	return f.Connect(namespace, streams.Err)
+	return f.ConnectCurrent(streams.Err)
 }

@@ -23,14 +23,19 @@ type Run interface {
 	Succeeded() crds.Condition
 	IsPending() bool
 	IsDone() bool
+	IsCancelled() bool
 }
 
 // Kind returns the kind of a run.
 func Kind(run metav1.Object) string {
-	if _, ok := run.(*crds.TaskRun); ok {
+	switch run.(type) {
+	case *crds.TaskRun:
 		return crds.KindTaskRun
+	case *crds.CustomRun:
+		return crds.KindCustomRun
+	default:
+		return crds.KindPipelineRun
 	}
-	return crds.KindPipelineRun
 }
 
 // OwnedBy returns an owner reference to run. Its Controller field is unset, so that the owned object is not mistaken for a child of the run.

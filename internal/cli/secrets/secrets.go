@@ -87,7 +87,7 @@ func Create(ctx context.Context, client *cluster.Client, run metav1.Object, secr
 	for _, secret := range secrets {
 		secret.OwnerReferences = runspec.OwnedBy(run)
 		// client-go would log the request's body at a high verbosity.
-		if err := client.API.Post().Namespace(client.Namespace).Resource("secrets").Body(&secret).Do(cluster.WithoutLog(ctx)).Error(); err != nil {
+		if err := client.API.Post().Namespace(client.Namespace).Resource("secrets").Body(&secret).Do(ctx).Error(); err != nil {
 			return fmt.Errorf("--secret: create the Secret %s: %w", secret.Name, err)
 		}
 	}

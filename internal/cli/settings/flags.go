@@ -77,10 +77,10 @@ func (v clientAsTrue) Set(text string) error {
 }
 
 // check rejects the combinations of flags that cannot work.
-func (f *Flags) check() error {
+func (f *Flags) check(parsed *pflag.FlagSet) error {
 	var problem string
 	switch {
-	case f.Format == "json" && !f.DryRun:
+	case parsed.Changed("output") && !f.DryRun:
 		problem = "--output applies only to --dry-run; add that flag, or use --out to download files"
 	case f.Watch && f.DryRun:
 		problem = "--dry-run starts no run to repeat; remove --watch"

@@ -48,7 +48,7 @@ func Resolve(ctx context.Context, streams command.Streams, flags *Flags, parsed 
 	if err != nil {
 		return nil, command.InputError{Err: err}
 	}
-	return s, s.check()
+	return s, s.check(parsed)
 }
 
 func (s *Settings) applySaved(ctx context.Context, streams command.Streams, typedFlags string) error {

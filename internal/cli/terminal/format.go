@@ -2,25 +2,21 @@ package terminal
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"millrace/internal/base/pure"
 )
 
 // Summarize lists the first few names.
 func Summarize(names []string) string {
-	const limit = 10
-	names = slices.Clone(names)
-	for i, name := range names {
+	return pure.List(pure.Map(names, func(name string) string {
 		if strings.ContainsFunc(name, unicode.IsControl) {
-			names[i] = strconv.Quote(name)
+			return strconv.Quote(name)
 		}
-	}
-	if len(names) > limit {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
-	}
-	return strings.Join(names, ", ")
+		return name
+	}))
 }
 
 // FileCount formats a number of files with their size.

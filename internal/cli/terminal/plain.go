@@ -1,4 +1,4 @@
-// Package terminal escapes untrusted text before it is printed to a terminal.
+// Package terminal escapes untrusted text before it is printed to a terminal, and handles the terminal's job control.
 //
 // Escape sequences in a run's task names or messages could otherwise hide or forge lines.
 package terminal

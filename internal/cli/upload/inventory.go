@@ -88,7 +88,7 @@ func (v *Volumes) takeInventory(ctx context.Context) *inventory {
 // listRuns lists the runs that are not tasks of a pipeline.
 func (v *Volumes) listRuns(ctx context.Context) (runs []*claimUser, _ error) {
 	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
-		listed, err := cluster.List[claimUser](ctx, v.RunRequest(v.API.Get(), kind).Param("labelSelector", "!tekton.dev/pipelineTask"))
+		listed, err := cluster.List[claimUser](ctx, v.TopLevel(kind))
 		if err != nil {
 			return nil, err
 		}

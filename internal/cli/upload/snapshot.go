@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"millrace/internal/cli/gitdir"
+	"millrace/internal/cli/sleep"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/edits"
 	"millrace/internal/files/uploads"
@@ -93,10 +94,8 @@ func (s *snapshot) take(ctx context.Context) error {
 		} else if attempt == snapshotAttempts {
 			return fmt.Errorf("%w, in each of %d attempts; stop the program that writes it, or add it to .gitignore", err, attempt)
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, firstPause<<(attempt-1)) != nil {
 			return ctx.Err()
-		case <-time.After(firstPause << (attempt - 1)):
 		}
 	}
 }

@@ -214,7 +214,7 @@ func (u Uploader) sendAll(ctx context.Context, c cluster.Container, source *sour
 		written <- err
 	}()
 	confirmed := &cluster.LimitedBuffer{}
-	err := u.Call(cluster.WithoutLog(ctx), c, stream, confirmed, "unpack", path.Join(helperpod.WorkspacePath(source.Workspace), source.Into))
+	err := u.Call(ctx, c, stream, confirmed, "unpack", path.Join(helperpod.WorkspacePath(source.Workspace), source.Into))
 	_ = stream.Close()
 	if readErr := <-written; readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
 		return snapshotError{readErr}
@@ -256,7 +256,7 @@ func (u Uploader) sync(ctx context.Context, c cluster.Container, source *source,
 	replies, stdout := io.Pipe()
 	called := make(chan error, 1)
 	go func() {
-		err := u.Call(cluster.WithoutLog(ctx), c, countingReader{stdin, sent}, stdout, args...)
+		err := u.Call(ctx, c, countingReader{stdin, sent}, stdout, args...)
 		_, _ = stdin.CloseWithError(uploads.ErrUnconfirmed), stdout.CloseWithError(uploads.ErrUnconfirmed)
 		called <- err
 	}()

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/yaml"
+
 	"millrace/crds"
 	"millrace/internal/stepusage"
 )
@@ -94,6 +96,24 @@ func advisedResources(s stepusage.Step) string {
 		comment = " # the CPU limit slows this step down"
 	}
 	return "computeResources: {requests: {" + requests + "}, limits: {" + limits + "}}" + comment
+}
+
+// A Report is one step in the output of millrace resources -o json.
+type Report struct {
+	stepusage.Step
+
+	Task         string `json:"task"`
+	Measurements int    `json:"measurements"`
+	Advised      any    `json:"computeResources,omitempty"`
+}
+
+// Report returns the combined step with its advice.
+func (h History) Report() Report {
+	r := Report{Step: h.Combined(), Task: h.Task, Measurements: len(h.Samples)}
+	if r.MemoryBytes > 0 {
+		_ = yaml.Unmarshal([]byte(advisedResources(r.Step)), &r) // the text has only quantities
+	}
+	return r
 }
 
 // Advice returns paragraphs that end with spec.taskRunSpecs for a PipelineRun. The steps of a task must be adjacent.

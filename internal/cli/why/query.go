@@ -2,6 +2,7 @@ package why
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
 )
 
@@ -26,9 +28,14 @@ func isUnknownKey(body []byte) bool {
 		strings.HasPrefix(string(body), "parameter controller=") && strings.Contains(string(body), "there is none of that name")
 }
 
-func isStandbyResponse(body []byte) bool { return standbyPattern().Match(body) }
+var standbyResponse = regexp.MustCompile(`(?m)^replica +does not lead|^  "leads": false`)
 
-func standbyPattern() *regexp.Regexp { return regexp.MustCompile(`(?m)^replica +does not lead`) }
+func (q Question) accept() string {
+	if q.Format == "json" || q.Format == "yaml" {
+		return "application/json"
+	}
+	return "text/plain"
+}
 
 // queryReplicas prints the response of the first active replica that knows the key. If there is
 // none, it prints a standby replica's response. A Forbidden error ends the search, because all
@@ -44,14 +51,14 @@ func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFo
 			return err
 		case err != nil:
 			errs = append(errs, err)
-		case isStandbyResponse(body):
+		case standbyResponse.Match(body):
 			standbyBody = body
 		default:
-			return printResponse(body, out)
+			return q.printResponse(body, out)
 		}
 	}
 	if standbyBody != nil {
-		return printResponse(standbyBody, out)
+		return q.printResponse(standbyBody, out)
 	}
 	if len(errs) > 0 {
 		return errors.Join(errs...)
@@ -70,7 +77,10 @@ func (q Question) queryControllers(ctx context.Context, get replicaGetter) ([]by
 	return nil, errUnknownKey
 }
 
-func printResponse(body []byte, out io.Writer) error {
+func (q Question) printResponse(body []byte, out io.Writer) error {
+	if q.accept() != "text/plain" {
+		return command.PrintJSONOrYAML(out, q.Format, json.RawMessage(body))
+	}
 	_, err := io.WriteString(out, terminal.Plain(string(body), "\n\t"))
 	return err
 }

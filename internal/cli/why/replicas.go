@@ -1,11 +1,11 @@
 package why
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,34 +39,24 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 			}
 		}
 	}
-	leaseClient, forbidden := leases.Leases(install.Namespace), false
-	for _, findHolders := range []func() (map[string]bool, error){
-		func() (map[string]bool, error) { return install.leaderLeaseHolders(ctx, leaseClient) },
-		func() (map[string]bool, error) { return shardOwners(ctx, leaseClient, namespace) },
-	} {
-		holders, err := findHolders()
+	leader, leaderErr := leases.Leases(install.Namespace).Get(ctx, install.Lease, metav1.GetOptions{})
+	owners, ownersErr := shardOwners(ctx, leases.Leases(install.Namespace), namespace)
+	for _, err := range []error{leaderErr, ownersErr} {
 		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 			return nil, fmt.Errorf("find the replica that owns namespace %s: %w", namespace, err)
 		}
-		forbidden = forbidden || apierrors.IsForbidden(err)
-		add(func(p *corev1.Pod) bool { return holders[p.Name] })
 	}
-	if forbidden || len(names) == 0 {
+	add(func(p *corev1.Pod) bool {
+		return leaderErr == nil && p.Name == *cmp.Or(leader.Spec.HolderIdentity, new(string))
+	})
+	add(func(p *corev1.Pod) bool { return owners[p.Name] })
+	if apierrors.IsForbidden(leaderErr) || apierrors.IsForbidden(ownersErr) || len(names) == 0 {
 		add(isReady)
 	}
 	if len(names) == 0 {
 		return nil, fmt.Errorf("none of the controller's %d pods is ready", len(pods.Items))
 	}
 	return names, nil
-}
-
-// leaderLeaseHolders returns a set that contains only the holder of the leader election Lease.
-func (install Install) leaderLeaseHolders(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
-	lease, err := leases.Get(ctx, install.Lease, metav1.GetOptions{})
-	if err != nil {
-		return nil, err
-	}
-	return map[string]bool{holderOf(lease): true}, nil
 }
 
 // shardOwners returns the replicas whose shard contains the namespace. Normally there is one. Two
@@ -80,24 +70,12 @@ func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namesp
 	for i := range list.Items {
 		claim, err := shard.ParseRange(list.Items[i].Annotations[shardRangeAnnotation])
 		if err == nil && claim.Holds(shard.Hash(namespace)) {
-			holders[holderOf(&list.Items[i])] = true
+			holders[*cmp.Or(list.Items[i].Spec.HolderIdentity, new(string))] = true
 		}
 	}
 	return holders, nil
 }
 
-func holderOf(lease *coordinationv1.Lease) string {
-	if lease.Spec.HolderIdentity == nil {
-		return ""
-	}
-	return *lease.Spec.HolderIdentity
-}
-
 func isReady(p *corev1.Pod) bool {
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
 }

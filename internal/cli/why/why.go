@@ -39,6 +39,8 @@ type Question struct {
 	Key types.NamespacedName
 	// Controllers are queried in order until one knows the key.
 	Controllers []string
+	// Format is "json" or "yaml". The default is text.
+	Format string
 }
 
 // Install locates the controller in a cluster. All fields are required.
@@ -70,14 +72,14 @@ func In(ctx context.Context, rc *rest.Config, install Install, q Question, out i
 	if err != nil {
 		return err
 	}
-	return q.queryReplicas(ctx, pods, func(pod string) replicaGetter { return install.proxyGetter(core, pod, token) }, out)
+	return q.queryReplicas(ctx, pods, func(pod string) replicaGetter { return install.proxyGetter(core, pod, token, q.accept()) }, out)
 }
 
 // proxyGetter returns a getter that reaches a pod through the API server's proxy.
-func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token string) replicaGetter {
+func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token, accept string) replicaGetter {
 	return func(ctx context.Context, path string, query url.Values) ([]byte, error) {
 		request := core.RESTClient().Get().Namespace(install.Namespace).Resource("pods").Name("http:"+pod+":"+install.Port).SubResource("proxy").Suffix(path).
-			SetHeader("Accept", "text/plain").SetHeader(guard.TokenHeader, token)
+			SetHeader("Accept", accept).SetHeader(guard.TokenHeader, token)
 		for name := range query {
 			request.Param(name, query.Get(name))
 		}
@@ -98,7 +100,7 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 		if err != nil {
 			return nil, fmt.Errorf("--server=%s: %w", server, err)
 		}
-		request.Header.Set("Accept", "text/plain")
+		request.Header.Set("Accept", q.accept())
 		response, err := client.Do(request)
 		if err != nil {
 			return nil, fmt.Errorf("--server=%s: %w", server, err)

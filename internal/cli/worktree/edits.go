@@ -80,12 +80,13 @@ func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
 }
 
-// Versions returns a file's content, if it exists, and then its committed and pushed versions.
+// Versions returns a file's content, if it exists, and then its versions since the last push.
 func (s Source) Versions(ctx context.Context, name string) (texts []string) {
 	if content, err := os.ReadFile(filepath.Join(s.Root, name)); err == nil {
 		texts = append(texts, string(content))
 	}
-	for _, revision := range []string{"HEAD", "@{upstream}", "origin/HEAD"} {
+	parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
+	for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
 		if content, err := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name); err == nil {
 			texts = append(texts, content)
 		}
@@ -93,7 +94,8 @@ func (s Source) Versions(ctx context.Context, name string) (texts []string) {
 	return texts
 }
 
-// Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself.
+// Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself, and a file that shows
+// whether a step has replaced the upload: the oldest, which a build is least likely to write.
 func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.File) {
 	for _, c := range s.changes(ctx, tree) {
 		e := c.entry
@@ -111,8 +113,17 @@ func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.Fi
 		}
 		files = append(files, file)
 	}
-	if len(files) == 0 {
-		return []edits.File{{Path: s.Into, IsDir: true}}
+	if len(files) > 0 {
+		return files
+	}
+	files = []edits.File{{Path: s.Into, IsDir: true}}
+	visible := slices.DeleteFunc(slices.Clone(tree.Entries), func(e uploads.Entry) bool {
+		return !e.Mode.IsRegular() || strings.HasPrefix(e.Name, ".") || !utf8.ValidString(e.Name)
+	})
+	if len(visible) > 0 {
+		oldest := slices.MinFunc(visible, func(a, b uploads.Entry) int { return a.ModTime().Compare(b.ModTime()) })
+		sum, _ := edits.SumFile(filepath.Join(s.Root, oldest.Name), oldest.Size)
+		files = append(files, edits.File{Path: path.Join(s.Into, oldest.Name), Uploaded: sum})
 	}
 	return files
 }
@@ -142,11 +153,18 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 			changes = append(changes, change{name: name, kind: uncommitted, deleted: strings.Contains(code, "D")})
 		}
 	}
-	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") != "" {
-		names, _ := repository.Run(ctx, "log", "-20", "-z", "--format=", "--name-only", "--no-show-signature", "HEAD", "--not", "--remotes", "--", ".")
-		for name := range strings.FieldsFuncSeq(names, isEnd) { // there are none without a commit
-			changes = append(changes, change{name: nameOf(name), kind: unpushed, deleted: !Exists(filepath.Join(root, nameOf(name)))})
-		}
+	log := unpushedLog("-z", "--format=", "--name-only")
+	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") == "" { // nothing is pushed, so count the latest commit, unless it is the first
+		log = unpushedLog("-z", "--format=", "--name-only", "-1", "--min-parents=1")
+	}
+	names, _ := repository.Run(ctx, append(log, ".")...)
+	for name := range strings.FieldsFuncSeq(names, isEnd) { // there are none without a commit
+		changes = append(changes, change{name: nameOf(name), kind: unpushed, deleted: !Exists(filepath.Join(root, nameOf(name)))})
 	}
 	return changes, true
+}
+
+// unpushedLog returns the arguments of git log for the latest unpushed commits. A path must follow.
+func unpushedLog(flags ...string) []string {
+	return slices.Concat([]string{"log", "-20", "--no-show-signature"}, flags, []string{"HEAD", "--not", "--remotes", "--"})
 }

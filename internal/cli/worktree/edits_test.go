@@ -14,8 +14,10 @@ import (
 func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 	const commit = "git add -A 2>&1; git -c user.name=n -c user.email=e commit -qm m; "
 	for _, c := range []struct{ dir, script, want string }{
-		{".", "", "."},
-		{".", "w ci.yaml new", "."},
+		{".", "touch -d 2001-01-01 src/a .gitignore", ". src/a"},
+		{".", "w ci.yaml new; touch -d 2001-01-01 b", ". b"},
+		{".", "git update-ref -d refs/remotes/origin/main; touch -d 2001-01-01 b", ". b"},
+		{".", "git update-ref -d refs/remotes/origin/main; w b new; " + commit + "w src/a new; " + commit, "src/a"},
 		{".", "w src/a new; w added x; rm b", "src/a b added"},
 		{".", "w src/a new; " + commit + "w notes x", "notes src/a"},
 		{".", "rm b; " + commit, "b"},

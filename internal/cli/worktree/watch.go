@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"millrace/internal/cli/sleep"
 	"millrace/internal/files/uploads"
 )
 
@@ -78,7 +79,7 @@ func (w *Watcher) Wait(ctx context.Context) []string {
 	if w.changed != nil { // the caller has been busy since the last call, so include the changes of that time
 		w.collect(ctx)
 	}
-	for w.changed == nil && sleep(ctx, pollInterval) {
+	for w.changed == nil && sleep.For(ctx, pollInterval) == nil {
 		// Limit the time spent on listings, because ignored files may change their directory all the time.
 		if idle := time.Since(w.listed); idle > max(minRelistInterval, 200*w.listingCost) || idle > 10*w.listingCost && w.poll() {
 			w.collect(ctx)
@@ -112,7 +113,7 @@ func (w *Watcher) poll() bool {
 // collect lists the files until two listings agree, and records what has changed.
 func (w *Watcher) collect(ctx context.Context) {
 	latest := w.list()
-	for before, start := w.known, time.Now(); len(w.differences(before, latest)) > 0 && time.Since(start) < maxBurst && sleep(ctx, quietPeriod); {
+	for before, start := w.known, time.Now(); len(w.differences(before, latest)) > 0 && time.Since(start) < maxBurst && sleep.For(ctx, quietPeriod) == nil; {
 		before, latest = latest, w.list()
 	}
 	w.changed = append(w.changed, w.differences(w.known, latest)...)
@@ -201,14 +202,4 @@ func stat(file string) uploads.Entry {
 		return uploads.Entry{}
 	}
 	return entry
-}
-
-// sleep reports whether the whole duration has passed before ctx was done.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

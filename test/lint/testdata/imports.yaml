@@ -239,29 +239,30 @@ internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, interna
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
-internal/cli/cmd/list: [crds, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec, internal/cli/terminal,
-  internal/controller/config/option, reconcile/call, test/util/require]
+internal/cli/cmd/list: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/sleep, internal/cli/terminal,
+  internal/controller/config/option, test/util/require]
 internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/man: [internal/cli/command, internal/cli/man, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config,
   internal/controller/config/option]
 internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/controller/config/option, internal/controller/prune]
 internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
-internal/cli/cmd/resources: [crds, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec,
-  internal/cli/usage, reconcile/call]
+internal/cli/cmd/resources: [crds, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
+  internal/cli/runspec, internal/cli/usage, internal/controller/config/option, reconcile/call]
 internal/cli/cmd/run: [internal/base/pure, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
   internal/cli/execute, internal/cli/git, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project,
   internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree, test/util/filetest, test/util/require]
 internal/cli/cmd/version: [internal/cli/command, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli/runarg, internal/cli/why, internal/controller/config/option,
   internal/controller/leader]
-internal/cli/command: [internal/cli/lint, internal/cli/live, internal/cli/terminal]
-internal/cli/complete: [crds, test/simulation/apiserver, test/util/testserver]
+internal/cli/command: [internal/cli/lint, internal/cli/terminal]
+internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
-  internal/cli/logs, internal/cli/terminal, internal/cli/usage, internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait,
-  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage,
+  internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require,
+  test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
@@ -274,32 +275,36 @@ internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
   internal/base/pac, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
-internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/terminal]
-internal/cli/logs: [crds, crds/graph, internal/cli/terminal, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal]
+internal/cli/logs: [crds, crds/graph, internal/cli/cluster, internal/cli/command, internal/cli/sleep, internal/cli/terminal, reconcile/call,
+  reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
   internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
   reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/preflight: [crds, crds/validation, internal/cli/terminal, internal/controller/config, internal/controller/manager, internal/controller/settings,
-  internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/project: [internal/base/yamlread, internal/cli/git]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/cli/terminal, internal/origin, reconcile/call,
-  reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest,
-  test/util/require]
+internal/cli/preflight: [crds, crds/validation, internal/cli/cluster, internal/cli/terminal, internal/controller/config, internal/controller/manager,
+  internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden,
+  test/util/require, test/util/testserver]
+internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
+internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/base/pure, internal/cli/cluster, internal/cli/command,
+  internal/cli/runspec, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
+  reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, reconcile/rerun]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
-internal/cli/terminal: []
+internal/cli/sleep: []
+internal/cli/terminal: [internal/base/pure]
 internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
-  internal/cli/runspec, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
-internal/cli/usage: [crds, internal/cli/terminal, internal/stepusage]
-internal/cli/why: [internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver, test/util/require,
-  test/util/testserver, workqueue]
-internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/terminal, internal/files/edits, internal/files/uploads, test/util/filetest,
+  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
   test/util/require]
+internal/cli/usage: [crds, internal/cli/terminal, internal/stepusage]
+internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver,
+  test/util/require, test/util/testserver, workqueue]
+internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
+  test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
   internal/network/egress, reconcile/taskrun, shard, test/util/golden, test/util/released, test/util/require]
 internal/controller/config/option: []

@@ -36,15 +36,11 @@ func New(streams command.Streams) *cobra.Command {
 			case streams.Keyboard() == nil:
 				return command.Usagef("attach opens a shell, so standard input must be a terminal; remove the redirection")
 			}
-			api, err := logs.NewAPI(r.Client.REST)
-			if err != nil {
-				return err
-			}
 			ctx, streams, stop := streams.CatchSignals(c.Context()) // lets an open shell restore the terminal
 			defer stop()
 			shell := debugshell.New(r.Client, streams)
 			follow := logs.Config{Kind: r.Kind, Follow: true, ExitStatus: true, Progress: shell.Share(streams.Err), Colour: streams.Colour()}
-			if err = logs.Print(ctx, shell.WatchLogs(api), r.Key, follow, shell.Share(streams.Out)); err != nil && ctx.Err() != nil {
+			if err = logs.Print(ctx, shell.WatchLogs(logs.NewAPI(r.Client.API)), r.Key, follow, shell.Share(streams.Out)); err != nil && ctx.Err() != nil {
 				streams.Printf("\n%s", r.Client.Farewell(ctx, r.Run, "To cancel:\n  millrace cancel "+r.Client.Argument(r.Run)+"\n"))
 				return command.Interruption(ctx)
 			}

@@ -30,11 +30,7 @@ func New(streams command.Streams) *cobra.Command {
 			} else if watch && output == "yaml" {
 				return command.Usagef("--watch prints one line for each change; use -o json")
 			}
-			ref, err := target.Resolve(c.Context(), streams, args)
-			if err != nil {
-				return err
-			}
-			rc, err := target.RESTConfig(streams.Err)
+			ref, client, err := target.Open(c.Context(), streams, args)
 			if err != nil {
 				return err
 			}
@@ -43,7 +39,7 @@ func New(streams command.Streams) *cobra.Command {
 			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, JSON: output == "json", ClusterFlags: target.CommandLine()}
 			opts.Usage, opts.YAML = true, output == "yaml"
 			if !watch {
-				return describe.Print(c.Context(), rc, run, opts, out)
+				return describe.Print(c.Context(), client.API, run, opts, out)
 			}
 			var screen describe.Screen
 			if width > 0 && height > 0 && streams.Getenv("TERM") != "dumb" {
@@ -55,7 +51,7 @@ func New(streams command.Streams) *cobra.Command {
 				ctx, stop = command.SignalContext(ctx)
 				defer stop()
 			}
-			err = describe.Watch(ctx, rc, run, opts, screen, out, streams.Err)
+			err = describe.Watch(ctx, client.API, run, opts, screen, out, streams.Err)
 			if err != nil && ctx.Err() != nil {
 				return command.Interruption(ctx)
 			}

@@ -42,10 +42,11 @@ func New(streams command.Streams) *cobra.Command {
 				return command.UsageError{Err: err}
 			}
 			defer debug.SetGCPercent(debug.SetGCPercent(75)) // main lowers GOGC to save memory in the controller, which would slow lint down
-			report, err := lint.Check(paths, streams.In, cfg)
+			in, err := lint.Load(paths, streams.In, cfg)
 			if err != nil {
 				return command.UsageError{Err: err}
 			}
+			report := in.Report
 			if report.Objects+report.Errors == 0 {
 				streams.Println("millrace: warning: found no Tekton objects")
 			}

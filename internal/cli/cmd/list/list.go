@@ -4,7 +4,6 @@ package list
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -13,23 +12,24 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runarg"
-	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/sleep"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
-	"millrace/reconcile/call"
 )
 
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
-	var all bool
+	var all, watch bool
 	var limit int
 	var format string
 	c := &cobra.Command{
@@ -47,24 +47,31 @@ func New(streams command.Streams) *cobra.Command {
 				return err
 			}
 			runs, err := listRuns(c.Context(), client)
-			shown := latestRuns(runs, limit)
-			switch {
-			case err != nil:
+			if err != nil {
 				return err
-			case format != "table":
-				return command.PrintJSONOrYAML(streams.Out, format, append([]listedRun{}, shown...))
-			case len(runs) == 0:
-				streams.Println(client.Place(), "has no runs")
-				return nil
 			}
-			err = printRuns(streams.Out, shown, all, time.Now())
-			if len(shown) < len(runs) {
+			show := func(runs []listedRun, withHeader bool) error {
+				if format != "table" {
+					return command.PrintJSONOrYAML(streams.Out, format, append([]listedRun{}, runs...))
+				}
+				return printRuns(streams.Out, runs, withHeader, all, time.Now())
+			}
+			shown := latestRuns(runs, limit)
+			if len(runs) == 0 && format == "table" && !watch {
+				streams.Println(client.Place(), "has no runs")
+			} else if err = show(shown, true); len(shown) < len(runs) {
 				streams.Printf("Showing %d of %d runs; raise --limit to see more\n", len(shown), len(runs))
+			}
+			for watch && err == nil {
+				if runs, shown, err = awaitChanges(c.Context(), client, runs); err == nil {
+					err = show(shown, false)
+				}
 			}
 			return err
 		},
 	}
 	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list the runs of every namespace")
+	c.Flags().BoolVarP(&watch, "watch", "w", false, "after the list, print each run again when its status changes")
 	c.Flags().IntVar(&limit, "limit", 20, "how many completed runs to show")
 	c.Flags().VarP(option.Choice(&format, "table", "json", "yaml"), "output", "o", "output format: table, json or yaml")
 	target.AddNamespaceFlags(c.Flags())
@@ -86,24 +93,15 @@ type listedRun struct {
 	} `json:"status"`
 }
 
-// listRuns returns the top-level runs, newest first. It reads them in pages, because a run's spec and status can be large.
+// listRuns returns the top-level runs, newest first.
 func listRuns(ctx context.Context, client *cluster.Client) (runs []listedRun, _ error) {
 	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
-		for next, more := "", true; more; more = next != "" {
-			var page struct {
-				Metadata metav1.ListMeta `json:"metadata"`
-				Items    []listedRun     `json:"items"`
-			}
-			request := client.RunRequest(client.API.Get(), kind).Param("labelSelector", "!"+runspec.LabelPipelineTask)
-			raw, err := call.Body(request.Param("limit", "250").Param("continue", next).SetHeader("Accept", "application/json").Do(ctx))
-			if err = cmp.Or(err, json.Unmarshal(raw, &page)); err != nil {
-				return nil, fmt.Errorf("list %ss: %w", kind, err)
-			}
-			for _, run := range page.Items {
-				run.Kind = kind
-				runs = append(runs, run)
-			}
-			next = page.Metadata.Continue
+		err := cluster.Each(ctx, func() *rest.Request { return client.TopLevel(kind) }, func(run *listedRun) {
+			run.Kind = kind
+			runs = append(runs, *run)
+		})
+		if err != nil {
+			return nil, fmt.Errorf("list %ss: %w", kind, err)
 		}
 	}
 	// Creation times are whole seconds. Break a tie as --last does.
@@ -112,6 +110,24 @@ func listRuns(ctx context.Context, client *cluster.Client) (runs []listedRun, _ 
 			cmp.Compare(a.Kind, b.Kind), cmp.Compare(b.Metadata.Name, a.Metadata.Name))
 	})
 	return runs, nil
+}
+
+func (r listedRun) status() string {
+	condition, _ := r.Status.Conditions.Get(crds.ConditionSucceeded)
+	return cmp.Or(condition.Reason, "Pending")
+}
+
+// awaitChanges lists the runs until some are new, or have another status than in known. A long list is read less often.
+func awaitChanges(ctx context.Context, client *cluster.Client, known []listedRun) (runs, changed []listedRun, err error) {
+	id := func(r listedRun) string { return fmt.Sprint(r.Kind, r.Metadata, r.status()) }
+	before := sets.New(pure.Map(known, id)...)
+	for len(changed) == 0 && err == nil {
+		if err = sleep.For(ctx, time.Second+time.Duration(len(known))*10*time.Millisecond); err == nil {
+			runs, err = listRuns(ctx, client)
+		}
+		changed = slices.DeleteFunc(slices.Clone(runs), func(r listedRun) bool { return before.Has(id(r)) })
+	}
+	return runs, changed, err
 }
 
 // latestRuns returns the unfinished runs and the first limit completed runs, in their original order.
@@ -126,7 +142,7 @@ func latestRuns(runs []listedRun, limit int) (latest []listedRun) {
 	return latest
 }
 
-func printRuns(out io.Writer, runs []listedRun, withNamespace bool, now time.Time) error {
+func printRuns(out io.Writer, runs []listedRun, withHeader, withNamespace bool, now time.Time) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	row := func(namespace string, cells ...string) {
 		if withNamespace {
@@ -134,14 +150,15 @@ func printRuns(out io.Writer, runs []listedRun, withNamespace bool, now time.Tim
 		}
 		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t")) // Flush reports the error
 	}
-	row("NAMESPACE", "RUN", "STATUS", "AGE", "DURATION")
+	if withHeader {
+		row("NAMESPACE", "RUN", "STATUS", "AGE", "DURATION")
+	}
 	for _, run := range runs {
-		condition, _ := run.Status.Conditions.Get(crds.ConditionSucceeded)
 		took := "-"
 		if start := run.Status.StartTime; !start.IsZero() {
 			took = duration.HumanDuration(max(0, cmp.Or(run.Status.CompletionTime, now).Sub(start)))
 		}
-		row(run.Metadata.Namespace, strings.ToLower(run.Kind)+"/"+run.Metadata.Name, terminal.Plain(cmp.Or(condition.Reason, "Pending"), ""),
+		row(run.Metadata.Namespace, strings.ToLower(run.Kind)+"/"+run.Metadata.Name, terminal.Plain(run.status(), ""),
 			duration.HumanDuration(max(0, now.Sub(run.Metadata.CreationTimestamp))), took)
 	}
 	return table.Flush()

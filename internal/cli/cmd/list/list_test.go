@@ -14,7 +14,7 @@ func TestListShowsAgeAndDuration(t *testing.T) {
 	run.Metadata.Name, run.Metadata.CreationTimestamp, run.Status.StartTime = "a", now.Add(-5*time.Minute), now.Add(-70*time.Second)
 	run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Reason: "Run\x1b"}}
 	var out strings.Builder
-	require.NoError(t, printRuns(&out, []listedRun{run}, false, now))
+	require.NoError(t, printRuns(&out, []listedRun{run}, true, false, now))
 	if want := "RUN         STATUS    AGE   DURATION\ntaskrun/a   Run\\x1b   5m    70s\n"; out.String() != want {
 		t.Errorf("got\n%swant\n%s", out.String(), want)
 	}

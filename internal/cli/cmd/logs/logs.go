@@ -25,20 +25,12 @@ func New(streams command.Streams) *cobra.Command {
 			if cfg.Tail == 0 || cfg.Tail < -1 {
 				return command.Usagef("--tail=%d is not a number of lines; use 1 or more, or -1 for all", cfg.Tail)
 			}
-			ref, err := target.Resolve(c.Context(), streams, args)
-			if err != nil {
-				return err
-			}
-			rc, err := target.RESTConfig(streams.Err)
-			if err != nil {
-				return err
-			}
-			api, err := logs.NewAPI(rc)
+			ref, client, err := target.Open(c.Context(), streams, args)
 			if err != nil {
 				return err
 			}
 			cfg.Kind, cfg.Colour, cfg.Progress = ref.Kind, streams.Colour(), streams.Err
-			return logs.Print(c.Context(), api, ref.Key, cfg, streams.Out)
+			return logs.Print(c.Context(), logs.NewAPI(client.API), ref.Key, cfg, streams.Out)
 		},
 	}
 	c.Flags().BoolVarP(&cfg.Follow, "follow", "f", false, "follow the logs until the run completes")

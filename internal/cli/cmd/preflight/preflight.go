@@ -3,6 +3,7 @@ package preflight
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -38,11 +39,11 @@ func New(streams command.Streams) *cobra.Command {
 				options.Mode = ""
 			}
 			options.KubectlFlags = access.CommandLine()
-			rc, err := access.RESTConfig(streams.Err)
+			client, err := access.Connect("", io.Discard) // the report covers what the API server would warn of
 			if err != nil {
 				return err
 			}
-			report, err := preflight.Check(c.Context(), rc, options)
+			report, err := preflight.Check(c.Context(), client.API, options)
 			if err != nil {
 				return err
 			}

@@ -38,13 +38,11 @@ func New(streams command.Streams) *cobra.Command {
 			} else if len(args) > 0 {
 				cluster.Namespace = args[0]
 			}
-			rc, err := access.RESTConfig(streams.Err)
+			client, err := access.Connect("", streams.Err)
 			if err != nil {
 				return err
 			}
-			if cluster.Client, err = typedcorev1.NewForConfig(rc); err != nil {
-				return err
-			}
+			cluster.Client = typedcorev1.New(client.API)
 			plan, err := cluster.DryRun(c.Context())
 			if err != nil {
 				return err

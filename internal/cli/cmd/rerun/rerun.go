@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/cli/command"
@@ -32,47 +32,34 @@ func New(streams command.Streams) *cobra.Command {
 			if dryRun && follow {
 				return command.Usagef("--dry-run creates no run to follow; remove --follow")
 			}
-			ref, err := target.Resolve(c.Context(), streams, args)
+			ref, client, err := target.Open(c.Context(), streams, args)
 			if err != nil {
 				return err
 			}
-			rc, err := target.RESTConfig(streams.Err)
+			source, err := rerun.Source(c.Context(), client, ref.Key, failed)
 			if err != nil {
 				return err
 			}
-			core, err := typedcorev1.NewForConfig(rc)
-			if err != nil {
-				return err
-			}
-			api, err := logs.NewAPI(rc)
-			if err != nil {
-				return err
-			}
-			source, err := rerun.Source(c.Context(), core.RESTClient(), ref.Key, failed)
-			if err != nil {
-				return err
-			}
-			preview := rerun.NewPreview(c.Context(), core.RESTClient(), source, failed)
+			preview := rerun.NewPreview(c.Context(), client, source, failed)
 			if dryRun {
 				return errors.Join(preview.Print(streams.Out, streams.Err), preview.Err)
 			}
 			if err := preview.Announce(streams.Err); err != nil {
 				return err
 			}
-			key, err := rerun.Create(c.Context(), core.RESTClient(), source, failed)
+			created, err := rerun.Create(c.Context(), client, source, failed)
 			if err != nil {
 				return err
 			}
+			key := types.NamespacedName{Namespace: created.GetNamespace(), Name: created.GetName()}
 			_, _ = fmt.Fprintln(streams.Out, key) // the run exists either way
-			streams.Warn(rerun.ShareInputs(c.Context(), core.RESTClient(), source, key)...)
-			if follow {
-				defer preview.Remind(streams.Err)
-				cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, Colour: streams.Colour(), Progress: streams.Err}
-				if err := logs.Print(c.Context(), api, key, cfg, streams.Out); err != nil {
-					return err
-				}
+			streams.Warn(rerun.ShareInputs(c.Context(), client, source, created)...)
+			if !follow {
+				return rerun.Check(c.Context(), client, key)
 			}
-			return rerun.Check(c.Context(), core.RESTClient(), key)
+			defer preview.Remind(streams.Err)
+			cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, ExitStatus: true, Colour: streams.Colour(), Progress: streams.Err}
+			return logs.Print(c.Context(), logs.NewAPI(client.API), key, cfg, streams.Out)
 		},
 	}
 	c.Flags().BoolVar(&failed, "failed", false, "reuse succeeded tasks; run only the remaining tasks and the finally tasks")

@@ -21,12 +21,14 @@ import (
 	"millrace/internal/cli/runarg"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/usage"
+	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
 )
 
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
+	var format string
 	c := &cobra.Command{
 		Use:   "resources PIPELINE [flags]",
 		Short: "advise CPU and memory for a pipeline's steps",
@@ -44,14 +46,15 @@ func New(streams command.Streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return advise(c.Context(), streams, client, name)
+			return advise(c.Context(), streams, client, name, format)
 		},
 	}
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	target.AddNamespaceFlags(c.Flags())
 	return c
 }
 
-func advise(ctx context.Context, streams command.Streams, client *cluster.Client, name string) error {
+func advise(ctx context.Context, streams command.Streams, client *cluster.Client, name, format string) error {
 	runs, err := findRuns(ctx, client, name)
 	if err != nil {
 		return err
@@ -79,6 +82,8 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 	}
 	if len(histories) == 0 {
 		return fmt.Errorf("no step of %s has been measured; wait for a task to complete on Millrace 0.7.0 or later", name)
+	} else if format != "text" {
+		return command.PrintJSONOrYAML(streams.Out, format, pure.Map(histories, usage.History.Report))
 	}
 	rows := make([]usage.Row, len(histories))
 	for i, h := range histories {
@@ -108,7 +113,7 @@ func pipelineOf(r *run) string {
 
 // findRuns returns the top-level runs of a pipeline. name may also be that of a run.
 func findRuns(ctx context.Context, client *cluster.Client, name string) ([]*run, error) {
-	runs, err := cluster.List[run](ctx, client.RunRequest(client.API.Get(), crds.KindPipelineRun).Param("labelSelector", "!"+runspec.LabelPipelineTask))
+	runs, err := cluster.List[run](ctx, client.TopLevel(crds.KindPipelineRun))
 	if err != nil {
 		return nil, fmt.Errorf("list PipelineRuns: %w", err)
 	}

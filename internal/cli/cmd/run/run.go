@@ -20,6 +20,7 @@ import (
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/project"
 	"millrace/internal/cli/settings"
+	"millrace/internal/cli/terminal"
 )
 
 // projectHelp is the help text that "millrace run" shows about running without -f.
@@ -116,19 +117,15 @@ func (r *runner) connect(p *plan.Plan, stderr io.Writer) (*cluster.Client, error
 		return nil, command.Usagef("--debug opens a shell, so standard input must be a terminal; remove the flag or the redirection")
 	}
 	flags := r.Cluster
-	flags.Namespace = p.Run.GetNamespace()
-	namespace, err := flags.CurrentNamespace()
-	if err != nil {
-		return nil, err
-	}
-	return flags.Connect(namespace, stderr)
+	flags.Namespace, flags.Linted = p.Run.GetNamespace(), true
+	return flags.ConnectCurrent(stderr)
 }
 
 // newScreen returns the screen for the live view, or nil if the output must be plain lines.
 func (r *runner) newScreen() *live.Screen {
 	out, ok := r.Out.(*os.File)
 	width, height := command.TerminalSize(r.Out)
-	if !ok || width == 0 || height == 0 || r.Plain || r.Debug || r.Getenv("TERM") == "dumb" || live.InBackground(out) {
+	if !ok || width == 0 || height == 0 || r.Plain || r.Debug || r.Getenv("TERM") == "dumb" || terminal.InBackground(out) {
 		return nil
 	}
 	return live.NewScreen(out)

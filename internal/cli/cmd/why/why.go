@@ -17,7 +17,7 @@ import (
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
-	var server, controller string
+	var server, controller, format string
 	install := why.Install{Lease: leader.LeaseName}
 	c := &cobra.Command{
 		Use:   "why RUN [flags]",
@@ -37,7 +37,7 @@ func New(streams command.Streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			q := why.Question{Key: ref.Key, Controllers: []string{"taskrun", "pipelinerun"}}
+			q := why.Question{Key: ref.Key, Controllers: []string{"taskrun", "pipelinerun"}, Format: format}
 			if ref.Kind != "" {
 				q.Controllers = []string{strings.ToLower(ref.Kind)}
 			}
@@ -68,6 +68,7 @@ func New(streams command.Streams) *cobra.Command {
 	} {
 		c.Flags().Var(row.value, row.flag, row.help)
 	}
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	target.AddFlags(c.Flags())
 	return c
 }
