@@ -2,11 +2,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"os"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/klog/v2"
@@ -99,6 +101,9 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	}
 	executed, err := root.ExecuteContextC(ctx)
 	if err != nil && !started { // cobra has rejected a flag or an argument
+		if executed == root && !strings.HasPrefix(args[0], "-") { // the flag may be right for the command that was meant
+			err = cmp.Or(suggestCommand(root, args[:1]), err)
+		}
 		err = command.UsageError{Err: err}
 	}
 	switch {

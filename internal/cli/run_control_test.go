@@ -66,6 +66,7 @@ func TestListShowsUnfinishedAndLatestRuns(t *testing.T) {
 			"status: {conditions: [{type: Succeeded, status: 'True', reason: Succeeded}]}")
 	}
 	server.Apply("taskruns/team/child", "metadata: {labels: {tekton.dev/pipelineTask: t}}")
+	server.Apply("taskruns/team/b-259-copy-x", "metadata: {ownerReferences: [{kind: PipelineRun, name: b-259}]}")
 	server.Apply("taskruns/other/elsewhere", "spec: {}")
 	age := regexp.MustCompile(` +\d\w* +(30m|-)`)
 	for flags, want := range map[string]string{

@@ -508,3 +508,14 @@ func TestBrokenResponseIsNotLoggedByClientGo(t *testing.T) {
 		t.Errorf("want only the command's own error, got:\n%s", out)
 	}
 }
+
+func TestRunOffersToCancelAWaitForAVolume(t *testing.T) {
+	const status = `status: {conditions: [{type: Succeeded, status: "%s", reason: Pending, message: 'FailedMount: secret "api" not found'}]}`
+	s := newStage(t, localTask)
+	reconcileNewRuns(s.Server, "taskruns", fmt.Sprintf(status, "Unknown"))
+	term := s.run("", 400, 24)
+	term.Await("to give up, press Ctrl-C or run millrace cancel taskrun/t-00001 -n team")
+	s.Apply("taskruns/team/t-00001", fmt.Sprintf(status, "True"))
+	code, _ := term.Wait()
+	require.Equal(t, code, 0)
+}

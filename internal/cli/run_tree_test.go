@@ -152,14 +152,16 @@ func TestRunListsTheSecretKeysThatAClusterTaskNeeds(t *testing.T) {
 	require.Equal(t, []int{code, again, len(server.Objects("pipelineruns"))}, []int{exitFailed, exitFailed, 0})
 }
 
-func TestUnsetVariableOfASecretIsTheOnlyError(t *testing.T) {
+func TestFaultySecretFlagIsTheOnlyError(t *testing.T) {
 	server, kubeconfig := startCluster(t, apiserver.Config{})
 	server.Apply("namespaces/team")
 	server.Forbid("/storageclasses")
 	p := treeProject(t, "taskSpec: {workspaces: [{name: source}], steps: [{image: i, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}")
-	_, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig, "--secret", "api/token=env:NOT_SET")
-	require.Contains(t, errOut, "the environment variable is empty or not set")
-	requireAbsent(t, errOut, "lacks")
+	for flag, want := range map[string]string{"token=env:NOT_SET": "is empty or not set", "tokn=env:HOME": `also needs the key "token"`} {
+		_, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig, "--secret", "api/"+flag)
+		require.Contains(t, errOut, want)
+		requireAbsent(t, errOut, "lacks")
+	}
 }
 
 func TestRunAcceptsGitCommandsWhoseEffectTheStepsCheck(t *testing.T) {

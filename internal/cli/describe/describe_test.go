@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -451,3 +452,5 @@ func TestDurationIsFormattedWithAtMostTwoUnits(t *testing.T) {
 		}
 	}
 }
+
+var sgrPattern = regexp.MustCompile("\x1b\\[[0-9;]*m")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/cli/terminal"
 )
 
 type stateStyle struct {
@@ -55,7 +56,7 @@ const (
 	maxLogColumns = 500
 )
 
-// A renderer formats a Summary. Every string from the cluster passes through plain or plainLogLine.
+// A renderer formats a Summary. Every string from the cluster passes through plain or terminal.LogLine.
 type renderer struct {
 	*Summary
 	clusterFlags               string
@@ -380,7 +381,7 @@ func (r *renderer) failure(f *Failure) []string {
 		lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
 	}
 	for _, line := range f.Log {
-		for line = truncate(plainLogLine(line), maxLogColumns); ; {
+		for line = truncate(terminal.LogLine(line, false), maxLogColumns); ; {
 			var head string
 			head, line = splitAt(line, r.width-4)
 			lines = append(lines, strings.TrimRight("  "+r.paint(dim, "│")+" "+head, " "))

@@ -2,7 +2,6 @@ package describe
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -24,18 +23,9 @@ const (
 	cyan     colour = "36"
 )
 
-var sgrPattern = regexp.MustCompile("\x1b\\[[0-9;]*m")
-
 // plain makes text from the cluster safe to print on one line.
 func plain(text string) string {
 	return terminal.Plain(strings.NewReplacer("\n", " ", "\t", " ").Replace(strings.TrimSpace(text)), "")
-}
-
-// plainLogLine drops a log line's colours and overwritten progress output, and escapes the rest.
-func plainLogLine(line string) string {
-	line = strings.TrimRight(line, "\r")
-	line = sgrPattern.ReplaceAllString(line[strings.LastIndex(line, "\r")+1:], "")
-	return terminal.Plain(strings.ReplaceAll(line, "\t", "    "), "")
 }
 
 // columns returns the width of text on a terminal.

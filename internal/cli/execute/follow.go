@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -57,7 +58,7 @@ func (e *execution) printLogs(ctx context.Context, target describe.Target) error
 	shell := debugshell.New(e.client, streams)
 	config := logs.Config{
 		Kind: target.Kind, Follow: true, Tasks: e.Tasks, Progress: shell.Share(streams.Err), Colour: e.Colour(),
-		Explain: e.helpers.ExplainWaits(e.run), Hint: secretHint, OmitFailures: true, // the summary explains them
+		Explain: e.helpers.ExplainWaits(e.run), Hint: e.hint, OmitFailures: true, // the summary explains them
 	}
 	if e.plan.Debug {
 		source = shell.WatchLogs(source)
@@ -76,11 +77,14 @@ func (e *execution) isDone(ctx context.Context) bool {
 // missingSecret matches the kubelet's message about a Secret that a variable or a volume needs.
 var missingSecret = regexp.MustCompile(`\bsecrets? "([a-z0-9.-]+)" not found`)
 
-// secretHint is the logs.Config.Hint of millrace run.
-func secretHint(message string) string {
-	match := missingSecret.FindStringSubmatch(message)
-	if match == nil {
-		return ""
+// hint is the logs.Config.Hint of millrace run. It only offers to end a wait for a volume, because another program may yet create a Secret.
+func (e *execution) hint(message string) string {
+	var advice []string
+	if match := missingSecret.FindStringSubmatch(message); match != nil {
+		advice = append(advice, fmt.Sprintf("Create the Secret %q, or pass each of its keys to millrace run with --secret %[1]s/KEY=env:VARIABLE", match[1]))
 	}
-	return fmt.Sprintf("Create the Secret %q, or pass each of its keys to millrace run with --secret %[1]s/KEY=env:VARIABLE", match[1])
+	if strings.Contains(message, "FailedMount") {
+		advice = append(advice, "The task waits for that volume until it times out; to give up, press Ctrl-C or run millrace cancel "+e.client.Argument(e.run))
+	}
+	return strings.Join(advice, ". ")
 }

@@ -26,7 +26,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	}
 	children, readErr := e.descendants(ctx, completed)
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
-	changed, local := e.checkLocalFiles(ctx, runs)
+	changed, subject, local := e.checkLocalFiles(ctx, runs)
 	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
 	found := weighEvidence(runs)
 	switch warnings = slices.Concat(warnings, local, found.warnings); {
@@ -42,7 +42,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	if e.Warn(warnings...); len(warnings) > 0 {
 		e.Println("The run may not have tested all of your changes; see the warnings above")
 	} else if len(found.seen) > 0 {
-		e.Println(strings.TrimSuffix("Your latest changes were seen by "+strings.Join(found.seen, ", ")+notSeen+strings.Join(found.unseen, ", "), notSeen))
+		e.Println(strings.TrimSuffix(subject+" were seen by "+strings.Join(found.seen, ", ")+notSeen+strings.Join(found.unseen, ", "), notSeen))
 	}
 	return err
 }
@@ -96,6 +96,11 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 		group := &found.seen
 		if len(reports) == 0 {
 			group = &found.unseen
+		}
+		for _, step := range task.Status.Steps {
+			if step.TerminationReason == "Skipped" && !task.IsFailed() && len(reports)+len(task.Spec.Workspaces) > 0 {
+				found.warnings = append(found.warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name+"/"+step.Name))
+			}
 		}
 		for _, r := range reports {
 			if r.State == edits.Intact {

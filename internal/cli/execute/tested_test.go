@@ -92,7 +92,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 		publish = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD; cp ../unit.yaml $CLUSTER"
 	)
 	userEdits := []string{
-		"w main $V", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":",
+		"w main $V", "w main $V; w new$V x", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":",
 		"NAME=unit; " + task, "NAME=renamed; " + task + "; git add -A; " + commit + " -m $V", "NAME=unit; " + task + "; " + publish,
 		"NAME=unit; " + task + "; " + publish + "; w main $V",
 	}
@@ -112,7 +112,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			script, status := "BUILD", []string{"True", "True", "True", "False"}[random.IntN(4)]
 			if status == "False" { // the run fails before it builds, so the cache stays behind the sources
 				script = ":"
-			} else if random.IntN(3) == 0 {
+			} else if random.IntN(2) == 0 {
 				script = resets[random.IntN(len(resets))]
 			}
 			tested, report := n.runStep(run, "app", strings.Replace(script, "BUILD", build, 1))
@@ -131,7 +131,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			if status == "True" && (!warned && tested != want || warned && script == "BUILD" && tested == want) {
 				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, printed)
 			}
-			if seen := strings.Contains(printed, "Your latest changes were seen"); seen && warned || !seen && !warned && status == "True" {
+			if seen := strings.Contains(printed, " were seen by "); seen && warned || !seen && !warned && status == "True" {
 				t.Fatalf("seed %d, round %d: the last line contradicts the warnings:\n%s", seed, round, printed)
 			}
 			for _, outcome := range []string{"were seen", "was skipped", "has your changes to Task", "changed after the upload", "during step"} {
@@ -148,6 +148,7 @@ func TestLastLinesSayWhatHappenedToTheFiles(t *testing.T) {
 	const doubt = ", so your version may not have been tested\nThe run may not have tested all of your changes; see the warnings above\n"
 	for _, tc := range []struct{ edit, first, second, want string }{
 		{"w main.c new", ":", "cat main.c", "Your latest changes were seen by "},
+		{":", ":", "cat main.c", "Your files were seen by "},
 		{"w main.c new", "mkdir src; mv main.c src", ":", `main.c was moved or removed during step "build/s"` + doubt},
 		{"w main.c new; w gen.c new", "rm gen.c", "cp main.c gen.c", `gen.c was moved or removed during step "build/s"` + doubt},
 		{"w main.c new; w gen.c new", "rm gen.c", "git checkout -q main.c", `main.c (one of 2 altered files) was reverted during step "build/s"` + doubt},
@@ -200,8 +201,36 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 	} {
 		var warnings []string
 		for _, name := range source.Changed(t.Context(), source.Tree) {
-			warnings = append(warnings, bypassedDefinitions(name, source.Versions(t.Context(), name), []runspec.Run{decode[crds.TaskRun](t, run)})...)
+			warnings = append(warnings, untestedDefinitions(name, source.Versions(t.Context(), name), []runspec.Run{decode[crds.TaskRun](t, run)}, nil)...)
 		}
 		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
+	}
+}
+
+func TestEditedDefinitionThatTheRunLeavesOutIsNamed(t *testing.T) {
+	const tasks = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: git-clone}, spec: {workspaces: [{name: output}], steps: [{image: old-clone}]}}
+---
+{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {workspaces: [{name: source}], steps: [{image: old-unit}]}}
+---
+{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
+  {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
+  {name: test, runAfter: [fetch], taskRef: {name: unit}, workspaces: [{name: source}]}]}}`
+	for image, want := range map[string][]string{"unit": nil, "clone": {`ci.yaml has your changes to Task "git-clone", which this run does not use`}} {
+		edited := strings.Replace(tasks, "old-"+image, "new", 1)
+		filetest.InNewDir(t, "ci.yaml="+edited)
+		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"ci.yaml"}})
+		must(t, err)
+		tree, err := worktree.ParseSource("", ".")
+		p, err := plan.New(plan.Input{Definitions: set, WorkingTree: &plan.WorkingTree{Source: tree, Err: err}})
+		must(t, err)
+		require.Equal(t, untestedDefinitions("ci.yaml", []string{edited, tasks}, nil, (&execution{plan: p}).unusedIn(tree, "ci.yaml")), want)
+	}
+}
+
+func TestSkippedStepOfASucceededTaskIsNamed(t *testing.T) {
+	for status, want := range map[string][]string{"True": {`step "a/unit" was skipped, so it did not test your files`}, "False": nil} {
+		task := decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {name: a}, spec: {workspaces: [{name: source}]},
+			status: {conditions: [{type: Succeeded, status: %q}], steps: [{name: first}, {name: unit, terminationReason: Skipped}]}}`, status))
+		require.Equal(t, weighEvidence([]runspec.Run{task}).warnings, want)
 	}
 }

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -10,22 +11,25 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 )
 
-// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace.
-func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (changed map[string][]string, warnings []string) {
-	changed = map[string][]string{}
+// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
+// and what to call the files in the last line.
+func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (changed map[string][]string, subject string, warnings []string) {
+	changed, subject = map[string][]string{}, "Your files"
 	sent, _ := e.uploader.Sent()
 	isOwn := func(file string) bool {
 		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
 	}
 	for _, s := range e.plan.Uploads {
 		for _, name := range s.Changed(ctx, sent[s.Root]) {
+			subject = "Your latest changes"
 			if worktree.IsManifest(name) && len(changed[s.Workspace]) <= worktree.MaxEdits { // more files cause a warning anyway
-				warnings = append(warnings, bypassedDefinitions(filepath.Join(s.Dir, name), s.Versions(ctx, name), runs)...)
+				warnings = append(warnings, untestedDefinitions(filepath.Join(s.Dir, name), s.Versions(ctx, name), runs, e.unusedIn(s, name))...)
 			}
 			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
 				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
@@ -42,28 +46,35 @@ func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (ch
 			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
 		}
 	}
-	return changed, warnings
+	return changed, subject, warnings
 }
 
-// bypassedDefinitions warns if a changed file defines something that one of the runs took from the cluster or a resolver.
-// The file's earlier versions count too, because the user may have deleted or renamed the definition.
-func bypassedDefinitions(file string, versions []string, runs []runspec.Run) []string {
-	for _, text := range versions {
-		if !strings.Contains(text, crds.Group) {
-			continue
-		}
-		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true})
+// unusedIn returns the objects of a file that the command has read, and has not put in the run.
+func (e *execution) unusedIn(s worktree.Source, name string) []*lint.Object {
+	return slices.DeleteFunc(slices.Clone(e.plan.Unused), func(o *lint.Object) bool { return !worktree.SameFile(o.File(), filepath.Join(s.Root, name)) })
+}
+
+// untestedDefinitions warns if a changed file defines something that one of the runs took from the cluster or a resolver, or if the user has
+// edited one of its unused objects. The file's earlier versions count too, because the user may have deleted or renamed a definition.
+func untestedDefinitions(file string, versions []string, runs []runspec.Run, unused []*lint.Object) (warnings []string) {
+	latest := map[string]*lint.Object{}
+	for _, text := range slices.DeleteFunc(versions, func(text string) bool { return !strings.Contains(text, crds.Group) }) {
+		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return true }})
 		if err != nil {
 			return []string{fmt.Sprintf("cannot tell what %s defines: %v", file, err)}
 		}
 		for _, o := range in.Objects {
-			if slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }) {
-				return []string{fmt.Sprintf("%s has your changes to %s %q, but the run may have used a copy from the cluster or a resolver; "+
-					"refer to it by name, and keep it in the directory of your Pipeline", file, o.Kind, o.Name)}
+			name := definitions.Describe(o)
+			switch latest[name] = cmp.Or(latest[name], o); {
+			case slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }):
+				return []string{fmt.Sprintf("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; "+
+					"refer to it by name, and keep it in the directory of your Pipeline", file, name)}
+			case !pure.Same(o.Typed, latest[name].Typed) && slices.Contains(pure.Map(unused, definitions.Describe), name):
+				warnings = []string{fmt.Sprintf("%s has your changes to %s, which this run does not use", file, name)}
 			}
 		}
 	}
-	return nil
+	return warnings
 }
 
 // mayReferTo relies on the labels in which the controller names a resolved definition. A StepAction has none.

@@ -154,14 +154,3 @@ func TestOnlyAPodWithoutANodeOrItsVolumesCannotMount(t *testing.T) {
 		}
 	}
 }
-
-func TestWaitForASecretVolumeIsExplainedWithoutEndingTheRun(t *testing.T) {
-	r := runnerWith(t, map[string]string{
-		"pods/p": `spec: {nodeName: node}`, "events/e": `{involvedObject: {uid: p}, reason: FailedMount, message: secret "api" not found}`,
-	})
-	for waited, want := range map[time.Duration]string{5 * time.Second: "", time.Hour: `secret "api" not found; press Ctrl-C to cancel the run`} {
-		got, err := r.explainStorage(t.Context(), decode[crds.TaskRun](t, waitingTask), waited)
-		require.NoError(t, err)
-		require.Equal(t, got, want)
-	}
-}

@@ -1,7 +1,6 @@
 package helperpod
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -59,14 +58,13 @@ func (r Runner) allTasksLackStorage(ctx context.Context, run metav1.Object) bool
 	})
 }
 
-// explainStorage returns what is wrong with the volumes of a TaskRun's pod, or "". It also returns a StorageError if a PVC or StorageClass is
+// explainStorage returns what is wrong with the PVCs of a TaskRun's pod, or "". It also returns a StorageError if a PVC or StorageClass is
 // still missing after storagePatience.
 func (r Runner) explainStorage(ctx context.Context, task *crds.TaskRun, waited time.Duration) (string, error) {
 	if waited < storageSettles || task.Succeeded().Reason != string(crds.TaskRunReasonPending) {
 		return "", nil
 	}
-	pod, err := cluster.Get[corev1.Pod](ctx, r.Client, "pods", task.Status.PodName)
-	for _, name := range claimsOf(pod, task, apierrors.IsForbidden(err)) {
+	for _, name := range r.claimsOf(ctx, task) {
 		text, missing := r.explainClaim(ctx, name, waited)
 		if missing && waited >= storagePatience {
 			return text, StorageError(text)
@@ -74,23 +72,19 @@ func (r Runner) explainStorage(ctx context.Context, task *crds.TaskRun, waited t
 			return text, nil
 		}
 	}
-	if waited < storagePatience {
-		return "", nil
-	} else if failure := r.mountFailure(ctx, pod); failure != "" { // not an error, because another program may yet create a Secret
-		return failure + "; press Ctrl-C to cancel the run", nil
-	}
 	return "", nil
 }
 
 // claimsOf returns the PVCs of a TaskRun's pod, or those of its workspaces if the pod cannot be read.
-func claimsOf(pod *corev1.Pod, task *crds.TaskRun, podForbidden bool) (names []string) {
+func (r Runner) claimsOf(ctx context.Context, task *crds.TaskRun) (names []string) {
+	pod, err := cluster.Get[corev1.Pod](ctx, r.Client, "pods", task.Status.PodName)
 	for _, volume := range pod.Spec.Volumes {
 		if claim := volume.PersistentVolumeClaim; claim != nil {
 			names = append(names, claim.ClaimName)
 		}
 	}
 	for _, b := range task.Spec.Workspaces {
-		if claim := b.PersistentVolumeClaim; podForbidden && claim != nil && !strings.Contains(claim.ClaimName, "$(") {
+		if claim := b.PersistentVolumeClaim; apierrors.IsForbidden(err) && claim != nil && !strings.Contains(claim.ClaimName, "$(") {
 			names = append(names, claim.ClaimName)
 		}
 	}
@@ -143,23 +137,14 @@ func (r Runner) explainClaim(ctx context.Context, name string, waited time.Durat
 // cannotMount reports whether a TaskRun's pod lacks a node, or has failed to get its volumes. A pod that is only slow has neither problem.
 func (r Runner) cannotMount(ctx context.Context, task *crds.TaskRun) bool {
 	pod, err := cluster.Get[corev1.Pod](ctx, r.Client, "pods", task.Status.PodName)
-	return err != nil || pod.Spec.NodeName == "" || r.mountFailure(ctx, pod) != ""
-}
-
-// mountFailure returns the kubelet's message about a volume that a scheduled pod is still waiting for, or "".
-func (r Runner) mountFailure(ctx context.Context, pod *corev1.Pod) (message string) {
-	if pod.Spec.NodeName == "" || slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
-	}) {
-		return ""
+	if err != nil || pod.Spec.NodeName == "" {
+		return true
 	}
 	events, _ := r.eventsOf(ctx, pod)
-	for _, e := range events {
-		if e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" {
-			message = cmp.Or(e.Message, e.Reason)
-		}
-	}
-	return message
+	return slices.ContainsFunc(events, func(e *corev1.Event) bool { return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" }) &&
+		!slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+		})
 }
 
 func (r Runner) eventsOf(ctx context.Context, object metav1.Object) ([]*corev1.Event, error) {

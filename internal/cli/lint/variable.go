@@ -30,6 +30,8 @@ func (o *Object) scanValue(value any, at *field.Path) {
 		o.checkPortableVariables(value, at)
 		if m := foreignVariable.FindStringSubmatch(value); m != nil {
 			o.report(ruleUnknownVariable, Warning, at.String(), fmt.Sprintf("%s is not a variable, so it is not replaced: did you mean $(%s)?", m[0], m[1]))
+		} else if expression := gitHubExpression.FindString(value); expression != "" {
+			o.report(ruleUnknownVariable, Warning, at.String(), expression+" is not replaced outside GitHub Actions: use a param, or a Secret in env")
 		}
 		reference.Each(value, func(name string) {
 			o.recordParam(name)
@@ -59,6 +61,8 @@ func (o *Object) recordParam(name string) {
 
 // foreignVariable matches a variable in the syntax of a shell, or of GitHub Actions.
 var foreignVariable = regexp.MustCompile(`\$\{\{? *((?:params|workspaces|results|tasks|context)\.[\w.-]+) *\}\}?`)
+
+var gitHubExpression = regexp.MustCompile(`\$\{\{ *(secrets|github|inputs|env|vars|matrix|needs|steps)\.[\w.-]+ *\}\}`)
 
 // variablePattern matches dotted names, which shell commands such as $(cat a.txt) are not.
 var variablePattern = regexp.MustCompile(`^[A-Za-z]+(\.[\w-]+)+(\[(\*|\d+)\])?$`)

@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"millrace/internal/cli/terminal"
+	"millrace/internal/cli/worktree"
 )
 
 const (
@@ -44,7 +42,7 @@ func (s *stepLog) Line(text string) {
 	if s.lines++; s.lines == 1 {
 		s.view.noteActivity()
 	}
-	if text = afterCarriageReturn(text); len(text) > keptLineBytes {
+	if text = terminal.AfterCarriageReturn(text); len(text) > keptLineBytes {
 		text, s.truncated = strings.ToValidUTF8(text[:keptLineBytes], "")+"…", true
 	}
 	if len(s.last) == keptLines {
@@ -59,7 +57,7 @@ func (s *stepLog) lastLines(colour bool) []string {
 	lines := slices.Clone(s.last)
 	s.mu.Unlock()
 	for i, line := range lines {
-		lines[i] = printable(line, colour)
+		lines[i] = terminal.LogLine(line, colour)
 	}
 	return lines
 }
@@ -102,7 +100,7 @@ func (s *stepLog) printSpool() (printed int) {
 		if err != nil {
 			return printed
 		}
-		s.view.queue(s.prefix + printable(strings.TrimSuffix(line, "\n"), s.view.colour))
+		s.view.queue(s.prefix + terminal.LogLine(strings.TrimSuffix(line, "\n"), s.view.colour))
 	}
 }
 
@@ -115,7 +113,7 @@ type echoedLog struct {
 func (e echoedLog) Line(text string) {
 	e.view.printing.Lock()
 	defer e.view.printing.Unlock()
-	e.view.queue(e.prefix + printable(text, e.view.colour))
+	e.view.queue(e.prefix + terminal.LogLine(text, e.view.colour))
 }
 
 func (e echoedLog) Close(bool) {
@@ -139,30 +137,6 @@ func (v *View) flush() {
 	}
 }
 
-var controlSequence = regexp.MustCompile(`\x1b\[[0-9;:?]*[A-Za-z]`)
-
-// printable makes a log line safe to print. It drops the text that a carriage return overwrites, and control sequences, except
-// for colours if colour is true. It escapes all other control characters.
-func printable(line string, colour bool) string {
-	line = strings.ReplaceAll(afterCarriageReturn(line), "\t", "    ")
-	var out strings.Builder
-	end, reset := 0, ""
-	for _, match := range controlSequence.FindAllStringIndex(line, -1) {
-		out.WriteString(terminal.Plain(line[end:match[0]], ""))
-		if sequence := line[match[0]:match[1]]; colour && strings.HasSuffix(sequence, "m") && !strings.Contains(sequence, "?") {
-			out.WriteString(sequence)
-			reset = ansi.ResetStyle
-		}
-		end = match[1]
-	}
-	return out.String() + terminal.Plain(line[end:], "") + reset
-}
-
-func afterCarriageReturn(line string) string {
-	line = strings.TrimRight(line, "\r")
-	return line[strings.LastIndexByte(line, '\r')+1:]
-}
-
 // A spool stores the start of a log, as much as fits: a short log in memory, and a long one in a temporary file.
 type spool struct {
 	file   *os.File // already unlinked, so it disappears when the process exits
@@ -179,7 +153,7 @@ func (s *spool) add(line string) {
 		return
 	}
 	if s.file == nil {
-		s.file = newUnlinkedFile()
+		s.file = worktree.UnlinkedFile()
 	}
 	if s.full = s.file == nil || s.size >= maxSpoolBytes; s.full {
 		return
@@ -199,16 +173,4 @@ func (s *spool) close() {
 	if s.file != nil {
 		_ = s.file.Close() // its content is no longer needed
 	}
-}
-
-// newUnlinkedFile returns nil if it cannot create a file. It prefers the user's cache directory, because os.TempDir is often in memory.
-func newUnlinkedFile() *os.File {
-	cache, _ := os.UserCacheDir()
-	for _, dir := range []string{cache, os.TempDir()} {
-		if file, err := os.CreateTemp(dir, "millrace-log"); err == nil {
-			_ = os.Remove(file.Name()) // the file is usable either way
-			return file
-		}
-	}
-	return nil
 }

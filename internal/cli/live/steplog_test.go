@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"millrace/internal/cli/terminal"
 )
 
 func TestPrintableKeepsOnlyTextAndColours(t *testing.T) {
@@ -17,7 +19,7 @@ func TestPrintableKeepsOnlyTextAndColours(t *testing.T) {
 		"\x1b[?1049h\x1b[2J\x1b[Hx": "x",
 		"\x1bc\x1b]52;c;eA==\a\xff": `\x1bc\x1b]52;c;eA==\a\xff`,
 	} {
-		if got := printable(line, true); got != want {
+		if got := terminal.LogLine(line, true); got != want {
 			t.Errorf("%q: got %q, want %q", line, got, want)
 		}
 	}
@@ -26,7 +28,7 @@ func TestPrintableKeepsOnlyTextAndColours(t *testing.T) {
 func FuzzPrintableLeavesNoControlCharacter(f *testing.F) {
 	f.Add("\x1b\x1b[0m[2J\u009b")
 	f.Fuzz(func(t *testing.T, line string) {
-		if got := printable(line, false); strings.ContainsFunc(got, unicode.IsControl) {
+		if got := terminal.LogLine(line, false); strings.ContainsFunc(got, unicode.IsControl) {
 			t.Errorf("got %q", got)
 		}
 	})

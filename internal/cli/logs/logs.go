@@ -69,7 +69,7 @@ type Config struct {
 	ExitStatus bool
 	// Progress receives the condition of a run that keeps Follow waiting. Optional.
 	Progress io.Writer
-	// Explain, if set, is called every few seconds while a TaskRun's pod is pending, to find out why. If it returns text, Print
+	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
 	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
 	// OmitFailures leaves it to the caller to say why runs have failed.

@@ -110,9 +110,6 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
-		case apierrors.IsBadRequest(err) && p.Explain != nil: // a pod that cannot mount a volume changes no status
-			scheduling.report(ctx, p, key, run, &position)
-			run, err = p.pollRun(ctx, key, run, pollDelay.next(maxPollDelay))
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
 			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		default:

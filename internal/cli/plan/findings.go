@@ -23,6 +23,7 @@ func (p *Plan) selectFindings(set *definitions.Set) []*lint.Object {
 	p.reportOn(set, func(o *lint.Object, f lint.Finding) bool {
 		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, p.args)) && !assumesDefaultTimeout(o, f)
 	}, aboutOtherRuns(set, used))
+	p.Unused = slices.DeleteFunc(slices.Clone(set.Objects), func(o *lint.Object) bool { return used[o] })
 	return slices.Collect(maps.Keys(used))
 }
 

@@ -69,7 +69,8 @@ type Plan struct {
 	Outputs []Output
 	Secrets []corev1.Secret
 	Debug   bool
-	ReadAt  time.Time // a download keeps the files that changed later
+	Unused  []*lint.Object // the objects in the files that the run leaves out
+	ReadAt  time.Time      // a download keeps the files that changed later
 
 	AllowClone bool // a task may replace an upload
 

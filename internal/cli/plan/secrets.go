@@ -25,19 +25,19 @@ type Secret struct {
 }
 
 // addSecrets points the run's references at the new Secrets. It ignores a saved --secret that only omitted tasks may refer to.
-func (p *Plan) addSecrets(secrets map[string]*Secret) (unreadable error) {
+func (p *Plan) addSecrets(secrets map[string]*Secret) (problems error) {
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		secret := secrets[name]
 		switch found, err := renameSecret(p.Run, name, &secret.Secret); {
 		case !found && !secret.Typed && p.args.omitsTasks():
 			continue
-		case secret.Err != nil: // it still counts as supplied, so that Needs does not ask for it too
-			unreadable = errors.Join(unreadable, secret.Err)
+		case secret.Err != nil: // a faulty Secret still counts as supplied, so that Needs does not ask for it too
+			problems = errors.Join(problems, secret.Err)
 		case !found:
 			return fmt.Errorf("--secret %s: the run refers to no Secret of that name; "+
 				"correct the name, or bind a workspace with -w WORKSPACE=secret:%[1]s", name)
 		case err != nil:
-			return fmt.Errorf("--secret %s: %w", name, err)
+			problems = errors.Join(problems, fmt.Errorf("--secret %s: %w", name, err))
 		}
 		p.Secrets = append(p.Secrets, secret.Secret)
 		for _, s := range p.Uploads {
@@ -48,7 +48,7 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) (unreadable error) {
 			}
 		}
 	}
-	return unreadable
+	return problems
 }
 
 var (

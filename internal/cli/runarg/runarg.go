@@ -47,7 +47,7 @@ type Flags struct {
 // AddFlags adds the flags of a cluster.Flags, and --last.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	f.AddNamespaceFlags(flags)
-	flags.BoolVar(&f.last, "last", false, "select the newest run in the namespace that is not part of a PipelineRun")
+	flags.BoolVarP(&f.last, "last", "L", false, "select the newest run in the namespace that is not part of a PipelineRun")
 }
 
 // UseProjectCluster makes a command look where millrace run creates the project's runs, unless -n or arg, the argument RUN, has a namespace.

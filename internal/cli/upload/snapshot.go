@@ -79,7 +79,7 @@ func startSnapshot(ctx context.Context, source *source, hashOnly bool) *snapshot
 func (s *snapshot) take(ctx context.Context) error {
 	for attempt := 1; ; attempt++ {
 		if s.closeSpool(); !s.hashOnly {
-			if s.spool = newSpool(); s.spool == nil {
+			if s.spool = worktree.UnlinkedFile(); s.spool == nil {
 				return nil
 			}
 		}
@@ -155,16 +155,6 @@ func (s *snapshot) closeSpool() {
 		_ = s.spool.Close() // its content is no longer needed
 		s.spool = nil
 	}
-}
-
-// newSpool creates a temporary file and unlinks it. It returns nil if the file cannot be created.
-func newSpool() *os.File {
-	file, err := os.CreateTemp(worktree.CacheDir(), "millrace-upload")
-	if err != nil {
-		return nil
-	}
-	_ = os.Remove(file.Name()) // the file is usable either way
-	return file
 }
 
 // A spoolWriter writes to the spool file, and fails after a cancellation. It records its own write errors, so that the caller can

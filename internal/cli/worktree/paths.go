@@ -64,3 +64,13 @@ func CacheDir() string {
 	}
 	return dir
 }
+
+// UnlinkedFile creates a temporary file and unlinks it. It returns nil if the file cannot be created.
+func UnlinkedFile() *os.File {
+	file, err := os.CreateTemp(CacheDir(), "millrace-upload")
+	if err != nil {
+		return nil
+	}
+	_ = os.Remove(file.Name()) // the file is usable either way
+	return file
+}

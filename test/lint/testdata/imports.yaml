@@ -275,7 +275,7 @@ internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
   internal/base/pac, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
-internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal]
+internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, crds/graph, internal/cli/cluster, internal/cli/command, internal/cli/sleep, internal/cli/terminal, reconcile/call,
   reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []

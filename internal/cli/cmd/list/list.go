@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/rest"
@@ -37,7 +38,7 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "list the latest runs",
 		Long: "millrace list shows every unfinished run and the latest completed runs, newest first. It leaves\n" +
 			"out the runs that are part of a PipelineRun. The first column can be passed to the other commands.",
-		Args: cobra.NoArgs,
+		Args: cobra.NoArgs, SuggestFor: []string{"get", "ls", "pr", "tr", "pipelinerun", "taskrun"},
 		RunE: func(c *cobra.Command, _ []string) error {
 			if limit < 0 {
 				return command.Usagef("--limit=%d is negative; use a number of runs, or 0 for only the unfinished ones", limit)
@@ -82,9 +83,10 @@ func New(streams command.Streams) *cobra.Command {
 type listedRun struct {
 	Kind     string `json:"kind"`
 	Metadata struct {
-		Name              string    `json:"name"`
-		Namespace         string    `json:"namespace"`
-		CreationTimestamp time.Time `json:"creationTimestamp"`
+		Name              string            `json:"name"`
+		Namespace         string            `json:"namespace"`
+		CreationTimestamp time.Time         `json:"creationTimestamp"`
+		OwnerReferences   []metav1.TypeMeta `json:"ownerReferences,omitempty"`
 	} `json:"metadata"`
 	Status struct {
 		Conditions     crds.Conditions `json:"conditions"`
@@ -97,8 +99,11 @@ type listedRun struct {
 func listRuns(ctx context.Context, client *cluster.Client) (runs []listedRun, _ error) {
 	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
 		err := cluster.Each(ctx, func() *rest.Request { return client.TopLevel(kind) }, func(run *listedRun) {
-			run.Kind = kind
-			runs = append(runs, *run)
+			// A TaskRun that belongs to a run, but is not one of its tasks, copies that run's files.
+			owner := cmp.Or(run.Metadata.OwnerReferences...).Kind
+			if run.Kind, run.Metadata.OwnerReferences = kind, nil; kind == crds.KindPipelineRun || owner != crds.KindPipelineRun && owner != crds.KindTaskRun {
+				runs = append(runs, *run)
+			}
 		})
 		if err != nil {
 			return nil, fmt.Errorf("list %ss: %w", kind, err)
