@@ -37,8 +37,9 @@ func TestStepCountsTheAlteredFilesAndNamesTheOneThatMattersMost(t *testing.T) {
 	} {
 		p := newPod(t)
 		var files []edits.File
+		uploaded, committed := edits.Sum(strings.NewReader("new"), 3), edits.Sum(strings.NewReader("old"), 3)
 		for _, name := range []string{"gone", "a", "b"} {
-			files = append(files, edits.File{Path: p.path(name), Uploaded: edits.Sum(strings.NewReader("new"), 3), Committed: edits.Sum(strings.NewReader("old"), 3)})
+			files = append(files, edits.File{Path: p.path(name), Uploaded: uploaded, Committed: committed})
 		}
 		p.must(os.WriteFile(p.path("a"), []byte("new"), 0o644))
 		p.must(os.WriteFile(p.path("b"), []byte("new"), 0o644))

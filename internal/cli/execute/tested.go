@@ -97,10 +97,8 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 		if len(reports) == 0 {
 			group = &found.unseen
 		}
-		for _, step := range task.Status.Steps {
-			if step.TerminationReason == "Skipped" && !task.IsFailed() && len(reports)+len(task.Spec.Workspaces) > 0 {
-				found.warnings = append(found.warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name+"/"+step.Name))
-			}
+		if len(reports)+len(task.Spec.Workspaces) > 0 {
+			found.warnings = append(found.warnings, skippedSteps(name, task)...)
 		}
 		for _, r := range reports {
 			if r.State == edits.Intact {
@@ -119,4 +117,14 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 		}
 	}
 	return found
+}
+
+// skippedSteps returns a warning for each step that a when expression has skipped. A failure skips steps too, but needs no warning.
+func skippedSteps(name string, task *crds.TaskRun) (warnings []string) {
+	for _, step := range task.Status.Steps {
+		if step.TerminationReason == "Skipped" && !task.IsFailed() {
+			warnings = append(warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name+"/"+step.Name))
+		}
+	}
+	return warnings
 }

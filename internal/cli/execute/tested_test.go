@@ -92,7 +92,8 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 		publish = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD; cp ../unit.yaml $CLUSTER"
 	)
 	userEdits := []string{
-		"w main $V", "w main $V; w new$V x", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra", "git add -A; " + commit + " --allow-empty -m $V", ":",
+		"w main $V", "w main $V; w new$V x", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra",
+		"git add -A; " + commit + " --allow-empty -m $V", ":",
 		"NAME=unit; " + task, "NAME=renamed; " + task + "; git add -A; " + commit + " -m $V", "NAME=unit; " + task + "; " + publish,
 		"NAME=unit; " + task + "; " + publish + "; w main $V",
 	}

@@ -60,7 +60,7 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 // SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload.
 func (p *Plan) SeemsToReplaceUpload(completed runspec.Run, children []runspec.Run) bool {
 	executed := asExecuted(completed, children)
-	return slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload)) > 0 })
+	return slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload, false)) > 0 })
 }
 
 // skippedUsers returns a warning for each skipped task that would have mounted an upload. In a nested pipeline, any workspace may be one.
@@ -123,7 +123,7 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 			warnings = append(warnings, fmt.Sprintf("no task's subPath has your changes to %s", pure.List(unmounted)))
 		}
 		if !p.args.AllowClone {
-			warnings = slices.Concat(warnings, p.checkClones(users, upload), commitReaders(users))
+			warnings = slices.Concat(warnings, p.checkClones(users, upload, true), commitReaders(users))
 		}
 	}
 	return warnings, err
@@ -143,14 +143,17 @@ func commitReaders(tasks []*sourceTask) (warnings []string) {
 }
 
 // checkClones returns a warning for each user of an upload that may put a commit in it. The steps check only the changed files, so they
-// would miss another commit below those files, or a clone beside them.
-func (p *Plan) checkClones(users []*sourceTask, upload string) (warnings []string) {
+// would miss another commit below those files, or a clone beside them. withUnknown adds the clones whose directory is a variable.
+func (p *Plan) checkClones(users []*sourceTask, upload string, withUnknown bool) (warnings []string) {
 	into, s := p.Uploads[slices.Index(p.Uploaded(), upload)].Into, p.args.substitution
 	foundOwn := s != nil && len(s.tasksLeftOut)+len(s.steps) > 0 // so the remaining clones are of other repositories
 	for _, t := range users {
 		usedAfter := slices.ContainsFunc(users, func(other *sourceTask) bool { return other != t && !other.final && !t.follows(other) })
 		dirs := slices.DeleteFunc(t.commitDirs(upload), func(dir string) bool {
-			return !contains(dir, into) && !strings.Contains(dir, "$") && (foundOwn || !contains(into, dir) || dependencyDir.MatchString("/"+dir))
+			if strings.Contains(dir, "$") {
+				return !withUnknown
+			}
+			return !contains(dir, into) && (foundOwn || !contains(into, dir) || dependencyDir.MatchString("/"+dir))
 		})
 		if len(dirs) > 0 && !t.final && (usedAfter || !slices.ContainsFunc(users, t.follows)) {
 			warnings = append(warnings, fmt.Sprintf("%s may put a commit in %q of workspace %q, in place of your files; "+

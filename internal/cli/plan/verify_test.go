@@ -114,23 +114,23 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 		},
 		"no user remains": {files: beforeTest(`taskRef: {name: lint}`), args: Arguments{Only: []string{"first"}}, want: unused},
 
-		"the steps see a deletion":   {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x"))},
-		"harmless git commands":      {files: beforeTest(inline("git stash list; git clean -fdx build/; git -C /tmp/tools checkout v1"))},
-		"--skip":                     {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
-		"--allow-clone":              {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
-		"beside the upload":          {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
-		"beside it by path":          {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source, subPath: b}]`), into: "app"},
-		"credentials":                {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: basic-auth, workspace: source}]`)},
-		"clone of a tool":            {files: beforeTest(inline("git clone --depth 1 https://example.test/r /tmp/r && /tmp/r/check ."))},
-		"tool in the home directory": {files: beforeTest(inline("git clone https://example.test/r ${HOME}/r"))},
-		"comment and message":        {files: beforeTest(inline("# git clone x .\necho run git clone x first"))},
-		"build directory":            {files: beforeTest(inline("rm -rf build/*; git describe"))},
-		"inside a build directory":   {files: beforeTest(inline("mkdir -p build && cd build && rm -rf ./*"))},
-		"trailing comment":           {files: beforeTest(inline("make # needs git clone first"))},
-		"temporary directory":        {files: beforeTest(inline("cd \"$(mktemp -d)\"; git clone https://example.test/r; cd r; make"))},
-		"dependency":                 {files: beforeTest(inline("git clone https://example.test/r third_party/r"))},
-		"similar name":               {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
-		"after the test":             {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
+		"the steps see a deletion": {files: beforeTest(inline("rm -rf ./*\nwget -O- https://example.test/r | tar x"))},
+		"harmless git commands":    {files: beforeTest(inline("git stash list; git clean -fdx build/; git -C /tmp/tools checkout v1"))},
+		"--skip":                   {files: beforeTest(catalogRef), args: Arguments{Skip: []string{"first"}}},
+		"--allow-clone":            {files: beforeTest(catalogRef), args: Arguments{AllowClone: true}},
+		"beside the upload":        {files: beforeTest(catalogRef + `, params: [{name: subdirectory, value: config}]`), into: "app"},
+		"beside it by path":        {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source, subPath: b}]`), into: "app"},
+		"credentials":              {files: beforeTest(`taskRef: {name: git-clone}, workspaces: [{name: basic-auth, workspace: source}]`)},
+		"clone of a tool":          {files: beforeTest(inline("git clone --depth 1 https://example.test/r /tmp/r && /tmp/r/check ."))},
+		"tool in $HOME":            {files: beforeTest(inline("git clone https://example.test/r ${HOME}/r"))},
+		"comment and message":      {files: beforeTest(inline("# git clone x .\necho run git clone x first"))},
+		"build directory":          {files: beforeTest(inline("rm -rf build/*; git describe"))},
+		"inside a build directory": {files: beforeTest(inline("mkdir -p build && cd build && rm -rf ./*"))},
+		"trailing comment":         {files: beforeTest(inline("make # needs git clone first"))},
+		"temporary directory":      {files: beforeTest(inline("cd \"$(mktemp -d)\"; git clone https://example.test/r; cd r; make"))},
+		"dependency":               {files: beforeTest(inline("git clone https://example.test/r third_party/r"))},
+		"similar name":             {files: beforeTest(`taskRef: {name: clone-database}, ` + toOutput)},
+		"after the test":           {files: withTasks(`{name: first, ` + inline("make") + `}, {name: c, runAfter: [first], ` + catalogRef + `}`)},
 		"propagated workspace": {files: withSpec("PipelineRun", "r",
 			`workspaces: [{name: source, emptyDir: {}}],
 			pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{image: i, args: [$(workspaces.source.path)]}]}}]}`)},
@@ -240,4 +240,15 @@ func TestVerifyCompletedNamesTheChangesThatNoTaskMounts(t *testing.T) {
 	require.NoError(t, yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], childReferences: [{pipelineTaskName: a}]}`), &completed.Status))
 	got := verdict(r.VerifyCompleted(&completed, nil, map[string][]string{"source": {"app/a", "apple", "lib/b"}}))
 	require.Equal(t, got, "no task's subPath has your changes to apple, lib/b")
+}
+
+// A step may move the sources and clone a dependency beside them, as a GOPATH build does. That must not fail the command.
+func TestOnlyACloneIntoAKnownDirectorySeemsToReplaceAnUpload(t *testing.T) {
+	filetest.InNewDir(t)
+	for dir, want := range map[string]bool{".": true, "$GOPATH/src/lib": false} {
+		r := mustBuild(t, withTasks(`{name: a, `+inline("git clone url "+dir+"; make")+`}`), Arguments{Workspaces: []string{"source=."}})
+		completed := *r.Run.(*crds.PipelineRun)
+		require.NoError(t, yaml.Unmarshal([]byte(`childReferences: [{pipelineTaskName: a}]`), &completed.Status))
+		require.Equal(t, r.SeemsToReplaceUpload(&completed, nil), want)
+	}
 }

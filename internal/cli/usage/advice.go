@@ -2,14 +2,14 @@ package usage
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"millrace/crds"
+	"millrace/internal/base/yamlread"
 	"millrace/internal/stepusage"
 )
 
@@ -110,8 +110,8 @@ type Report struct {
 // Report returns the combined step with its advice.
 func (h History) Report() Report {
 	r := Report{Step: h.Combined(), Task: h.Task, Measurements: len(h.Samples)}
-	if r.MemoryBytes > 0 {
-		_ = yaml.Unmarshal([]byte(advisedResources(r.Step)), &r) // the text has only quantities
+	if advice, err := yamlread.ToJSON([]byte(advisedResources(r.Step))); err == nil && r.MemoryBytes > 0 {
+		_ = json.Unmarshal(advice, &r) // sets only Advised
 	}
 	return r
 }

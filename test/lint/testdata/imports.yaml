@@ -300,7 +300,7 @@ internal/cli/terminal: [internal/base/pure]
 internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
   test/util/require]
-internal/cli/usage: [crds, internal/cli/terminal, internal/stepusage]
+internal/cli/usage: [crds, internal/base/yamlread, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver,
   test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
