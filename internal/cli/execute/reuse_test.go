@@ -432,6 +432,22 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 	}
 }
 
+func TestExpiredPVCIsDeletedAfterAnUpdateUnlessARunHasTakenIt(t *testing.T) {
+	for update, want := range map[string]int{"annotations: {changed: x}": 1, "labels: {changed: x}": 2, "ownerReferences: [{uid: rerun}]": 2} {
+		n := newNamespace(t, "a/f", "b/f")
+		claim, updated := path.Base(n.complete(n.start("./a"), "True").volume), false
+		n.Handle("DELETE .*/"+claim, func(w http.ResponseWriter, r *http.Request) {
+			if !updated {
+				n.Apply(cluster.ResourceClaims+"/ci/"+claim, "metadata: {"+update+"}")
+			}
+			updated = true
+			n.Model.ServeHTTP(w, r)
+		})
+		n.start("./b")
+		require.Equal(t, []any{updated, len(n.Objects(cluster.ResourceClaims))}, []any{true, want})
+	}
+}
+
 func TestTakeoverIsNotRepeatedAfterAnotherUsersFiles(t *testing.T) {
 	n := newNamespace(t, "a=a")
 	used, denials := map[string]bool{}, 0

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/helperpod"
 	"millrace/internal/cli/runspec"
@@ -56,8 +57,8 @@ func recordOf(claim *metav1.PartialObjectMetadata) (r record) {
 // skippedTakeovers is the first value of record.Skip. A failed takeover costs an additional pod, and the steps will probably leave such files again.
 const skippedTakeovers = 20
 
-// takeoverAttempts limits how often a takeover is tried while something else updates the PVC.
-const takeoverAttempts = 3
+// writeAttempts limits how often a takeover or a deletion is tried while something else updates the PVC.
+const writeAttempts = 3
 
 // A reuse holds the PVCs of one source.
 type reuse struct {
@@ -129,23 +130,30 @@ func (v *Volumes) reuseClaims(ctx context.Context, run metav1.Object, source *so
 // upload is complete. So the PVC survives if the run is deleted before it starts, as --watch does after a second edit.
 func (v *Volumes) takeOver(ctx context.Context, run metav1.Object, source *source, claim *metav1.PartialObjectMetadata) bool {
 	taken := metav1.ObjectMeta{
-		ResourceVersion: claim.ResourceVersion, // only one command can win
-		Labels:          labels.Merge(claim.Labels, source.claim.Labels), OwnerReferences: append(runspec.OwnedBy(run), claim.OwnerReferences...),
+		Labels: labels.Merge(claim.Labels, source.claim.Labels), OwnerReferences: append(runspec.OwnedBy(run), claim.OwnerReferences...),
 	}
 	if source.claim.Labels[crds.LabelTemporary] == "" {
 		delete(taken.Labels, crds.LabelTemporary)
 	}
-	err := v.setOwners(ctx, claim.Name, taken)
-	// Kubernetes updates a PVC soon after its last pod has ended. Another command's takeover would have changed the labels.
-	for attempt := 1; apierrors.IsConflict(err) && attempt < takeoverAttempts; attempt++ {
+	return v.unlessTaken(ctx, claim, func(version string) error {
+		taken.ResourceVersion = version // only one command can win
+		return v.setOwners(ctx, claim.Name, taken)
+	}) == nil
+}
+
+// unlessTaken calls write with a PVC's resourceVersion. It tries again after a conflict, because Kubernetes updates a PVC soon after its last
+// pod has ended. It gives up if another command has taken the PVC, which changes the labels or the owners.
+func (v *Volumes) unlessTaken(ctx context.Context, claim *metav1.PartialObjectMetadata, write func(version string) error) error {
+	err := write(claim.ResourceVersion)
+	for attempt := 1; apierrors.IsConflict(err) && attempt < writeAttempts; attempt++ {
 		current, getErr := cluster.Get[metav1.PartialObjectMetadata](ctx, v.Client, cluster.ResourceClaims, claim.Name)
-		if getErr != nil || current.UID != claim.UID || current.DeletionTimestamp != nil || !maps.Equal(current.Labels, claim.Labels) {
-			return false
+		if getErr != nil || current.UID != claim.UID || !current.DeletionTimestamp.Equal(claim.DeletionTimestamp) ||
+			!maps.Equal(current.Labels, claim.Labels) || !pure.Same(current.OwnerReferences, claim.OwnerReferences) {
+			break
 		}
-		taken.ResourceVersion = current.ResourceVersion
-		err = v.setOwners(ctx, claim.Name, taken)
+		err = write(current.ResourceVersion)
 	}
-	return err == nil
+	return err
 }
 
 // confirmTakeover returns an error if a rerun or a download has started to use a PVC while run was taking it over. Each of them checks the PVC's

@@ -255,11 +255,14 @@ func (v *Volumes) deleteClaims(ctx context.Context, expired []*metav1.PartialObj
 // deleteClaim deletes a PVC and removes its pvc-protection finalizer. With the finalizer, the completed pods would block
 // the deletion, and those pods are kept for their logs. If claim has a resourceVersion, deleteClaim fails if a run has taken the PVC over since.
 func (v *Volumes) deleteClaim(ctx context.Context, claim *metav1.PartialObjectMetadata) error {
-	options := &metav1.DeleteOptions{}
-	if claim.ResourceVersion != "" {
-		options.Preconditions = &metav1.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion}
-	}
-	if err := v.API.Delete().Namespace(v.Namespace).Resource(cluster.ResourceClaims).Name(claim.Name).Body(options).Do(ctx).Error(); err != nil {
+	err := v.unlessTaken(ctx, claim, func(version string) error {
+		options := &metav1.DeleteOptions{}
+		if version != "" {
+			options.Preconditions = &metav1.Preconditions{UID: &claim.UID, ResourceVersion: &version}
+		}
+		return v.API.Delete().Namespace(v.Namespace).Resource(cluster.ResourceClaims).Name(claim.Name).Body(options).Do(ctx).Error()
+	})
+	if err != nil {
 		return err
 	}
 	return call.UnlessGone(v.patchClaim(ctx, claim.Name, types.StrategicMergePatchType,
