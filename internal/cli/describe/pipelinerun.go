@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/runspec"
 	"millrace/reconcile/rerun"
 )
@@ -345,11 +346,7 @@ func (p *pipeline) skipDetail(node *graph.Node, skip crds.SkippedTask, needs []*
 func whenDetail(skip crds.SkippedTask) string {
 	var isFalse, unknown []string
 	for _, w := range skip.WhenExpressions {
-		values := make([]string, len(w.Values))
-		for i, value := range w.Values {
-			values[i] = strconv.Quote(value)
-		}
-		switch text := fmt.Sprintf("%q %s [%s]", w.Input, w.Operator, strings.Join(values, ", ")); {
+		switch text := fmt.Sprintf("%q %s [%s]", w.Input, w.Operator, strings.Join(pure.Map(w.Values, strconv.Quote), ", ")); {
 		case w.CEL != "":
 			unknown = append(unknown, w.CEL)
 		case strings.Contains(text, "$("):

@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/internal/base/cachespec"
+	"millrace/internal/base/pure"
 )
 
 // checkCaches warns about the entries of crds.AnnotationCache that a task cannot use. Admission reports those that are wrong for any task.
@@ -145,10 +146,7 @@ func (a cacheAnnotation) checkPipeline(s cacheScope, spec *crds.PipelineSpec, at
 }
 
 func (a cacheAnnotation) checkTaskNames(tasks []cacheTask) {
-	names := make([]string, 0, len(tasks))
-	for _, t := range tasks {
-		names = append(names, t.name)
-	}
+	names := pure.Map(tasks, func(t cacheTask) string { return t.name })
 	if slices.Contains(names, "") { // a nested pipeline is not in the files
 		return
 	}

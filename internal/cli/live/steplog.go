@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
 )
@@ -54,12 +55,8 @@ func (s *stepLog) Line(text string) {
 // lastLines returns the lines that are kept in memory, safe to print.
 func (s *stepLog) lastLines(colour bool) []string {
 	s.mu.Lock()
-	lines := slices.Clone(s.last)
-	s.mu.Unlock()
-	for i, line := range lines {
-		lines[i] = terminal.LogLine(line, colour)
-	}
-	return lines
+	defer s.mu.Unlock()
+	return pure.Map(s.last, func(line string) string { return terminal.LogLine(line, colour) })
 }
 
 // Close prints the whole log of a failed step, and otherwise its last lines.

@@ -11,6 +11,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/reconcile/rerun"
 )
 
@@ -65,11 +66,8 @@ func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 }
 
 // Workspaces returns the names of the workspaces that a run binds.
-func Workspaces(run metav1.Object) (names []string) {
-	for _, b := range Bindings(run) {
-		names = append(names, b.Name)
-	}
-	return names
+func Workspaces(run metav1.Object) []string {
+	return pure.Map(Bindings(run), func(b crds.WorkspaceBinding) string { return b.Name })
 }
 
 // IsRerun reports whether run reuses tasks of an earlier run. crds.AnnotationRerunOf alone does not show that, because a copy of a rerun has it too.

@@ -233,7 +233,7 @@ internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, i
 internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
-internal/cli/cmd/config: [internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
+internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
   internal/controller/manager, internal/controller/settings, internal/remote/resolver]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
@@ -274,8 +274,8 @@ internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
-  internal/base/pac, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
-internal/cli/live: [internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
+  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
+internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, crds/graph, internal/cli/cluster, internal/cli/command, internal/cli/sleep, internal/cli/terminal, reconcile/call,
   reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
@@ -291,7 +291,7 @@ internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/pri
   reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
-internal/cli/runspec: [crds, reconcile/rerun]
+internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/controller/config"
@@ -79,11 +80,9 @@ type configMapKeyReport struct {
 }
 
 func flagReports(origins []config.Origin) []flagReport {
-	all := make([]flagReport, 0, len(origins))
-	for _, o := range origins {
-		all = append(all, flagReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()})
-	}
-	return all
+	return pure.Map(origins, func(o config.Origin) flagReport {
+		return flagReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()}
+	})
 }
 
 // readConfigMaps reads the settings from the cluster, with a short timeout.

@@ -85,11 +85,9 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 	} else if format != "text" {
 		return command.PrintJSONOrYAML(streams.Out, format, pure.Map(histories, usage.History.Report))
 	}
-	rows := make([]usage.Row, len(histories))
-	for i, h := range histories {
-		rows[i].Step = h.Combined()
-		rows[i].Label = fmt.Sprintf("%s : %s (%d)", h.Task, rows[i].Name, len(h.Samples))
-	}
+	rows := pure.Map(histories, func(h usage.History) usage.Row {
+		return usage.Row{Step: h.Combined(), Label: fmt.Sprintf("%s : %s (%d)", h.Task, h.Samples[0].Name, len(h.Samples))}
+	})
 	lines := slices.Concat(usage.Table(rows), []string{"", legend}, usage.Advice(histories))
 	_, err = io.WriteString(streams.Out, strings.Join(lines, "\n")+"\n")
 	return err
