@@ -36,6 +36,8 @@ func reconcilesAreBounded(c checker) {
 			budget += forFinalState
 		case e.Resource == "resolutionrequests" && created(e):
 			budget += each
+		case isController(e.Actor) && e.Resource == "taskruns" && e.Verb == "create" && e.Code == http.StatusForbidden:
+			budget++ // a run tries again when a quota rejects its TaskRun; I11b limits how often
 		}
 	})
 	c.onWrite("pods", func(e apiserver.Exchange) {

@@ -100,9 +100,14 @@ var scripts = map[string][]string{
 		withPod + "report a Running {waiting|exit=0}; delete-pod a; fail a",
 		withPod + "report a Running running; delete-pod a; retry a {is=TaskRunTimeout|}",
 	},
-	"I6":  {"taskrun a; {succeed a; idle|idle; succeed a}"},
-	"I6b": {"taskrun a; scrape reconciles={20|21}", withPod + "pod a -retry1; scrape reconciles={40|41}"},
-	"I7":  {"exist 2 pods; scrape cached-pods={2|3} version=9", "exist 0 pods; scrape {cached-pods=0|queue=0}"},
+	"I6": {"taskrun a; {succeed a; idle|idle; succeed a}"},
+	"I6b": {
+		"taskrun a; scrape reconciles={20|21}",
+		withPod + "pod a -retry1; scrape reconciles={40|41}",
+		"taskrun a; over-quota {taskruns|pods}; scrape reconciles=21",
+		"taskrun a; over-quota taskruns; scrape reconciles={21|22}",
+	},
+	"I7": {"exist 2 pods; scrape cached-pods={2|3} version=9", "exist 0 pods; scrape {cached-pods=0|queue=0}"},
 	"I8": {
 		"taskrun a; {set|unguarded} a pod=a-pod",
 		sequence + "{set|unguarded} p children=a,b",

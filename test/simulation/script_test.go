@@ -266,8 +266,10 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 				time.Sleep(29 * time.Second / time.Duration(number(arg)))
 			}
 		},
-		"grant": func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
-		"lease": func() { s.lease(leaseName, "") },
+		// "over-quota" fakes a create request that a ResourceQuota rejects.
+		"over-quota": func() { s.request("create", subject, runKey("b"), 403, "") },
+		"grant":      func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
+		"lease":      func() { s.lease(leaseName, "") },
 		// "assign" acquires a shard Lease. Only "assign blue" puts the namespace blue in that shard.
 		"assign":  func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
