@@ -2,6 +2,7 @@ package pure
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -21,4 +22,12 @@ func Map[T, U any](items []T, convert func(T) U) []U {
 		out[i] = convert(item)
 	}
 	return out
+}
+
+// Prefer returns a new slice with the items that satisfy wanted, or with all of them if none does.
+func Prefer[T any](items []T, wanted func(T) bool) []T {
+	if !slices.ContainsFunc(items, wanted) {
+		return slices.Clone(items)
+	}
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !wanted(item) })
 }

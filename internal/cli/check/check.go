@@ -15,7 +15,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
@@ -40,7 +39,7 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	all, ofFirstTasks := p.Needs(func(n plan.Need) *crds.TaskSpec {
-		if task, err := call.Get[crds.Task](ctx, requestFor(client, n), crds.KindTask); err == nil {
+		if task, err := call.Get[crds.Task](ctx, client.Object(n.Kind, n.Namespace, n.Name), crds.KindTask); err == nil {
 			return &task.Spec
 		}
 		return nil
@@ -91,26 +90,16 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	}
 }
 
-func requestFor(client *cluster.Client, n plan.Need) *rest.Request {
-	request := client.API.Get().Namespace(cmp.Or(n.Namespace, client.Namespace)).Resource(strings.ToLower(n.Kind) + "s").Name(n.Name)
-	switch n.Kind {
-	case crds.KindTask, crds.KindPipeline:
-		request.AbsPath("/apis", crds.APIVersion)
-	case crds.KindStepAction:
-		request.AbsPath("/apis", crds.Group, crds.VersionStepActions)
-	}
-	return request
-}
-
 // unmet returns those uses of one object that lack the object, or their key in it.
 func unmet(ctx context.Context, client *cluster.Client, needs []plan.Need) (_ []plan.Need, exists bool) {
 	type keys struct{ Data, BinaryData map[string]any }
 	var object *keys
 	var err error
+	request := client.Object(needs[0].Kind, needs[0].Namespace, needs[0].Name)
 	if slices.ContainsFunc(needs, func(n plan.Need) bool { return n.Key != "" }) {
-		object, err = cluster.Read[keys](ctx, requestFor(client, needs[0]))
+		object, err = cluster.Read[keys](ctx, request)
 	} else { // leaves a Secret's data in the cluster
-		_, err = cluster.Read[metav1.PartialObjectMetadata](ctx, requestFor(client, needs[0]))
+		_, err = cluster.Read[metav1.PartialObjectMetadata](ctx, request)
 	}
 	if apierrors.IsNotFound(err) {
 		return needs, false

@@ -2,6 +2,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -12,6 +13,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"millrace/crds"
 	"millrace/reconcile/call"
 )
 
@@ -58,6 +60,20 @@ func (a Flags) ConnectCurrent(stderr io.Writer) (*Client, error) {
 // ScopeFlags returns the flags that select the namespace and cluster, for a kubectl command that is suggested to the user.
 func (c *Client) ScopeFlags() string {
 	return strings.TrimSpace("-n " + c.Namespace + " " + c.KubectlFlags)
+}
+
+// Object returns a request for a Tekton definition, a CustomRun or an object of the core API group. The default namespace is the client's.
+func (c *Client) Object(kind, namespace, name string) *rest.Request {
+	request := c.API.Get().Namespace(cmp.Or(namespace, c.Namespace)).Resource(strings.ToLower(kind) + "s").Name(name)
+	switch kind {
+	case crds.KindTask, crds.KindPipeline:
+		request.AbsPath("/apis", crds.APIVersion)
+	case crds.KindStepAction:
+		request.AbsPath("/apis", crds.Group, crds.VersionStepActions)
+	case crds.KindCustomRun:
+		request.AbsPath("/apis", crds.APIVersionCustomRuns)
+	}
+	return request
 }
 
 // Get reads an object of the core API group.

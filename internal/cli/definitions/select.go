@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 )
@@ -154,9 +155,5 @@ func choiceOf(o *lint.Object) string { return strings.ToLower(o.Kind) + "/" + Na
 func Describe(o *lint.Object) string { return fmt.Sprintf("%s %q", o.Kind, NameOf(o)) }
 
 func listChoices(objects []*lint.Object) string {
-	var list strings.Builder
-	for _, o := range objects {
-		fmt.Fprintf(&list, "\n  %s (%s)", choiceOf(o), o.Position())
-	}
-	return list.String()
+	return indented(pure.Map(objects, func(o *lint.Object) string { return fmt.Sprintf("%s (%s)", choiceOf(o), o.Position()) }))
 }

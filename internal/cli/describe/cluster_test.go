@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"
@@ -123,7 +124,7 @@ func (p pipelineFixture) child(kind, task string, created int) metav1.ObjectMeta
 	p.Status.ChildReferences = append(p.Status.ChildReferences, crds.ChildStatusReference{Kind: kind, Name: name, PipelineTaskName: task})
 	return metav1.ObjectMeta{
 		Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(created),
-		Labels:          map[string]string{labelPipelineRun: p.Name, labelPipelineTask: task},
+		Labels:          map[string]string{labelPipelineRun: p.Name, runspec.LabelPipelineTask: task},
 		OwnerReferences: []metav1.OwnerReference{{UID: p.UID, Controller: new(true)}},
 	}
 }

@@ -22,9 +22,8 @@ import (
 
 // Millrace and Tekton both set these labels on child runs and pods.
 const (
-	labelPipelineRun  = "tekton.dev/pipelineRun"
-	labelPipelineTask = "tekton.dev/pipelineTask"
-	labelTaskRun      = "tekton.dev/taskRun"
+	labelPipelineRun = "tekton.dev/pipelineRun"
+	labelTaskRun     = "tekton.dev/taskRun"
 )
 
 // A snapshot holds the objects that describe a run. The lists are selected by label, so they may

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/retrymemory"
 )
 
@@ -61,7 +62,7 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		t.Memory = append(t.Memory, memory)
 		t.Detail = joinNonEmpty("; ", t.Detail, fmt.Sprintf("memory of step %s: %s", memory.Step, strings.Join(limits, " → ")))
 		if last := memory.Attempts[len(memory.Attempts)-1]; t.State == Succeeded && last.IsRaised() {
-			field := memoryField{tr.Labels[labelPipelineRun], tr.Labels[labelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
+			field := memoryField{tr.Labels[labelPipelineRun], tr.Labels[runspec.LabelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
 			t.memoryAdvice = append(t.memoryAdvice, memoryAdvice{field, last.Limit})
 		}
 	}

@@ -99,7 +99,7 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 		delete(owned, k)
 	}
 	for k, object := range owned {
-		task := object.GetLabels()[labelPipelineTask]
+		task := object.GetLabels()[runspec.LabelPipelineTask]
 		byTask[task] = append(byTask[task], child{crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object})
 	}
 	return byTask

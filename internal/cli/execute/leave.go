@@ -27,10 +27,14 @@ func (e *execution) leave(ctx context.Context, cause error) error {
 	}
 	defer e.uploader.Volumes.Release(ctx, e.run)
 	stalled, replaced := errors.As(cause, new(helperpod.StorageError)), errors.Is(cause, ErrOutdated)
-	if !e.plan.Debug && !stalled && !replaced && ctx.Err() == nil && !errors.As(cause, new(logs.UnknownTaskError)) {
+	mustCancel, question := e.plan.Debug || stalled || replaced, "Cancel "+name+"?"
+	if e.Watcher != nil {
+		question = "Stopped watching. " + question
+	}
+	if !mustCancel && ctx.Err() == nil && !errors.As(cause, new(logs.UnknownTaskError)) {
 		return fmt.Errorf("read the result of %s, which may still be running: %w\n%s", name, cause, strings.TrimSuffix(e.detachHelp(), "\n"))
 	}
-	if !e.plan.Debug && !stalled && !replaced && !e.ConfirmAfterInterrupt(ctx, e.cancelQuestion(name)) {
+	if !mustCancel && !e.ConfirmAfterInterrupt(ctx, question) {
 		e.Printf("\n%s", e.client.Farewell(ctx, e.run, e.detachHelp()))
 		return cause
 	}
@@ -54,13 +58,6 @@ func (e *execution) leave(ctx context.Context, cause error) error {
 
 // cancelPatience is how long --watch waits for a cancelled run to complete.
 const cancelPatience = 30 * time.Second
-
-func (e *execution) cancelQuestion(name string) string {
-	if e.Watcher != nil {
-		return "Stopped watching. Cancel " + name + "?"
-	}
-	return "Cancel " + name + "?"
-}
 
 // detachHelp returns the commands for a run that keeps running.
 func (e *execution) detachHelp() string {

@@ -36,7 +36,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	case len(found.warnings) == 0:
 		warnings = append(warnings, "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, "+
 			"and that the controller is 0.6.0 or later")
-	case found.anyLost && !e.plan.AllowClone && e.plan.SeemsToReplaceUpload(completed, children): // a test may also clean up after itself
+	case found.anyLost && e.plan.SeemsToReplaceUpload(completed, children): // a test may also clean up after itself
 		err = errors.Join(err, errors.New("a commit replaced your changes before any step had tested them; leave that task out, or pass --allow-clone"))
 	}
 	if e.Warn(warnings...); len(warnings) > 0 {

@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/yamlread"
+	"millrace/internal/cli/worktree"
 )
 
 const (
@@ -74,7 +75,8 @@ func findFiles(paths, overrides []string) ([]*file, error) {
 // symlinks where possible. A symlink to a parent of root is ignored, because following it could scan the whole disk.
 func walkManifests(root string, found func(name string)) error {
 	const separator = string(filepath.Separator)
-	visited, realRoot := map[string]bool{}, realPath(root)
+	visited := map[string]bool{}
+	realRoot, _ := worktree.Resolve(root) // WalkDir reports a path that cannot be resolved
 	for pending := []string{root}; len(pending) > 0; pending = pending[1:] {
 		// The trailing separator makes WalkDir enter pending[0] even if it is a symlink.
 		err := filepath.WalkDir(pending[0]+separator, func(name string, entry fs.DirEntry, err error) error {
@@ -84,13 +86,13 @@ func walkManifests(root string, found func(name string)) error {
 			case err != nil:
 				return err
 			case entry.IsDir():
-				resolved := realPath(name)
-				if visited[resolved] || entry.Name() == ".git" || entry.Name() == "node_modules" || entry.Name() == ".millrace-backup" {
+				resolved, _ := worktree.Resolve(name)
+				if visited[resolved] || entry.Name() == ".git" || entry.Name() == "node_modules" || entry.Name() == worktree.BackupName {
 					return fs.SkipDir
 				}
 				visited[resolved] = true
 			case entry.Type()&fs.ModeSymlink != 0 && isDirectory(name):
-				if !strings.HasPrefix(realRoot, strings.TrimSuffix(realPath(name), separator)+separator) {
+				if target, _ := worktree.Resolve(name); !strings.HasPrefix(realRoot, strings.TrimSuffix(target, separator)+separator) {
 					pending = append(pending, name)
 				}
 			case slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name))):
@@ -103,15 +105,6 @@ func walkManifests(root string, found func(name string)) error {
 		}
 	}
 	return nil
-}
-
-// realPath returns an absolute path without symbolic links, or path itself if that fails.
-func realPath(path string) string {
-	absolute, _ := filepath.Abs(path)
-	if resolved, err := filepath.EvalSymlinks(absolute); err == nil {
-		return resolved
-	}
-	return path
 }
 
 func isDirectory(path string) bool {

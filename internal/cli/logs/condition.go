@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
 )
 
@@ -29,15 +30,8 @@ func QuietPeriod(c crds.Condition) time.Duration {
 	return 5 * time.Second
 }
 
-// anyRun is *crds.TaskRun or *crds.PipelineRun.
-type anyRun interface {
-	versionedObject
-	Succeeded() crds.Condition
-	IsDone() bool
-}
-
 // waitAndReport is waitForChange, but reports the condition of a run that is slow to start running.
-func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName, run T,
+func waitAndReport[T runspec.Run](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName, run T,
 	read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	resource := strings.ToLower(kind) + "s"
 	if c := run.Succeeded(); p.Progress != nil && c.Reason != string(crds.TaskRunReasonRunning) { // both kinds use this reason

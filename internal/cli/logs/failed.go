@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 )
 
 // maxParallelReads limits the concurrent requests for the children of one PipelineRun.
@@ -50,7 +51,7 @@ func (p *logPrinter) printFailedTasks(ctx context.Context, key types.NamespacedN
 }
 
 // waitForCompletion returns the completed run with Follow, and otherwise run itself.
-func waitForCompletion[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName,
+func waitForCompletion[T runspec.Run](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName,
 	run T, read func(context.Context, types.NamespacedName) (T, error)) T {
 	var err error
 	for p.Follow && !run.IsDone() && err == nil {

@@ -128,7 +128,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	default:
 		condition = p.printPipelineRun(ctx, key, pipeline, p.isSelected)
 	}
-	if p.writer.lineCount() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
+	if p.writer.lines.Load() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
 		p.printNoOutput(kind, key, condition)
 	}
 	switch {

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,10 +15,7 @@ import (
 
 // taskGraph returns the dependencies of a run's tasks. It is empty until the pipeline is resolved.
 func taskGraph(run *crds.PipelineRun) *graph.Graph {
-	if run.Status.PipelineSpec == nil {
-		return &graph.Graph{}
-	}
-	g, _ := graph.Draw(run.Status.PipelineSpec, field.NewPath("spec")) // the controller reports the faults
+	g, _ := graph.Draw(cmp.Or(run.Status.PipelineSpec, &crds.PipelineSpec{}), field.NewPath("spec")) // the controller reports the faults
 	return g
 }
 

@@ -24,19 +24,13 @@ type lineWriter struct {
 func colours() []int { return []int{36, 33, 32, 35, 34, 31} }
 
 func (p *lineWriter) writeLine(label, text string) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.writeLocked(p.prefixLocked(label) + text + "\n")
+	return p.write(p.prefix(label) + text + "\n")
 }
 
 // prefix returns the text that precedes each line with the given label.
 func (p *lineWriter) prefix(label string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.prefixLocked(label)
-}
-
-func (p *lineWriter) prefixLocked(label string) string {
 	before, after := "", ""
 	if p.useColour {
 		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
@@ -44,7 +38,9 @@ func (p *lineWriter) prefixLocked(label string) string {
 	return before + "[" + terminal.Plain(label, "") + "]" + after + " "
 }
 
-func (p *lineWriter) writeLocked(line string) error {
+func (p *lineWriter) write(line string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.lines.Add(1)
 	_, err := io.WriteString(p.out, line)
 	if err != nil {
@@ -52,8 +48,6 @@ func (p *lineWriter) writeLocked(line string) error {
 	}
 	return err
 }
-
-func (p *lineWriter) lineCount() int64 { return p.lines.Load() }
 
 func (p *lineWriter) colourForLabelLocked(label string) int {
 	if p.colourIndex == nil {
@@ -69,7 +63,5 @@ func (p *lineWriter) colourForLabelLocked(label string) int {
 
 // notef prints a status message, prefixed with "-- " to distinguish it from log lines.
 func (p *lineWriter) notef(format string, args ...any) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	_ = p.writeLocked("-- " + terminal.Plain(fmt.Sprintf(format, args...), "") + "\n") // onError has the error
+	_ = p.write("-- " + terminal.Plain(fmt.Sprintf(format, args...), "") + "\n") // onError has the error
 }

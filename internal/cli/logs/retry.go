@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/sleep"
 )
 
@@ -106,9 +107,7 @@ func isPermanent(err error) bool {
 	}
 }
 
-type versionedObject interface{ GetResourceVersion() string }
-
-func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key types.NamespacedName,
+func getWithRetry[T runspec.Run](ctx context.Context, p *logPrinter, key types.NamespacedName,
 	read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
 	for retry := p.newRetrier(); ; {
 		if run, err = read(ctx, key); err == nil {
@@ -121,7 +120,7 @@ func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key typ
 }
 
 // waitForChange returns the run once its resourceVersion differs from that of previous.
-func waitForChange[T versionedObject](ctx context.Context, p *logPrinter, resource string, key types.NamespacedName,
+func waitForChange[T runspec.Run](ctx context.Context, p *logPrinter, resource string, key types.NamespacedName,
 	previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	for retry := p.newRetrier(); ; {
 		err := p.News(ctx, resource, key, previous.GetResourceVersion())

@@ -33,7 +33,7 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 			return run, err
 		}
 	}
-	linesBefore, failuresBefore := p.writer.lineCount(), p.failureCount()
+	linesBefore, failuresBefore := p.writer.lines.Load(), p.failureCount()
 	var sidecarStreams sync.WaitGroup
 	defer sidecarStreams.Wait()
 	show := func(run *crds.TaskRun, c container) *crds.TaskRun {
@@ -57,7 +57,7 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 	}
 	// Without Follow, one task is printed at a time, so the counts are those of this attempt.
 	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run)
-	if !p.Follow && unfinished && p.writer.lineCount() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
+	if !p.Follow && unfinished && p.writer.lines.Load() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
 		p.printNoOutput(crds.KindTaskRun, key, run.Succeeded())
 	}
 	return run, context.Cause(ctx)
@@ -200,10 +200,7 @@ func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 
 // stepContainers returns the run's step containers, or nil if the run has not started.
 func stepContainers(run *crds.TaskRun) (all []container) {
-	if run.Status.TaskSpec == nil {
-		return nil
-	}
-	for i, step := range run.Status.TaskSpec.Steps {
+	for i, step := range cmp.Or(run.Status.TaskSpec, &crds.TaskSpec{}).Steps {
 		name := nameOrUnnamed(step.Name, i)
 		all = append(all, container{"step", name, containerName("step-", name)})
 	}
@@ -211,10 +208,7 @@ func stepContainers(run *crds.TaskRun) (all []container) {
 }
 
 func sidecarContainers(run *crds.TaskRun) (all []container) {
-	if run.Status.TaskSpec == nil {
-		return nil
-	}
-	for i, sidecar := range run.Status.TaskSpec.Sidecars {
+	for i, sidecar := range cmp.Or(run.Status.TaskSpec, &crds.TaskSpec{}).Sidecars {
 		name := containerName("sidecar-", nameOrUnnamed(sidecar.Name, i))
 		all = append(all, container{"container", name, name})
 	}

@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
 )
 
@@ -33,10 +35,7 @@ func CheckTasks(run metav1.Object, names []string) error {
 	if spec == nil {
 		return nil
 	}
-	var known []string
-	for _, task := range slices.Concat(spec.Tasks, spec.Finally) {
-		known = append(known, task.Name)
-	}
+	known := pure.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
 	for _, name := range names {
 		if !slices.Contains(known, name) {
 			return UnknownTaskError(fmt.Sprintf("--task %s: the run has no such task; use one of %s", name, strings.Join(known, ", ")))

@@ -177,14 +177,11 @@ func (w usageWalker) follow(referrer *lint.Object, ref nameRef, args Arguments) 
 	case found != nil:
 		w.object(found, args)
 	default:
+		kinds := []string{crds.KindPipelineRun, crds.KindTaskRun, crds.KindPipeline, crds.KindTask, crds.KindStepAction}
 		for _, o := range w.inputs.Objects {
-			if o.Name == ref.name && o.Typed == nil && !slices.Contains(knownKinds(), o.Kind) || o.Name == "" && o.Kind == ref.kind {
+			if o.Name == ref.name && o.Typed == nil && !slices.Contains(kinds, o.Kind) || o.Name == "" && o.Kind == ref.kind {
 				w.used[o] = true
 			}
 		}
 	}
-}
-
-func knownKinds() []string {
-	return []string{crds.KindPipelineRun, crds.KindTaskRun, crds.KindPipeline, crds.KindTask, crds.KindStepAction}
 }

@@ -72,8 +72,6 @@ type Plan struct {
 	Unused  []*lint.Object // the objects in the files that the run leaves out
 	ReadAt  time.Time      // a download keeps the files that changed later
 
-	AllowClone bool // a task may replace an upload
-
 	Findings []lint.Finding
 	Summary  []string // what runs, on which files, and which values were guessed
 	Warnings []string
@@ -130,7 +128,7 @@ func New(in Input) (*Plan, error) {
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
-	p.inputs, p.AllowClone = in.Definitions.Inputs, in.AllowClone
+	p.inputs = in.Definitions.Inputs
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }
 

@@ -44,7 +44,7 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		return p.namedClones()
 	}
 	var own, unknown, repeats []fetch
-	for _, f := range prefer(p.fetches, func(f fetch) bool { return !f.task.pushes() }) { // a task that pushes needs a real clone
+	for _, f := range pure.Prefer(p.fetches, func(f fetch) bool { return !f.task.pushes() }) { // a task that pushes needs a real clone
 		if isOwn, known := p.isOwn(f.url); isOwn {
 			own = append(own, f)
 		} else if clonedURL.MatchString(f.url) {
@@ -54,8 +54,8 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		}
 	}
 	if len(own) == 0 {
-		own = prefer(unknown, func(f fetch) bool { return !otherRepository.MatchString(f.url + f.name() + f.workspace) })
-		own = prefer(own, func(f fetch) bool { return f.workspace != "" && !f.doesMore })
+		own = pure.Prefer(unknown, func(f fetch) bool { return !otherRepository.MatchString(f.url + f.name() + f.workspace) })
+		own = pure.Prefer(own, func(f fetch) bool { return f.workspace != "" && !f.doesMore })
 		if slices.ContainsFunc(own, func(f fetch) bool { return f.url != own[0].url }) {
 			return nil, fmt.Errorf("cannot tell which of %s clones this repository; name it with --clone-task, as in --clone-task %s",
 				pure.List(pure.Map(own, fetch.String)), own[0].name())
@@ -67,21 +67,13 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		return nil, nil
 	}
 	// A clone of another revision, such as the target branch of a pull request, stays.
-	revision := prefer(own, func(f fetch) bool { return f.revision == p.facts.commit })[0].revision
+	revision := pure.Prefer(own, func(f fetch) bool { return f.revision == p.facts.commit })[0].revision
 	own = slices.DeleteFunc(own, func(f fetch) bool {
 		return f.revision != revision && f.revision != "" && revision != "" && f.workspace != ""
 	})
 	return append(own, slices.DeleteFunc(repeats, func(f fetch) bool {
 		return !slices.ContainsFunc(own, func(first fetch) bool { return clonedURL.FindStringSubmatch(f.url)[1] == path.Join(first.task.path...) })
 	})...), nil
-}
-
-// prefer returns the items that satisfy wanted, or all of them if none does.
-func prefer[T any](items []T, wanted func(T) bool) []T {
-	if !slices.ContainsFunc(items, wanted) {
-		return slices.Clone(items)
-	}
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !wanted(item) })
 }
 
 // namedClones returns the tasks and steps that --clone-task names.

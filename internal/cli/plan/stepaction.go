@@ -25,8 +25,7 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, t
 		local, err := e.find(referrer, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef)
 		if err != nil {
 			return err
-		}
-		if local == nil {
+		} else if local == nil {
 			continue
 		}
 		action := definition[crds.StepAction](local)

@@ -57,10 +57,11 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 }
 
-// SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload.
+// SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload, without --allow-clone.
 func (p *Plan) SeemsToReplaceUpload(completed runspec.Run, children []runspec.Run) bool {
 	executed := asExecuted(completed, children)
-	return slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload, false)) > 0 })
+	return !p.args.AllowClone &&
+		slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload, false)) > 0 })
 }
 
 // skippedUsers returns a warning for each skipped task that would have mounted an upload. In a nested pipeline, any workspace may be one.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/terminal"
 )
 
@@ -141,7 +142,7 @@ func (r *Report) Print(out io.Writer) error {
 		p.linef("%s  %s", strings.ToUpper(string(f.Severity)), f.Problem)
 		switch {
 		case len(f.BlocksTrialIn) > 0:
-			p.linef(" blocks  %s, and step 1 in %s", f.impact.blocks, abridge(f.BlocksTrialIn))
+			p.linef(" blocks  %s, and step 1 in %s", f.impact.blocks, pure.List(f.BlocksTrialIn))
 		case len(f.Blocks) > 0:
 			p.linef(" blocks  %s", f.impact.blocks)
 		case f.Severity == Warning && f.impact.warns != allSteps:
@@ -188,12 +189,4 @@ func (r *Report) printSteps(p *page) {
 	if r.current < full {
 		p.linef("For the commands of another step, add --mode MODE. The guide is docs/operate/migration.md.")
 	}
-}
-
-// abridge joins the first few names.
-func abridge(names []string) string {
-	if len(names) > maxListed {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
-	}
-	return strings.Join(names, ", ")
 }

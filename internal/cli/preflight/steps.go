@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/controller/config"
 )
 
@@ -102,7 +103,7 @@ func (s Step) status(current step) string {
 	case s.Blockers > 1:
 		parts = append(parts, fmt.Sprintf("blocked by %d problems", s.Blockers))
 	case len(s.BlockedNamespaces) > 0:
-		parts = append(parts, "possible, except in "+abridge(s.BlockedNamespaces))
+		parts = append(parts, "possible, except in "+pure.List(s.BlockedNamespaces))
 	case len(parts) == 0:
 		parts = append(parts, "possible")
 	}

@@ -136,8 +136,7 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, client *cluster.Cli
 			return nil
 		}
 	}
-	request := client.API.Get().AbsPath("/apis", crds.APIVersion).Namespace(key.Namespace).Resource(crds.ResourcePipelines).Name(key.Name)
-	pipeline, err := call.Get[crds.Pipeline](ctx, request, crds.KindPipeline)
+	pipeline, err := call.Get[crds.Pipeline](ctx, client.Object(crds.KindPipeline, key.Namespace, key.Name), crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
 		p.warnf("Pipeline %q has been deleted; pass --failed, which uses the spec stored in the earlier run", key.Name)
@@ -171,8 +170,7 @@ func getChild(ctx context.Context, client *cluster.Client, kind, name string) (_
 		IsCancelled() bool
 	}
 	if kind == crds.KindCustomRun {
-		request := client.API.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(client.Namespace).Resource(crds.ResourceCustomRuns).Name(name)
-		run, err = call.Get[crds.CustomRun](ctx, request, kind)
+		run, err = call.Get[crds.CustomRun](ctx, client.Object(kind, "", name), kind)
 	} else {
 		run, err = client.GetRun(ctx, kind, name)
 	}

@@ -86,7 +86,6 @@ func readValue(secret *plan.Secret, from string, getenv func(string) string) ([]
 func Create(ctx context.Context, client *cluster.Client, run metav1.Object, secrets []corev1.Secret) error {
 	for _, secret := range secrets {
 		secret.OwnerReferences = runspec.OwnedBy(run)
-		// client-go would log the request's body at a high verbosity.
 		if err := client.API.Post().Namespace(client.Namespace).Resource("secrets").Body(&secret).Do(ctx).Error(); err != nil {
 			return fmt.Errorf("--secret: create the Secret %s: %w", secret.Name, err)
 		}

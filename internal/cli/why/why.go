@@ -14,6 +14,7 @@
 package why
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -56,13 +57,10 @@ type Install struct {
 
 // In finds the controller replica that owns q.Key in a cluster, and writes its response to out.
 func In(ctx context.Context, rc *rest.Config, install Install, q Question, out io.Writer) error {
-	core, err := typedcorev1.NewForConfig(rc)
-	if err != nil {
-		return fmt.Errorf("create a client for core/v1: %w", err)
-	}
-	leases, err := coordination.NewForConfig(rc)
-	if err != nil {
-		return fmt.Errorf("create a client for coordination.k8s.io/v1: %w", err)
+	core, coreErr := typedcorev1.NewForConfig(rc)
+	leases, leasesErr := coordination.NewForConfig(rc)
+	if err := cmp.Or(coreErr, leasesErr); err != nil {
+		return fmt.Errorf("create the API clients: %w", err)
 	}
 	pods, err := install.candidatePods(ctx, core, leases, q.Key.Namespace)
 	if err != nil {

@@ -197,9 +197,6 @@ func IsManifest(name string) bool {
 
 // stat returns the zero value for a file that cannot be read.
 func stat(file string) uploads.Entry {
-	entry, err := uploads.Stat(file)
-	if err != nil {
-		return uploads.Entry{}
-	}
+	entry, _ := uploads.Stat(file)
 	return entry
 }
