@@ -240,3 +240,28 @@ spec:
 		}
 	}
 }
+
+func TestPushedTaskIsComparedWithTheClustersCopy(t *testing.T) {
+	t.Parallel()
+	s := newPageShell(t, program(t))
+	s.save(".tekton/ci.yaml", `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci},
+  spec: {workspaces: [{name: source}], tasks: [{name: test, taskRef: {name: unit}, workspaces: [{name: source}]}]}}`)
+	s.save("ci/unit.yaml", `
+apiVersion: tekton.dev/v1beta1
+kind: Task
+metadata: {name: unit}
+spec:
+  params: [{name: level, default: 1}, {name: flags, default: []}]
+  results: [{name: report}]
+  workspaces: [{name: source}]
+  steps:
+  - {image: busybox, timeout: 60m, resources: {limits: {cpu: 1000m}}, script: exit 0}`)
+	const push = "git add .; git -c user.name=n -c user.email=e commit -qm m; git update-ref refs/remotes/origin/main HEAD"
+	if out := s.run("git init -q; kubectl apply -f ci/unit.yaml 2>/dev/null; " + push + "; millrace run"); !strings.Contains(out, "were seen by test") {
+		t.Errorf("with the same Task in the cluster, the command printed:\n%s", out)
+	}
+	out, err := s.command("sed -i 's/exit 0/exit 1/' ci/unit.yaml; " + push + "; millrace run").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), `the cluster's Task "unit" instead of ci/unit.yaml: they differ`) || strings.Contains(string(out), "were seen") {
+		t.Errorf("with an older Task in the cluster, the command printed (%v):\n%s", err, out)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -89,13 +90,14 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	const (
 		build   = `mkdir -p build; [ build/out -nt main ] || cp main build/out; cat build/out; ls; ` // the rule of make
 		task    = `w ../unit.yaml "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: $NAME}, spec: {description: v$V}}"`
-		publish = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD; cp ../unit.yaml $CLUSTER"
+		push    = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD"
+		publish = push + "; cp ../unit.yaml $CLUSTER"
 	)
 	userEdits := []string{
 		"w main $V", "w main $V; w new$V x", "w main $V; touch -d 2001-01-01 main", "w new$V x", "rm -f extra",
 		"git add -A; " + commit + " --allow-empty -m $V", ":",
 		"NAME=unit; " + task, "NAME=renamed; " + task + "; git add -A; " + commit + " -m $V", "NAME=unit; " + task + "; " + publish,
-		"NAME=unit; " + task + "; " + publish + "; w main $V",
+		"NAME=unit; " + task + "; " + publish + "; w main $V", "NAME=unit; " + task + "; " + push, "NAME=unit; " + task + "; " + push + "; w main $V",
 	}
 	resets := []string{
 		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git diff --quiet HEAD main || w main other; BUILD",
@@ -109,6 +111,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			inCluster+"; "+task+"; "+publish)
 		for round := range 10 {
 			shell(t, "app", fmt.Sprintf("V=%d CLUSTER=%s; %s", round, inCluster, userEdits[random.IntN(len(userEdits))]))
+			n.Apply("tasks/ci/unit", require.ReadFile(t, inCluster))
 			r, run := n.startOnWorkingTree()
 			script, status := "BUILD", []string{"True", "True", "True", "False"}[random.IntN(4)]
 			if status == "False" { // the run fails before it builds, so the cache stays behind the sources
@@ -135,7 +138,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			if seen := strings.Contains(printed, " were seen by "); seen && warned || !seen && !warned && status == "True" {
 				t.Fatalf("seed %d, round %d: the last line contradicts the warnings:\n%s", seed, round, printed)
 			}
-			for _, outcome := range []string{"were seen", "was skipped", "has your changes to Task", "changed after the upload", "during step"} {
+			for _, outcome := range []string{"were seen", "was skipped", "has your changes to Task", "they differ", "changed after the upload", "during step"} {
 				counts[outcome] += strings.Count(printed, outcome)
 			}
 		}
@@ -206,6 +209,50 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 		}
 		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
+}
+
+func TestPushedDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
+	const (
+		task    = `{apiVersion: tekton.dev/%s, kind: Task, metadata: {name: unit}, spec: {params: [{name: p%s}], steps: [{image: %s, timeout: %s}]}}`
+		instead = `millrace: warning: the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
+	)
+	local, older := fmt.Sprintf(task, "v1beta1", "", "new", "60m"), fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s")
+	for name, tc := range map[string]struct{ stored, otherFile, want string }{
+		"older":                  {stored: older, want: instead + "they differ; apply the file"},
+		"applied, with defaults": {stored: strings.Replace(older, "old", "new", 1), want: "Your files were seen by "},
+		"another file matches":   {stored: older, otherFile: older, want: "Your files were seen by "},
+		"deleted since":          {want: "Your files were seen by "},
+		"forbidden":              {stored: older, want: instead},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "app/main", "ci/unit.yaml="+local, "ci/other.yaml="+tc.otherFile)
+			shell(t, ".", "git init -q; git add .; "+commit+" -m first; git update-ref refs/remotes/origin/main HEAD")
+			if tc.stored != "" {
+				n.Apply("tasks/ci/unit", tc.stored)
+			}
+			if name == "forbidden" {
+				n.Handle("GET .*/tasks/unit", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+			}
+			r, _ := n.startOnWorkingTree()
+			printed := n.lastLines(r, "True", map[string]string{"build": "s intact", "unit": "s intact"})
+			require.Equal(t, printed[:min(len(printed), len(tc.want))], tc.want)
+			require.Equal(t, strings.Contains(printed, "they differ"), name == "older")
+		})
+	}
+}
+
+func TestClusterResolverNamesTheNamespaceOfTheCopy(t *testing.T) {
+	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {steps: [{image: %s}]}}`
+	n := newNamespace(t, "unit.yaml="+fmt.Sprintf(task, "new"), `run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r, labels: {tekton.dev/task: unit}},
+  spec: {taskRef: {resolver: cluster, params: [{name: name, value: unit}, {name: namespace, value: shared}]}}}`)
+	n.Apply("tasks/ci/unit", fmt.Sprintf(task, "new"))
+	n.Apply("tasks/shared/unit", fmt.Sprintf(task, "old"))
+	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"run.yaml"}})
+	must(t, err)
+	p, err := plan.New(plan.Input{Definitions: set})
+	must(t, err)
+	warnings := n.createFor(p).differingCopies(t.Context(), []string{"unit.yaml"}, []runspec.Run{p.Run})
+	require.Contains(t, strings.Join(warnings, ""), `Task "unit" instead of unit.yaml: they differ`)
 }
 
 func TestEditedDefinitionThatTheRunLeavesOutIsNamed(t *testing.T) {

@@ -3,18 +3,24 @@ package execute
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"path"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
 	"millrace/internal/base/pure"
+	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
+	"millrace/reconcile/call"
 )
 
 // checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
@@ -26,7 +32,11 @@ func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (ch
 		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
 	}
 	for _, s := range e.plan.Uploads {
-		for _, name := range s.Changed(ctx, sent[s.Root]) {
+		names := s.Changed(ctx, sent[s.Root])
+		if len(e.plan.External) > 0 {
+			warnings = append(warnings, e.differingCopies(ctx, s.TektonFiles(sent[s.Root], names), runs)...)
+		}
+		for _, name := range names {
 			subject = "Your latest changes"
 			if worktree.IsManifest(name) && len(changed[s.Workspace]) <= worktree.MaxEdits { // more files cause a warning anyway
 				warnings = append(warnings, untestedDefinitions(filepath.Join(s.Dir, name), s.Versions(ctx, name), runs, e.unusedIn(s, name))...)
@@ -75,6 +85,45 @@ func untestedDefinitions(file string, versions []string, runs []runspec.Run, unu
 		}
 	}
 	return warnings
+}
+
+// differingCopies warns if files define something that one of the runs took from the cluster, unless one of them has the cluster's spec.
+func (e *execution) differingCopies(ctx context.Context, files []string, runs []runspec.Run) (warnings []string) {
+	local, err := lint.Load(files, nil, lint.Config{})
+	if err != nil {
+		return []string{"cannot compare your definitions with the cluster's: " + err.Error()}
+	}
+	for _, o := range local.Objects {
+		if o.Typed == nil || o.Name == "" || !slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }) {
+			continue
+		}
+		stored := reflect.New(reflect.TypeOf(o.Typed).Elem()).Interface()
+		raw, err := cluster.Read[json.RawMessage](ctx, e.client.Object(o.Kind, e.plan.NamespaceOf(o), o.Name))
+		isStored := func(other *lint.Object) bool {
+			return other.Name == o.Name && pure.Same(specOf(other.Typed), specOf(stored))
+		}
+		if err = cmp.Or(err, json.Unmarshal(*raw, stored)); err == nil && !slices.ContainsFunc(local.Objects, isStored) {
+			err = errors.New("they differ; apply the file, or refer to it by name and keep it in the directory of your Pipeline")
+		}
+		if call.UnlessGone(err) != nil {
+			warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", definitions.Describe(o), o.File(), err))
+		}
+	}
+	return warnings
+}
+
+// specOf adds the defaults to a definition, as admission does, and returns its spec.
+func specOf(definition any) any {
+	switch o := definition.(type) {
+	case *crds.Task:
+		defaulting.Defaults{}.Task(o)
+	case *crds.Pipeline:
+		defaulting.Defaults{}.Pipeline(o)
+	case *crds.StepAction:
+		defaulting.Defaults{}.StepAction(o)
+	}
+	fields, _ := runspec.Tree(definition).(map[string]any)
+	return fields["spec"]
 }
 
 // mayReferTo relies on the labels in which the controller names a resolved definition. A StepAction has none.

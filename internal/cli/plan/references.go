@@ -35,6 +35,11 @@ func inCluster(kind, name string, remote crds.ResolverRef) Need {
 	}
 }
 
+// NamespaceOf returns the namespace in which the cluster resolver looks for a definition like o, or "".
+func (p *Plan) NamespaceOf(o *lint.Object) string {
+	return cmp.Or(slices.DeleteFunc(slices.Clone(p.unresolved), func(n Need) bool { return n.Kind != o.Kind || n.Name != o.Name })...).Namespace
+}
+
 // useHub applies --from-hub to a reference.
 func (e *embedder) useHub(ref *crds.TaskRef) {
 	named := inCluster(crds.KindTask, ref.Name, ref.ResolverRef).Name

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/git"
 	"millrace/internal/files/edits"
@@ -78,6 +79,18 @@ func (s Source) IsDefinition(name string) bool {
 // Changed returns the names of the user's changes in tree.
 func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
+}
+
+// TektonFiles returns the paths of the manifests in tree that mention Tekton's API group, except those named in skip.
+func (s Source) TektonFiles(tree *uploads.Tree, skip []string) (files []string) {
+	for _, e := range tree.Entries {
+		if e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(skip, e.Name) {
+			if content, _ := os.ReadFile(filepath.Join(s.Root, e.Name)); strings.Contains(string(content), crds.Group) {
+				files = append(files, filepath.Join(s.Dir, e.Name))
+			}
+		}
+	}
+	return files
 }
 
 // Versions returns a file's content, if it exists, and then its versions since the last push.
