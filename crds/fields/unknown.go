@@ -48,7 +48,7 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
 	}
 	if policy == unknownEmbedded && !harmful {
-		c.addNonportable(fldPath, "Tekton rejects an unknown field here from every client: remove it")
+		c.addNonportable(fldPath, "Tekton rejects an unknown field here from every client: correct or remove it")
 	}
 	delete(members, name)
 	c.Changed = true
