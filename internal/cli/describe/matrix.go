@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/crds/reference"
+	"millrace/internal/base/pure"
 )
 
 // matrix describes a matrix task that has at least one combination with a run.
@@ -75,10 +76,7 @@ func nameCombinations(combinations []*Task) {
 		uses[c.DisplayName]++
 	}
 	for _, c := range combinations {
-		values := make([]string, 0, len(c.Matrix))
-		for _, name := range slices.Sorted(maps.Keys(c.Matrix)) {
-			values = append(values, name+"="+c.Matrix[name])
-		}
+		values := pure.Map(slices.Sorted(maps.Keys(c.Matrix)), func(name string) string { return name + "=" + c.Matrix[name] })
 		if uses[c.DisplayName] == 1 {
 			c.Name = c.DisplayName
 		}

@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -197,12 +198,9 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	s.startDelay = startDelay(run)
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)
-	for _, result := range s.results {
-		s.Results = append(s.Results, Result{result.Name, result.Value})
-	}
+	s.Results = pure.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
 	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
-	s.Warnings = append(s.Warnings, filesWarnings(s.Task)...)
-	s.Warnings = append(s.Warnings, unknownCacheTasks(snap)...)
+	s.Warnings = slices.Concat(s.Warnings, filesWarnings(s.Task), unknownCacheTasks(snap))
 	if snap.podsErr != nil {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}

@@ -19,17 +19,7 @@ type groupScope struct {
 	passed   map[string]bool // a run can pass params that its definition does not declare
 }
 
-// checkConcurrencyGroup reports variables in a group name that the controller cannot substitute,
-// which fails the run.
-func checkConcurrencyGroup(o *Object, index *objectIndex) {
-	checkVariablesIn(o, index, crds.AnnotationConcurrencyGroup, Error, "the run fails")
-}
-
-// checkReuseKey does the same for a reuse key, which can use the same variables.
-func checkReuseKey(o *Object, index *objectIndex) {
-	checkVariablesIn(o, index, crds.AnnotationReuseKey, Warning, "no task is reused")
-}
-
+// checkVariablesIn reports the variables in a concurrency group or reuse key that the controller cannot substitute.
 func checkVariablesIn(o *Object, index *objectIndex, annotation string, severity Severity, effect string) {
 	if o.Typed == nil {
 		return

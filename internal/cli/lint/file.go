@@ -91,7 +91,7 @@ func walkManifests(root string, found func(name string)) error {
 					return fs.SkipDir
 				}
 				visited[resolved] = true
-			case entry.Type()&fs.ModeSymlink != 0 && isDirectory(name):
+			case entry.Type()&fs.ModeSymlink != 0 && worktree.Exists(name+"/."): // a link to a directory
 				if target, _ := worktree.Resolve(name); !strings.HasPrefix(realRoot, strings.TrimSuffix(target, separator)+separator) {
 					pending = append(pending, name)
 				}
@@ -105,11 +105,6 @@ func walkManifests(root string, found func(name string)) error {
 		}
 	}
 	return nil
-}
-
-func isDirectory(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }
 
 // load reads the file and validates each object. References between objects are checked later.

@@ -68,12 +68,7 @@ func reportDroppedAnnotations(pipeline *Object, run *crds.PipelineRun) {
 
 // IsPipelinesAsCode reports whether a run has an annotation of Pipelines-as-Code.
 func IsPipelinesAsCode(run *crds.PipelineRun) bool {
-	for name := range run.Annotations {
-		if strings.HasPrefix(name, pac.Prefix) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Keys(run.Annotations)), func(name string) bool { return strings.HasPrefix(name, pac.Prefix) })
 }
 
 // excuseIfPropagated turns admission's error about an undeclared param into a warning, if the

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"sync"
 
+	"millrace/crds"
 	"millrace/crds/validation"
 	"millrace/internal/base/yamlread"
 )
@@ -104,8 +105,8 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		portabilityChecker{o, in.index, cfg}.check()
 	}
 	for _, o := range all {
-		checkConcurrencyGroup(o, in.index) // needs the params of all references
-		checkReuseKey(o, in.index)
+		checkVariablesIn(o, in.index, crds.AnnotationConcurrencyGroup, Error, "the run fails") // needs the params of all references
+		checkVariablesIn(o, in.index, crds.AnnotationReuseKey, Warning, "no task is reused")
 		checkCaches(o, in.index)
 	}
 

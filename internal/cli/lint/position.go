@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -57,7 +58,7 @@ func toV1Beta1Path(path string) string {
 // findChild returns the child of n that the first element of path names, and the rest of path. Each
 // element ends with a dot. A key can contain dots too, so the longest matching key wins.
 func findChild(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
-	if n = resolveAlias(n); n.Kind == yaml.SequenceNode {
+	if n = cmp.Or(n.Alias, n); n.Kind == yaml.SequenceNode {
 		index, rest, _ := strings.Cut(path, ".")
 		if i, err := strconv.Atoi(index); err == nil && i >= 0 && i < len(n.Content) {
 			return n.Content[i], n.Content[i], rest
@@ -74,7 +75,7 @@ func findChild(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 
 func findMappingEntry(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 	var merged []*yaml.Node
-	n = resolveAlias(n)
+	n = cmp.Or(n.Alias, n)
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 		k, v := n.Content[i], n.Content[i+1]
 		after, matches := strings.CutPrefix(path, k.Value)
@@ -94,11 +95,4 @@ func findMappingEntry(n *yaml.Node, path string) (key, value *yaml.Node, rest st
 		key, value, rest = findMappingEntry(merged[i], path)
 	}
 	return key, value, rest
-}
-
-func resolveAlias(n *yaml.Node) *yaml.Node {
-	if n.Alias != nil {
-		return n.Alias
-	}
-	return n
 }

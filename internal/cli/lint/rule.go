@@ -2,9 +2,11 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"millrace/crds/validation"
+	"millrace/internal/base/pure"
 )
 
 // A Rule names a kind of finding. Users write these names in scripts, so they must not change.
@@ -49,12 +51,9 @@ func allRules() []Rule {
 
 // ParseRule returns the rule of the given name.
 func ParseRule(name string) (Rule, error) {
-	var names []string
-	for _, rule := range allRules() {
-		if string(rule) == name {
-			return rule, nil
-		}
-		names = append(names, string(rule))
+	names := pure.Map(allRules(), func(rule Rule) string { return string(rule) })
+	if slices.Contains(names, name) {
+		return Rule(name), nil
 	}
 	return "", fmt.Errorf("unknown rule %q: %s", name, suggest(name, names, "use one of "+strings.Join(names, ", ")))
 }

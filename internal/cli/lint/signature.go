@@ -23,7 +23,7 @@ type signature struct {
 
 // newSignature returns nil unless the object is a definition that could be decoded.
 func newSignature(o *Object) *signature {
-	s := &signature{title: fmt.Sprintf("%s %q", o.Kind, o.Name)}
+	s := &signature{title: fmt.Sprintf("%s %q", o.Kind, o.Name), workspaceOptional: map[string]bool{}}
 	switch v := o.Typed.(type) {
 	case *crds.StepAction:
 		s.addParams(v.Spec.Params)
@@ -57,9 +57,6 @@ func (s *signature) addParams(specs crds.ParamSpecs) {
 }
 
 func (s *signature) addWorkspace(name string, optional bool) {
-	if s.workspaceOptional == nil {
-		s.workspaceOptional = map[string]bool{}
-	}
 	if s.workspaceOptional[name] = optional; !optional {
 		s.requiredWorkspaces = append(s.requiredWorkspaces, name)
 	}

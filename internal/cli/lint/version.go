@@ -12,9 +12,6 @@ const labelVersion = "app.kubernetes.io/version"
 
 // parseVersion returns nil if label is not a version such as "0.10".
 func parseVersion(label string) *version.Version {
-	if label == "" {
-		return nil
-	}
 	v, _ := version.ParseGeneric(label) // nil on error
 	return v
 }

@@ -78,7 +78,7 @@ func (p *Project) Open(flags *pflag.FlagSet) (*File, error) {
 	top := &section{mapping: &yaml.Node{Kind: yaml.MappingNode}}
 	f := &File{project: p, flags: flags, sections: map[string]*section{"": top}, head: "# Flags for millrace run. Paths are relative to this file.\n"}
 	flags.Visit(func(flag *pflag.Flag) {
-		for _, value := range valuesOf(flag) {
+		for _, value := range ValuesOf(flag) {
 			f.typed = append(f.typed, entry{flag: flag.Name, value: mapPath(flag.Name, value, p.fromCurrent)})
 		}
 	})
@@ -110,7 +110,8 @@ func (p *Project) Open(flags *pflag.FlagSet) (*File, error) {
 // outerComments splits a file into the comments at its start, its content, and the comments at its end. A syntax tree would lose some of those.
 var outerComments = regexp.MustCompile(`^((?:[ \t\r]*(?:#.*|---\s*?)?\n)*)((?s:.*?))((?m:^(?:#.*)?\n?)*)$`)
 
-func valuesOf(flag *pflag.Flag) []string {
+// ValuesOf returns each value of a repeatable flag, or the only value of another.
+func ValuesOf(flag *pflag.Flag) []string {
 	if list, ok := flag.Value.(pflag.SliceValue); ok {
 		return slices.Clone(list.GetSlice())
 	}
@@ -260,8 +261,8 @@ func (f *File) apply(saved []entry, trust bool) (applied []string, err error) {
 		e.value = mapPath(e.flag, e.value, f.project.fromRoot)
 		flag := f.flags.Lookup(e.flag)
 		if list, ok := flag.Value.(pflag.SliceValue); ok { // put the saved value first, because a later -p can override a part of an earlier one
-			later := valuesOf(flag)
-			err = errors.Join(list.Replace(nil), f.flags.Set(e.flag, e.value), list.Replace(append(valuesOf(flag), later...)))
+			later := ValuesOf(flag)
+			err = errors.Join(list.Replace(nil), f.flags.Set(e.flag, e.value), list.Replace(append(ValuesOf(flag), later...)))
 		} else {
 			err = f.flags.Set(e.flag, e.value)
 		}

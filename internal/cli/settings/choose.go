@@ -46,11 +46,7 @@ func (s *Settings) chooseRun(ctx context.Context, streams command.Streams, typed
 func quoteFlags(flags *pflag.FlagSet) string {
 	var line strings.Builder
 	flags.Visit(func(flag *pflag.Flag) {
-		values := []string{flag.Value.String()}
-		if list, ok := flag.Value.(pflag.SliceValue); ok {
-			values = list.GetSlice()
-		}
-		for _, value := range values {
+		for _, value := range project.ValuesOf(flag) {
 			switch value = command.ShellQuote(project.Redact(flag.Name, value)); {
 			case value == flag.NoOptDefVal:
 				line.WriteString(" --" + flag.Name)
