@@ -261,7 +261,8 @@ spec:
 		t.Errorf("with the same Task in the cluster, the command printed:\n%s", out)
 	}
 	out, err := s.command("sed -i 's/exit 0/exit 1/' ci/unit.yaml; " + push + "; millrace run").CombinedOutput()
-	if err != nil || !strings.Contains(string(out), `the cluster's Task "unit" instead of ci/unit.yaml: they differ`) || strings.Contains(string(out), "were seen") {
+	const want = `the cluster's Task "unit" instead of ci/unit.yaml: they differ`
+	if err != nil || !strings.Contains(string(out), want) || strings.Contains(string(out), "were seen") {
 		t.Errorf("with an older Task in the cluster, the command printed (%v):\n%s", err, out)
 	}
 }

@@ -54,14 +54,7 @@ func checkProjectChoice(in *lint.Inputs, source Source) error {
 // adviseOnChoice says what the user probably meant by a choice that matches nothing.
 func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) string {
 	for _, o := range runnable {
-		var spec *crds.PipelineSpec
-		switch v := o.Typed.(type) {
-		case *crds.Pipeline:
-			spec = &v.Spec
-		case *crds.PipelineRun:
-			spec = v.Spec.PipelineSpec
-		}
-		if spec != nil && slices.ContainsFunc(runspec.Tasks(spec), func(t *crds.PipelineTask) bool { return t.Name == choice }) {
+		if slices.ContainsFunc(runspec.Tasks(PipelineSpecOf(o)), func(t *crds.PipelineTask) bool { return t.Name == choice }) {
 			return fmt.Sprintf("to run that task of %s, pass --only %s", Describe(o), choice)
 		}
 	}

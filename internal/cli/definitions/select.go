@@ -141,6 +141,16 @@ func withoutNested(in *lint.Inputs, objects []*lint.Object) []*lint.Object {
 	return slices.DeleteFunc(slices.Clone(objects), func(o *lint.Object) bool { return nested[o] })
 }
 
+// PipelineSpecOf returns the spec of a Pipeline, or the one that a PipelineRun embeds. For any other object, the spec is empty.
+func PipelineSpecOf(o *lint.Object) *crds.PipelineSpec {
+	if pipeline, ok := o.Typed.(*crds.Pipeline); ok {
+		return &pipeline.Spec
+	} else if run, ok := o.Typed.(*crds.PipelineRun); ok && run.Spec.PipelineSpec != nil {
+		return run.Spec.PipelineSpec
+	}
+	return &crds.PipelineSpec{}
+}
+
 // NameOf returns an object's name, or else its generateName without the trailing hyphen.
 func NameOf(o *lint.Object) string {
 	if o.Typed == nil {

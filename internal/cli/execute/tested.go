@@ -19,15 +19,14 @@ import (
 
 // reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.
 func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) error {
-	if len(e.plan.Uploads) == 0 {
-		warnings, err := e.plan.VerifyCompleted(completed, nil, nil)
+	children, readErr := e.descendants(ctx, completed)
+	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
+	changed, subject, local := e.checkLocalFiles(ctx)
+	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
+	if warnings = append(warnings, e.checkDefinitions(ctx, runs)...); len(e.plan.Uploads) == 0 {
 		e.Warn(warnings...)
 		return err
 	}
-	children, readErr := e.descendants(ctx, completed)
-	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
-	changed, subject, local := e.checkLocalFiles(ctx, runs)
-	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
 	found := weighEvidence(runs)
 	switch warnings = slices.Concat(warnings, local, found.warnings); {
 	case readErr != nil:

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,7 +18,6 @@ import (
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/edits"
-	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
 
@@ -187,91 +185,6 @@ func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
 				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))
 		}))
 		require.Equal(t, fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
-	}
-}
-
-func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
-	filetest.InNewDir(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
-		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}")
-	shell(t, ".", "git init -q; git add .; "+commit+" -m first; rm a.yaml; w t.yaml '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: renamed}}'")
-	source, err := worktree.ParseSource("", ".")
-	must(t, err)
-	for run, want := range map[string]string{
-		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: http}}}`:   "t.yaml a.yaml",
-		`{metadata: {labels: {tekton.dev/task: other}}, spec: {taskRef: {resolver: hub}}}`:   "",
-		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskSpec: {steps: [{}]}}}`:     "",
-		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
-		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
-	} {
-		var warnings []string
-		for _, name := range source.Changed(t.Context(), source.Tree) {
-			warnings = append(warnings, untestedDefinitions(name, source.Versions(t.Context(), name), []runspec.Run{decode[crds.TaskRun](t, run)}, nil)...)
-		}
-		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
-	}
-}
-
-func TestPushedDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
-	const (
-		task    = `{apiVersion: tekton.dev/%s, kind: Task, metadata: {name: unit}, spec: {params: [{name: p%s}], steps: [{image: %s, timeout: %s}]}}`
-		instead = `millrace: warning: the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
-	)
-	local, older := fmt.Sprintf(task, "v1beta1", "", "new", "60m"), fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s")
-	for name, tc := range map[string]struct{ stored, otherFile, want string }{
-		"older":                  {stored: older, want: instead + "they differ; apply the file"},
-		"applied, with defaults": {stored: strings.Replace(older, "old", "new", 1), want: "Your files were seen by "},
-		"another file matches":   {stored: older, otherFile: older, want: "Your files were seen by "},
-		"deleted since":          {want: "Your files were seen by "},
-		"forbidden":              {stored: older, want: instead},
-	} {
-		t.Run(name, func(t *testing.T) {
-			n := newNamespace(t, "app/main", "ci/unit.yaml="+local, "ci/other.yaml="+tc.otherFile)
-			shell(t, ".", "git init -q; git add .; "+commit+" -m first; git update-ref refs/remotes/origin/main HEAD")
-			if tc.stored != "" {
-				n.Apply("tasks/ci/unit", tc.stored)
-			}
-			if name == "forbidden" {
-				n.Handle("GET .*/tasks/unit", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
-			}
-			r, _ := n.startOnWorkingTree()
-			printed := n.lastLines(r, "True", map[string]string{"build": "s intact", "unit": "s intact"})
-			require.Equal(t, printed[:min(len(printed), len(tc.want))], tc.want)
-			require.Equal(t, strings.Contains(printed, "they differ"), name == "older")
-		})
-	}
-}
-
-func TestClusterResolverNamesTheNamespaceOfTheCopy(t *testing.T) {
-	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {steps: [{image: %s}]}}`
-	n := newNamespace(t, "unit.yaml="+fmt.Sprintf(task, "new"), `run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r, labels: {tekton.dev/task: unit}},
-  spec: {taskRef: {resolver: cluster, params: [{name: name, value: unit}, {name: namespace, value: shared}]}}}`)
-	n.Apply("tasks/ci/unit", fmt.Sprintf(task, "new"))
-	n.Apply("tasks/shared/unit", fmt.Sprintf(task, "old"))
-	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"run.yaml"}})
-	must(t, err)
-	p, err := plan.New(plan.Input{Definitions: set})
-	must(t, err)
-	warnings := n.createFor(p).differingCopies(t.Context(), []string{"unit.yaml"}, []runspec.Run{p.Run})
-	require.Contains(t, strings.Join(warnings, ""), `Task "unit" instead of unit.yaml: they differ`)
-}
-
-func TestEditedDefinitionThatTheRunLeavesOutIsNamed(t *testing.T) {
-	const tasks = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: git-clone}, spec: {workspaces: [{name: output}], steps: [{image: old-clone}]}}
----
-{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {workspaces: [{name: source}], steps: [{image: old-unit}]}}
----
-{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
-  {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
-  {name: test, runAfter: [fetch], taskRef: {name: unit}, workspaces: [{name: source}]}]}}`
-	for image, want := range map[string][]string{"unit": nil, "clone": {`ci.yaml has your changes to Task "git-clone", which this run does not use`}} {
-		edited := strings.Replace(tasks, "old-"+image, "new", 1)
-		filetest.InNewDir(t, "ci.yaml="+edited)
-		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"ci.yaml"}})
-		must(t, err)
-		tree, err := worktree.ParseSource("", ".")
-		p, err := plan.New(plan.Input{Definitions: set, WorkingTree: &plan.WorkingTree{Source: tree, Err: err}})
-		must(t, err)
-		require.Equal(t, untestedDefinitions("ci.yaml", []string{edited, tasks}, nil, (&execution{plan: p}).unusedIn(tree, "ci.yaml")), want)
 	}
 }
 

@@ -6,18 +6,24 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
+	"millrace/internal/cli/project"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/reconcile/call"
@@ -25,22 +31,18 @@ import (
 
 // checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
 // and what to call the files in the last line.
-func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (changed map[string][]string, subject string, warnings []string) {
-	changed, subject = map[string][]string{}, "Your files"
+func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]string, subject string, warnings []string) {
+	changed, subject, parts := map[string][]string{}, "Your files", []string{}
 	sent, _ := e.uploader.Sent()
 	isOwn := func(file string) bool {
 		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
 	}
 	for _, s := range e.plan.Uploads {
-		names := s.Changed(ctx, sent[s.Root])
-		if len(e.plan.External) > 0 {
-			warnings = append(warnings, e.differingCopies(ctx, s.TektonFiles(sent[s.Root], names), runs)...)
+		if git.In(s.Root).Line(ctx, "rev-parse", "--show-prefix") != "" { // the rest of the repository may have changes too
+			parts = append(parts, s.Dir)
 		}
-		for _, name := range names {
+		for _, name := range s.Changed(ctx, sent[s.Root]) {
 			subject = "Your latest changes"
-			if worktree.IsManifest(name) && len(changed[s.Workspace]) <= worktree.MaxEdits { // more files cause a warning anyway
-				warnings = append(warnings, untestedDefinitions(filepath.Join(s.Dir, name), s.Versions(ctx, name), runs, e.unusedIn(s, name))...)
-			}
 			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
 				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
 			}
@@ -56,60 +58,78 @@ func (e *execution) checkLocalFiles(ctx context.Context, runs []runspec.Run) (ch
 			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
 		}
 	}
-	return changed, subject, warnings
+	return changed, strings.TrimSuffix(subject+" in "+pure.List(parts), " in "), warnings
 }
 
-// unusedIn returns the objects of a file that the command has read, and has not put in the run.
-func (e *execution) unusedIn(s worktree.Source, name string) []*lint.Object {
-	return slices.DeleteFunc(slices.Clone(e.plan.Unused), func(o *lint.Object) bool { return !worktree.SameFile(o.File(), filepath.Join(s.Root, name)) })
+// checkDefinitions warns about the user's definitions that did not run, in the uploads and in the rest of the repository. runs ends with the top-level run.
+func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (warnings []string) {
+	sources := e.plan.Uploads
+	if p, err := project.Find(ctx, os.Getenv); err == nil && worktree.Exists(filepath.Join(p.Root(), ".git")) &&
+		!slices.ContainsFunc(sources, func(s worktree.Source) bool { return worktree.SameFile(s.Root, p.Root()) }) {
+		repository, err := worktree.ParseSource("", p.Root())
+		if err != nil {
+			return []string{"cannot check the definitions in your repository: " + err.Error()}
+		}
+		sources = append(slices.Clip(sources), repository)
+	}
+	for _, s := range sources {
+		for name, versions := range s.Manifests(ctx, len(e.plan.External) > 0) {
+			warnings = append(warnings, e.checkManifest(ctx, filepath.Join(s.Dir, name), versions, runs)...)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(warnings)))
 }
 
-// untestedDefinitions warns if a changed file defines something that one of the runs took from the cluster or a resolver, or if the user has
-// edited one of its unused objects. The file's earlier versions count too, because the user may have deleted or renamed a definition.
-func untestedDefinitions(file string, versions []string, runs []runspec.Run, unused []*lint.Object) (warnings []string) {
-	latest := map[string]*lint.Object{}
-	for _, text := range slices.DeleteFunc(versions, func(text string) bool { return !strings.Contains(text, crds.Group) }) {
-		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return true }})
+// checkManifest checks the objects in each version of a file, newest first. The user may have deleted or renamed one since an earlier version.
+func (e *execution) checkManifest(ctx context.Context, file string, versions []string, runs []runspec.Run) (warnings []string) {
+	latest, wasRead := map[string]*lint.Object{}, e.plan.HasRead(file)
+	for i, text := range versions {
+		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return wasRead }})
 		if err != nil {
 			return []string{fmt.Sprintf("cannot tell what %s defines: %v", file, err)}
 		}
 		for _, o := range in.Objects {
-			name := definitions.Describe(o)
+			name, need := definitions.Describe(o), e.plan.NeedOf(o)
+			lookedUp := o.Name != "" && slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o, wasRead) })
 			switch latest[name] = cmp.Or(latest[name], o); {
-			case slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }):
-				return []string{fmt.Sprintf("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; "+
-					"refer to it by name, and keep it in the directory of your Pipeline", file, name)}
-			case !pure.Same(o.Typed, latest[name].Typed) && slices.Contains(pure.Map(unused, definitions.Describe), name):
-				warnings = []string{fmt.Sprintf("%s has your changes to %s, which this run does not use", file, name)}
+			case latest[name] != o && !lookedUp:
+				for _, edit := range e.plan.UnusedEdits(runs[len(runs)-1], file, o, latest[name]) {
+					warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", file, edit))
+				}
+			case latest[name] != o, !lookedUp:
+			case i > 0:
+				warnings = append(warnings, fmt.Sprintf("%s no longer defines %s, but the run may have used a copy from the cluster or a resolver", file, name))
+			case len(versions) > 1 && need.Name == "":
+				warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; "+
+					"refer to it by name, and keep it in the directory of your Pipeline", file, name))
+			default:
+				if err := e.compare(ctx, file, o, need.Namespace); call.UnlessGone(err) != nil {
+					warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", name, file, err))
+				}
 			}
 		}
 	}
 	return warnings
 }
 
-// differingCopies warns if files define something that one of the runs took from the cluster, unless one of them has the cluster's spec.
-func (e *execution) differingCopies(ctx context.Context, files []string, runs []runspec.Run) (warnings []string) {
-	local, err := lint.Load(files, nil, lint.Config{})
-	if err != nil {
-		return []string{"cannot compare your definitions with the cluster's: " + err.Error()}
+// compare returns an error unless the cluster has had the spec of a local definition since the run was created.
+func (e *execution) compare(ctx context.Context, file string, o *lint.Object, namespace string) error {
+	if o.Typed == nil {
+		return errors.New("the file is not valid; run millrace lint " + command.ShellQuote(file))
 	}
-	for _, o := range local.Objects {
-		if o.Typed == nil || o.Name == "" || !slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o) }) {
-			continue
-		}
-		stored := reflect.New(reflect.TypeOf(o.Typed).Elem()).Interface()
-		raw, err := cluster.Read[json.RawMessage](ctx, e.client.Object(o.Kind, e.plan.NamespaceOf(o), o.Name))
-		isStored := func(other *lint.Object) bool {
-			return other.Name == o.Name && pure.Same(specOf(other.Typed), specOf(stored))
-		}
-		if err = cmp.Or(err, json.Unmarshal(*raw, stored)); err == nil && !slices.ContainsFunc(local.Objects, isStored) {
-			err = errors.New("they differ; apply the file, or refer to it by name and keep it in the directory of your Pipeline")
-		}
-		if call.UnlessGone(err) != nil {
-			warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", definitions.Describe(o), o.File(), err))
-		}
+	client, stored := *e.client, reflect.New(reflect.TypeOf(o.Typed).Elem()).Interface().(metav1.Object) //nolint:forcetypeassert // the type of o.Typed
+	client.Namespace = cmp.Or(namespace, client.Namespace)
+	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
+	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
+	case err == nil && !pure.Same(specOf(o.Typed), specOf(stored)):
+		return fmt.Errorf("they differ; run kubectl apply -f %s %s", command.ShellQuote(file), client.ScopeFlags())
+	case slices.ContainsFunc(stored.GetManagedFields(), func(write metav1.ManagedFieldsEntry) bool {
+		return new(e.run.GetCreationTimestamp()).Before(write.Time)
+	}):
+		return errors.New("the cluster's copy changed during the run; run it again")
+	default:
+		return err
 	}
-	return warnings
 }
 
 // specOf adds the defaults to a definition, as admission does, and returns its spec.
@@ -126,14 +146,16 @@ func specOf(definition any) any {
 	return fields["spec"]
 }
 
-// mayReferTo relies on the labels in which the controller names a resolved definition. A StepAction has none.
-func mayReferTo(run runspec.Run, o *lint.Object) bool {
+// mayReferTo relies on the labels in which the controller names a resolved definition. A StepAction has none, so a Task that is not local may
+// use any, except one whose file the command has read.
+func mayReferTo(run runspec.Run, o *lint.Object, wasRead bool) bool {
 	task, ok := run.(*crds.TaskRun)
 	switch pipeline, _ := run.(*crds.PipelineRun); {
 	case !ok:
 		return o.Kind == crds.KindPipeline && pipeline.Spec.PipelineRef != nil && pipeline.Labels[crds.LabelPipeline] == o.Name
 	case task.Spec.TaskRef != nil:
-		return o.Kind == crds.KindTask && task.Labels[crds.LabelTask] == o.Name || o.Kind == crds.KindStepAction && task.Spec.TaskRef.Resolver != "hub"
+		return o.Kind == crds.KindTask && task.Labels[crds.LabelTask] == o.Name ||
+			o.Kind == crds.KindStepAction && task.Spec.TaskRef.Resolver != "hub" && !wasRead
 	default:
 		return o.Kind == crds.KindStepAction && task.Spec.TaskSpec != nil && slices.ContainsFunc(task.Spec.TaskSpec.Steps, func(s crds.Step) bool {
 			return s.Ref != nil && (s.Ref.Name == o.Name || s.Ref.Resolver != "")

@@ -23,7 +23,6 @@ func (p *Plan) selectFindings(set *definitions.Set) []*lint.Object {
 	p.reportOn(set, func(o *lint.Object, f lint.Finding) bool {
 		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, p.args)) && !assumesDefaultTimeout(o, f)
 	}, aboutOtherRuns(set, used))
-	p.Unused = slices.DeleteFunc(slices.Clone(set.Objects), func(o *lint.Object) bool { return used[o] })
 	return slices.Collect(maps.Keys(used))
 }
 
@@ -89,12 +88,9 @@ var timeoutField = regexp.MustCompile(`^spec\.(timeouts\.(tasks|finally)|taskRun
 
 // isInOmittedTask reports whether field is inside a task that --skip or --only leaves out. field is a path in o, the top-level Pipeline or PipelineRun.
 func isInOmittedTask(o *lint.Object, field string, args Arguments) bool {
-	spec, prefix := &crds.PipelineSpec{}, "spec"
-	switch v := o.Typed.(type) {
-	case *crds.Pipeline:
-		spec = &v.Spec
-	case *crds.PipelineRun:
-		spec, prefix = cmp.Or(v.Spec.PipelineSpec, spec), "spec.pipelineSpec"
+	spec, prefix := definitions.PipelineSpecOf(o), "spec"
+	if o.Kind == crds.KindPipelineRun {
+		prefix = "spec.pipelineSpec"
 	}
 	for list, tasks := range map[string][]crds.PipelineTask{"tasks": spec.Tasks, "finally": spec.Finally} {
 		for i := range tasks {

@@ -69,8 +69,7 @@ type Plan struct {
 	Outputs []Output
 	Secrets []corev1.Secret
 	Debug   bool
-	Unused  []*lint.Object // the objects in the files that the run leaves out
-	ReadAt  time.Time      // a download keeps the files that changed later
+	ReadAt  time.Time // a download keeps the files that changed later
 
 	Findings []lint.Finding
 	Summary  []string // what runs, on which files, and which values were guessed
@@ -79,7 +78,7 @@ type Plan struct {
 	External []string // the definitions that the controller looks up, such as `Task "build"`
 
 	args           Arguments // the user's flags, and the changes that make the run test the working tree
-	inputs         *lint.Inputs
+	inputs         *definitions.Set
 	shared         map[string]mount     // the workspaces that are directories of an uploaded one
 	unresolved     []Need               // the references by name that have no local definition
 	doubts         []string             // warnings that the run may not use the definitions or files that the user intends
@@ -128,7 +127,7 @@ func New(in Input) (*Plan, error) {
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
-	p.inputs = in.Definitions.Inputs
+	p.inputs = in.Definitions
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }
 

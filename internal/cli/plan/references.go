@@ -35,9 +35,9 @@ func inCluster(kind, name string, remote crds.ResolverRef) Need {
 	}
 }
 
-// NamespaceOf returns the namespace in which the cluster resolver looks for a definition like o, or "".
-func (p *Plan) NamespaceOf(o *lint.Object) string {
-	return cmp.Or(slices.DeleteFunc(slices.Clone(p.unresolved), func(n Need) bool { return n.Kind != o.Kind || n.Name != o.Name })...).Namespace
+// NeedOf returns the run's reference to the cluster's copy of a definition. Its Name is empty if there is none.
+func (p *Plan) NeedOf(o *lint.Object) Need {
+	return cmp.Or(slices.DeleteFunc(slices.Clone(p.unresolved), func(n Need) bool { return n.Kind != o.Kind || n.Name != o.Name })...)
 }
 
 // useHub applies --from-hub to a reference.

@@ -66,7 +66,8 @@ func (p *planner) uploadWithoutClone() error {
 	if len(p.plan.Uploads) > 0 {
 		return nil
 	}
-	candidates := pure.Prefer(slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) }), sourceWorkspace.MatchString)
+	candidates := slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) })
+	candidates = pure.Prefer(candidates, sourceWorkspace.MatchString)
 	for _, f := range p.fetches {
 		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
 			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",

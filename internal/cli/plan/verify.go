@@ -15,6 +15,7 @@ import (
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
 )
 
 // This file finds what the steps' check of the changed files cannot see: a task that does not run, or that works on other files.
@@ -55,6 +56,38 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	default:
 		return append(warnings, "every task was skipped, so nothing ran"), err
 	}
+}
+
+// HasRead reports whether the command has read definitions from a file.
+func (p *Plan) HasRead(file string) bool {
+	return p.inputs != nil && slices.ContainsFunc(p.inputs.Objects, func(o *lint.Object) bool { return worktree.SameFile(o.File(), file) })
+}
+
+// UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and
+// that the completed run has not embedded, or has skipped.
+func (p *Plan) UnusedEdits(completed runspec.Run, file string, before, after *lint.Object) (names []string) {
+	if pure.Same(before.Typed, after.Typed) {
+		return nil
+	}
+	args := p.args
+	if run, ok := completed.(*crds.PipelineRun); ok && !run.IsFailed() {
+		args.Skip = slices.Concat(args.Skip, pure.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name }))
+	}
+	used := slices.Collect(maps.Keys(usedObjects(p.inputs.Inputs, p.inputs.Target, args)))
+	for _, referenced := range p.inputs.InRepository {
+		used = append(used, referenced.Objects...)
+	}
+	if !slices.ContainsFunc(used, func(o *lint.Object) bool {
+		return o.Kind == after.Kind && o.Name == after.Name && worktree.SameFile(o.File(), file)
+	}) {
+		return []string{definitions.Describe(after)}
+	}
+	for _, t := range runspec.Tasks(definitions.PipelineSpecOf(after)) {
+		if args.omits(t.Name) && !strings.Contains(jsonOf(definitions.PipelineSpecOf(before)), jsonOf(t)) {
+			names = append(names, fmt.Sprintf("task %q", t.Name))
+		}
+	}
+	return names
 }
 
 // SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload, without --allow-clone.

@@ -81,30 +81,31 @@ func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
 }
 
-// TektonFiles returns the paths of the manifests in tree that mention Tekton's API group, except those named in skip.
-func (s Source) TektonFiles(tree *uploads.Tree, skip []string) (files []string) {
-	for _, e := range tree.Entries {
-		if e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(skip, e.Name) {
-			if content, _ := os.ReadFile(filepath.Join(s.Root, e.Name)); strings.Contains(string(content), crds.Group) {
-				files = append(files, filepath.Join(s.Dir, e.Name))
+// Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
+// With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton's API group.
+func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
+	names := slices.DeleteFunc(s.Changed(ctx, s.Tree), func(name string) bool { return !IsManifest(name) })
+	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
+	for _, e := range s.Tree.Entries {
+		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(names[:changed], e.Name) {
+			names = append(names, e.Name)
+		}
+	}
+	for i, name := range names {
+		content, _ := os.ReadFile(filepath.Join(s.Root, name))
+		versions := []string{string(content)}
+		if i < changed {
+			parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
+			for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
+				text, _ := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name)
+				versions = append(versions, text)
 			}
 		}
-	}
-	return files
-}
-
-// Versions returns a file's content, if it exists, and then its versions since the last push.
-func (s Source) Versions(ctx context.Context, name string) (texts []string) {
-	if content, err := os.ReadFile(filepath.Join(s.Root, name)); err == nil {
-		texts = append(texts, string(content))
-	}
-	parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
-	for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
-		if content, err := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name); err == nil {
-			texts = append(texts, content)
+		if strings.Contains(strings.Join(versions, ""), crds.Group) {
+			manifests[name] = versions
 		}
 	}
-	return texts
+	return manifests
 }
 
 // Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself, and a file that shows

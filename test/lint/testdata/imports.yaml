@@ -265,26 +265,28 @@ internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, inter
   test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/debugshell,
-  internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/lint, internal/cli/live,
-  internal/cli/logs, internal/cli/plan, internal/cli/runspec, internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/edits,
-  internal/files/uploads, test/simulation/apiserver, test/util/filetest, test/util/require, test/util/testserver]
+internal/cli/execute: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command,
+  internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod,
+  internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets,
+  internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
+  test/util/require, test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
-  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/remote/resolver, reconcile/variables, test/util/cputime, test/util/require, webhook]
+  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/worktree, internal/remote/resolver, reconcile/variables, test/util/cputime,
+  test/util/require, webhook]
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
-internal/cli/logs: [crds, crds/graph, internal/cli/cluster, internal/cli/command, internal/cli/sleep, internal/cli/terminal, reconcile/call,
-  reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/logs: [crds, crds/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
+  internal/cli/terminal, reconcile/call, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/man: []
 internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
   internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
   reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/preflight: [crds, crds/validation, internal/cli/cluster, internal/cli/terminal, internal/controller/config, internal/controller/manager,
-  internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution, test/util/golden,
-  test/util/require, test/util/testserver]
+internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli/cluster, internal/cli/terminal, internal/controller/config,
+  internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution,
+  test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
 internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/base/pure, internal/cli/cluster, internal/cli/command,
   internal/cli/runspec, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
@@ -303,7 +305,7 @@ internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/c
 internal/cli/usage: [crds, internal/base/yamlread, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver,
   test/util/require, test/util/testserver, workqueue]
-internal/cli/worktree: [internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
+internal/cli/worktree: [crds, internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
   test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
   internal/network/egress, reconcile/taskrun, shard, test/util/golden, test/util/released, test/util/require]

@@ -1,0 +1,147 @@
+package execute
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/plan"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
+	"millrace/test/util/filetest"
+	"millrace/test/util/require"
+)
+
+func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
+	filetest.InNewDir(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
+		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}")
+	shell(t, ".", "git init -q; git add .; "+commit+" -m first; rm a.yaml; w t.yaml '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: renamed}}'")
+	for run, want := range map[string]string{
+		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: http}}}`:   "a.yaml t.yaml",
+		`{metadata: {labels: {tekton.dev/task: other}}, spec: {taskRef: {resolver: hub}}}`:   "",
+		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskSpec: {steps: [{}]}}}`:     "",
+		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
+		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
+	} {
+		warnings := (&execution{plan: &plan.Plan{}}).checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
+		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
+	}
+}
+
+func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
+	const (
+		task = `{apiVersion: tekton.dev/%s, kind: Task, metadata: {name: unit},
+  spec: {params: [{name: p%s}], steps: [{image: %s, timeout: %s, script: "{{ .x }}"}]}}`
+		push    = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
+		instead = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
+		differ  = instead + "they differ; run kubectl apply -f ci/unit.yaml -n "
+	)
+	older, applied := fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s"), fmt.Sprintf(task, "v1", ", type: string", "new", "1h0m0s")
+	for name, tc := range map[string]struct{ stored, then, namespace, upload, want string }{
+		"edited":                   {stored: older, want: differ + "ci"},
+		"edited and applied":       {stored: applied},
+		"pushed":                   {stored: older, then: push, want: differ + "ci"},
+		"pushed and applied":       {stored: applied, then: push},
+		"outside the upload":       {stored: older, upload: "./app", want: differ + "ci"},
+		"without an upload":        {stored: older, upload: "none", then: push, want: differ + "ci"},
+		"cluster resolver":         {stored: older, namespace: "shared", want: differ + "shared"},
+		"an old file matches":      {stored: older, then: "git show HEAD:ci/unit.yaml > ci/v1.yaml; " + push, want: differ + "ci"},
+		"deleted from the cluster": {then: push},
+		"forbidden":                {stored: applied, want: instead + "forbidden (get tasks unit)"},
+		"pushed and broken": {
+			stored: older, then: "sed -i.old 's/spec:/spec: [/' ci/unit.yaml; " + push, want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
+		},
+		"applied during the run": {
+			stored: applied + "\n---\nmetadata: {managedFields: [{time: '2999-01-01T00:00:00Z'}]}",
+			want:   instead + "the cluster's copy changed during the run; run it again",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ref, namespace := "{name: unit}", "ci"
+			if tc.namespace != "" {
+				ref, namespace = "{resolver: cluster, params: [{name: name, value: unit}, {name: namespace, value: shared}]}", tc.namespace
+			}
+			n := newNamespace(t, "app/main", "ci/unit.yaml="+fmt.Sprintf(task, "v1beta1", "", "old", "60m"),
+				`run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r, labels: {tekton.dev/task: unit}},
+  spec: {taskRef: `+ref+`, workspaces: [{name: source, emptyDir: {}}]}}`)
+			shell(t, ".", "git init -q; "+push+"; sed -i.old s/old/new/ ci/unit.yaml; rm ci/*.old; "+tc.then)
+			if tc.stored != "" {
+				n.Apply("tasks/"+namespace+"/unit", strings.Split(tc.stored, "\n---\n")...)
+			}
+			if name == "forbidden" {
+				n.Handle("GET .*/tasks/unit", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
+			}
+			var in plan.Input
+			var err error
+			in.Definitions, err = definitions.Load(t.Context(), definitions.Source{Paths: []string{"run.yaml"}})
+			must(t, err)
+			if dir := cmp.Or(tc.upload, "."); dir != "none" {
+				source, err := worktree.ParseSource("source", dir)
+				must(t, err)
+				in.Workspaces, in.Uploads = []string{"source=" + dir}, []worktree.Source{source}
+			}
+			p, err := plan.New(in)
+			must(t, err)
+			r := n.createFor(p)
+			require.Equal(t, strings.Join(r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run}), "\n"), tc.want)
+		})
+	}
+}
+
+func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
+	const tasks = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: git-clone}, spec: {workspaces: [{name: output}], steps: [{image: old-clone}]}}
+---
+{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}, spec: {workspaces: [{name: source}], steps: [{image: old-unit}]}}
+---
+{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: deploy}, spec: {steps: [{ref: {name: apply}}], description: old-deploy}}
+---
+{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: apply}, spec: {image: old-apply}}
+---
+{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: setup}, spec: {image: old-setup}}
+---
+{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
+  {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
+  {name: test, runAfter: [fetch], taskRef: {name: unit}, workspaces: [{name: source}]},
+  {name: vet, taskSpec: {steps: [{ref: {name: setup}}, {image: old-vet}]}},
+  {name: slow, taskSpec: {steps: [{image: old-slow}]}},
+  {name: notify, when: [{cel: "false"}], taskSpec: {steps: [{image: old-notify}]}},
+  {name: deploy, when: [{cel: "false"}], taskRef: {name: deploy}},
+  {name: docs, taskRef: {resolver: git, params: [{name: url, value: "https://host/o/r"}, {name: pathInRepo, value: docs.yaml}]}}]}}`
+	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: notify}, {name: deploy}]}}`)
+	fromCluster := decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: scan}}, spec: {taskRef: {name: scan}}}`)
+	for edit, want := range map[string]string{
+		"unit": "", "vet": "", "docs": "", "setup": "", "elsewhere": `Task "elsewhere"`,
+		"clone": `Task "git-clone"`, "deploy": `Task "deploy"`, "apply": `StepAction "apply"`, "slow": `task "slow"`, "notify": `task "notify"`,
+	} {
+		filetest.InNewDir(t, "ci.yaml="+tasks, "docs.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: docs}, spec: {steps: [{image: old-docs}]}}",
+			"other.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: elsewhere}, spec: {steps: [{image: old-elsewhere}]}}")
+		shell(t, ".", "git init -q; git remote add origin https://host/o/r; git add .; "+commit+" -m first; sed -i.old s/old-"+edit+"/new/ *.yaml")
+		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"ci.yaml", "docs.yaml"}, Root: "."})
+		must(t, err)
+		tree, err := worktree.ParseSource("", ".")
+		p, err := plan.New(plan.Input{
+			Arguments: plan.Arguments{Skip: []string{"slow"}}, Definitions: set,
+			WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
+		})
+		must(t, err)
+		if want != "" {
+			want = cmp.Or(map[string]string{"elsewhere": "other.yaml"}[edit], "ci.yaml") + " has your changes to " + want + ", which this run does not use"
+		}
+		require.Equal(t, strings.Join((&execution{plan: p}).checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}), "\n"), want)
+	}
+}
+
+func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
+	for dir, want := range map[string]string{".": "Your latest changes", "./app": "Your latest changes in ./app"} {
+		n := newNamespace(t, "app/main", "lib/util")
+		shell(t, ".", "git init -q")
+		_, subject, _ := n.start(dir).checkLocalFiles(t.Context())
+		require.Equal(t, subject, want)
+	}
+}
