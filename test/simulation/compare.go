@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"millrace/crds"
 )
@@ -53,17 +55,30 @@ func exceptions() []exception {
 
 // Compare checks invariant I16: each run must have the same outcome and pod count in a simulation with one fault as in a fault-free simulation.
 func Compare(clean, faulty *Result) []Violation {
-	var found []Violation
 	want, got := clean.outcomes(), faulty.outcomes()
+	found := differences(clean.Plan.Workload, want, got, faulty.Duration)
+	if len(found) > 0 && clean.Plan.Workload == "reuse key" { // its two retests start at once, and either may be the one that reuses
+		swap, swapped := strings.NewReplacer("/p-1-", "/p-2-", "/p-2-", "/p-1-"), map[string]outcome{}
+		for key, o := range got {
+			swapped[swap.Replace(key)] = o
+		}
+		if len(differences(clean.Plan.Workload, want, swapped, faulty.Duration)) == 0 {
+			return nil
+		}
+	}
+	return found
+}
+
+func differences(workload string, want, got map[string]outcome, at time.Duration) (found []Violation) {
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		w, g := want[key], got[key]
 		if w == g || w.Gone && g.Gone {
 			continue
 		}
-		if slices.ContainsFunc(exceptions(), func(x exception) bool { return x.covers(clean.Plan.Workload, w, g) }) {
+		if slices.ContainsFunc(exceptions(), func(x exception) bool { return x.covers(workload, w, g) }) {
 			continue
 		}
-		found = append(found, Violation{"I16", faulty.Duration, fmt.Sprintf("%s has the outcome %+v, want %+v as without the fault", key, g, w)})
+		found = append(found, Violation{"I16", at, fmt.Sprintf("%s has the outcome %+v, want %+v as without the fault", key, g, w)})
 	}
 	return found
 }
