@@ -376,6 +376,12 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20787 workload="pipeline: cancel" stale=pipelineruns:8:20`,
 		// A PVC is deleted while in use, and a stale cache shows its pod as not started. The controller must not recreate the PVC.
 		`seed=20787 workload="a claim that is lost" unseen=millrace-0.1:pods/blue/a-pod#2:taskruns/blue/a#3`,
+		// After a restart, a stale cache lacks the pod that has used a deleted PVC. The controller must not recreate the PVC.
+		`seed=42989483 workload="a claim that is lost" stale=pods:3:4`,
+		// After a restart, a stale cache shows the deletion of a pod that has since been replaced. The run must not fail.
+		`seed=42989483 workload="pod deleted before its first step" stale=pods:3:6`,
+		// After a crash, the other of two simultaneous retests reuses the first run.
+		`seed=42989483 workload="reuse key" crash=41:unsent`,
 		// A pod that reaches the cache only after its run has completed must be stopped.
 		`seed=20787 workload="a sidecar that never comes up" stale=pods:2:7`,
 		// With keep-pod-on-cancel, the controller must keep a started pod even if a stale cache shows the pod as not started.

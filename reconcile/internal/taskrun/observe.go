@@ -16,6 +16,7 @@ import (
 	"millrace/reconcile/internal/taskrun/layout"
 	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/internal/taskrun/status"
+	"millrace/reconcile/internal/taskrun/taskspec"
 )
 
 // observe reads the run and its related objects. It leaves Run nil if the run does not exist.
@@ -98,7 +99,14 @@ func (p *Pass) rereadRun(ctx context.Context) error {
 	if err := p.observeRun(ctx, true); err != nil || p.Run == nil {
 		return err
 	}
-	return p.observePod(ctx, false)
+	if err := p.observePod(ctx, false); err != nil || p.Pod != nil || p.Waiting != nil || p.PodFromServer {
+		return err
+	}
+	// The pod cache may be stale too. If the pod has used a PVC that is now gone, creating the PVC again would hide the loss.
+	if p.Run.Status.Annotations[crds.StatusWorkspaceClaims] == "" && len(taskspec.Claims(p.Run, p.Workspaces)) > 0 {
+		return p.readPod(ctx)
+	}
+	return nil
 }
 
 func (p *Pass) observePod(ctx context.Context, bypassCache bool) error {

@@ -34,6 +34,8 @@ func (pl *Planner) updateStatusFromPod() Plan {
 		}
 		p.Requeue = pl.CapDelayIfPodUncached(pl.Clock.UntilTimeout(runStatus))
 		return p
+	case pod.DeletionTimestamp != nil && !status.PodStarted(pod) && !pl.PodFromServer: // a stale cache may show the pod that the running one replaced
+		return Plan{Why: "the steps have started, but the cache has a deleted pod that has not", FindPod: true}
 	case status.IsComplete(pod):
 		if wait := status.EvictionWait(pod, pl.Clock.Now); wait > 0 {
 			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.CapDelayIfPodUncached(wait)}
