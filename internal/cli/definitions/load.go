@@ -121,7 +121,7 @@ func newReader(source Source, placeholders map[string]string) *reader {
 		KeepUnparsed: true,
 		IsPlaceholder: func(name string) bool {
 			_, isGiven := placeholders[name]
-			return isGiven || isStandardPlaceholder(name)
+			return isGiven || standardPlaceholder.MatchString(name)
 		},
 		PlaceholderValues: maps.Clone(placeholders),
 	}}

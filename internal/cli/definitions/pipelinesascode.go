@@ -27,8 +27,6 @@ var (
 	definitionAnnotation = regexp.MustCompile(`^pipelinesascode\.tekton\.dev/(pipeline|task(-\d+)?)$`)
 )
 
-func isStandardPlaceholder(name string) bool { return standardPlaceholder.MatchString(name) }
-
 func parsePlaceholders(assignments []string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, assignment := range assignments {

@@ -5,13 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
 	"millrace/internal/files/edits"
 )
 
@@ -23,15 +28,16 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
 	changed, subject, local := e.checkLocalFiles(ctx)
 	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
+	if readErr != nil {
+		warnings = append(warnings, "cannot tell which definitions and files the tasks used: "+readErr.Error())
+	}
 	if warnings = append(warnings, e.checkDefinitions(ctx, runs)...); len(e.plan.Uploads) == 0 {
 		e.Warn(warnings...)
 		return err
 	}
 	found := weighEvidence(runs)
 	switch warnings = slices.Concat(warnings, local, found.warnings); {
-	case readErr != nil:
-		warnings = append(warnings, "cannot tell which tasks saw your changes: "+readErr.Error())
-	case !succeeded || found.anyIntact:
+	case readErr != nil || !succeeded || found.anyIntact:
 	case len(found.warnings) == 0:
 		warnings = append(warnings, "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, "+
 			"and that the controller is 0.6.0 or later")
@@ -47,6 +53,38 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 }
 
 const notSeen = "; not seen by "
+
+// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
+// and what to call the files in the last line.
+func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]string, subject string, warnings []string) {
+	changed, subject, parts := map[string][]string{}, "Your files", []string{}
+	sent, _ := e.uploader.Sent()
+	isOwn := func(file string) bool {
+		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
+	}
+	for _, s := range e.plan.Uploads {
+		if git.In(s.Root).Line(ctx, "rev-parse", "--show-prefix") != "" { // the rest of the repository may have changes too
+			parts = append(parts, s.Dir)
+		}
+		for _, name := range s.Changed(ctx, sent[s.Root]) {
+			subject = "Your latest changes"
+			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
+				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
+			}
+		}
+		if n := len(changed[s.Workspace]); n > worktree.MaxEdits {
+			warnings = append(warnings, fmt.Sprintf("the steps checked only %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
+		}
+		saved, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
+		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
+			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
+		} else if len(saved) > 0 {
+			names := pure.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
+			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
+		}
+	}
+	return changed, strings.TrimSuffix(subject+" in "+pure.List(parts), " in "), warnings
+}
 
 // descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
 func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []runspec.Run, _ error) {

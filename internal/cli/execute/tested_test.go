@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -193,5 +194,30 @@ func TestSkippedStepOfASucceededTaskIsNamed(t *testing.T) {
 		task := decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {name: a}, spec: {workspaces: [{name: source}]},
 			status: {conditions: [{type: Succeeded, status: %q}], steps: [{name: first}, {name: unit, terminationReason: Skipped}]}}`, status))
 		require.Equal(t, weighEvidence([]runspec.Run{task}).warnings, want)
+	}
+}
+
+func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
+	for dir, want := range map[string]string{".": "Your latest changes", "./app": "Your latest changes in ./app"} {
+		n := newNamespace(t, "app/main", "lib/util")
+		shell(t, ".", "git init -q")
+		_, subject, _ := n.start(dir).checkLocalFiles(t.Context())
+		require.Equal(t, subject, want)
+	}
+}
+
+func TestUnreadableTaskRunsAreNamed(t *testing.T) {
+	for name, uploads := range map[string]bool{"with an upload": true, "without an upload": false} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "app/main")
+			r, _ := n.startOnWorkingTree()
+			if !uploads {
+				r.plan.Uploads = nil
+			}
+			n.Handle("GET .*/taskruns$", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
+			printed := n.lastLines(r, "True", map[string]string{"unit": ""})
+			require.Contains(t, printed, "warning: cannot tell which definitions and files the tasks used: forbidden")
+			require.Equal(t, strings.Contains(printed, "were seen"), false)
+		})
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/cli/worktree"
 )
 
 // This file finds what the steps' check of the changed files cannot see: a task that does not run, or that works on other files.
@@ -58,14 +57,14 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 }
 
-// HasRead reports whether the command has read definitions from a file.
-func (p *Plan) HasRead(file string) bool {
-	return p.inputs != nil && slices.ContainsFunc(p.inputs.Objects, func(o *lint.Object) bool { return worktree.SameFile(o.File(), file) })
+// HasRead reports whether the command has read definitions from a file. inFile reports whether an object is from that file.
+func (p *Plan) HasRead(inFile func(*lint.Object) bool) bool {
+	return p.inputs != nil && slices.ContainsFunc(p.inputs.Objects, inFile)
 }
 
 // UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and
 // that the completed run has not embedded, or has skipped.
-func (p *Plan) UnusedEdits(completed runspec.Run, file string, before, after *lint.Object) (names []string) {
+func (p *Plan) UnusedEdits(completed runspec.Run, inFile func(*lint.Object) bool, before, after *lint.Object) (names []string) {
 	if pure.Same(before.Typed, after.Typed) {
 		return nil
 	}
@@ -77,9 +76,7 @@ func (p *Plan) UnusedEdits(completed runspec.Run, file string, before, after *li
 	for _, referenced := range p.inputs.InRepository {
 		used = append(used, referenced.Objects...)
 	}
-	if !slices.ContainsFunc(used, func(o *lint.Object) bool {
-		return o.Kind == after.Kind && o.Name == after.Name && worktree.SameFile(o.File(), file)
-	}) {
+	if !slices.ContainsFunc(used, func(o *lint.Object) bool { return o.Kind == after.Kind && o.Name == after.Name && inFile(o) }) {
 		return []string{definitions.Describe(after)}
 	}
 	for _, t := range runspec.Tasks(definitions.PipelineSpecOf(after)) {

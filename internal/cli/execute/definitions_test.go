@@ -136,12 +136,3 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		require.Equal(t, strings.Join((&execution{plan: p}).checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}), "\n"), want)
 	}
 }
-
-func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
-	for dir, want := range map[string]string{".": "Your latest changes", "./app": "Your latest changes in ./app"} {
-		n := newNamespace(t, "app/main", "lib/util")
-		shell(t, ".", "git init -q")
-		_, subject, _ := n.start(dir).checkLocalFiles(t.Context())
-		require.Equal(t, subject, want)
-	}
-}

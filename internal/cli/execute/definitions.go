@@ -7,9 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -21,45 +19,12 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/project"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/reconcile/call"
 )
-
-// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
-// and what to call the files in the last line.
-func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]string, subject string, warnings []string) {
-	changed, subject, parts := map[string][]string{}, "Your files", []string{}
-	sent, _ := e.uploader.Sent()
-	isOwn := func(file string) bool {
-		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
-	}
-	for _, s := range e.plan.Uploads {
-		if git.In(s.Root).Line(ctx, "rev-parse", "--show-prefix") != "" { // the rest of the repository may have changes too
-			parts = append(parts, s.Dir)
-		}
-		for _, name := range s.Changed(ctx, sent[s.Root]) {
-			subject = "Your latest changes"
-			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
-				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
-			}
-		}
-		if n := len(changed[s.Workspace]); n > worktree.MaxEdits {
-			warnings = append(warnings, fmt.Sprintf("the steps checked only %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
-		}
-		saved, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
-		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
-			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
-		} else if len(saved) > 0 {
-			names := pure.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
-			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
-		}
-	}
-	return changed, strings.TrimSuffix(subject+" in "+pure.List(parts), " in "), warnings
-}
 
 // checkDefinitions warns about the user's definitions that did not run, in the uploads and in the rest of the repository. runs ends with the top-level run.
 func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (warnings []string) {
@@ -82,7 +47,8 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 
 // checkManifest checks the objects in each version of a file, newest first. The user may have deleted or renamed one since an earlier version.
 func (e *execution) checkManifest(ctx context.Context, file string, versions []string, runs []runspec.Run) (warnings []string) {
-	latest, wasRead := map[string]*lint.Object{}, e.plan.HasRead(file)
+	inFile := func(o *lint.Object) bool { return worktree.SameFile(o.File(), file) }
+	latest, wasRead := map[string]*lint.Object{}, e.plan.HasRead(inFile)
 	for i, text := range versions {
 		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return wasRead }})
 		if err != nil {
@@ -93,7 +59,7 @@ func (e *execution) checkManifest(ctx context.Context, file string, versions []s
 			lookedUp := o.Name != "" && slices.ContainsFunc(runs, func(run runspec.Run) bool { return mayReferTo(run, o, wasRead) })
 			switch latest[name] = cmp.Or(latest[name], o); {
 			case latest[name] != o && !lookedUp:
-				for _, edit := range e.plan.UnusedEdits(runs[len(runs)-1], file, o, latest[name]) {
+				for _, edit := range e.plan.UnusedEdits(runs[len(runs)-1], inFile, o, latest[name]) {
 					warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", file, edit))
 				}
 			case latest[name] != o, !lookedUp:
@@ -117,7 +83,8 @@ func (e *execution) compare(ctx context.Context, file string, o *lint.Object, na
 	if o.Typed == nil {
 		return errors.New("the file is not valid; run millrace lint " + command.ShellQuote(file))
 	}
-	client, stored := *e.client, reflect.New(reflect.TypeOf(o.Typed).Elem()).Interface().(metav1.Object) //nolint:forcetypeassert // the type of o.Typed
+	stored := map[string]metav1.Object{crds.KindTask: &crds.Task{}, crds.KindPipeline: &crds.Pipeline{}, crds.KindStepAction: &crds.StepAction{}}[o.Kind]
+	client := *e.client
 	client.Namespace = cmp.Or(namespace, client.Namespace)
 	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
