@@ -55,14 +55,17 @@ func exceptions() []exception {
 
 // Compare checks invariant I16: each run must have the same outcome and pod count in a simulation with one fault as in a fault-free simulation.
 func Compare(clean, faulty *Result) []Violation {
-	want, got := clean.outcomes(), faulty.outcomes()
-	found := differences(clean.Plan.Workload, want, got, faulty.Duration)
-	if len(found) > 0 && clean.Plan.Workload == "reuse key" { // its two retests start at once, and either may be the one that reuses
+	return compareOutcomes(clean.Plan.Workload, clean.outcomes(), faulty.outcomes(), faulty.Duration)
+}
+
+func compareOutcomes(workload string, want, got map[string]outcome, at time.Duration) []Violation {
+	found := differences(workload, want, got, at)
+	if len(found) > 0 && workload == "reuse key" { // its two retests start at once, and either may be the one that reuses
 		swap, swapped := strings.NewReplacer("/p-1-", "/p-2-", "/p-2-", "/p-1-"), map[string]outcome{}
 		for key, o := range got {
 			swapped[swap.Replace(key)] = o
 		}
-		if len(differences(clean.Plan.Workload, want, swapped, faulty.Duration)) == 0 {
+		if len(differences(workload, want, swapped, at)) == 0 {
 			return nil
 		}
 	}
