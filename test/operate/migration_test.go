@@ -148,11 +148,21 @@ kubectl patch clusterrole tekton-aggregate-edit --type=json -p '[{"op":"replace"
 func (m *migration) settings() []string {
 	m.t.Helper()
 	const each = ` -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.namespace} %s{"\n"}{end}'`
-	return strings.Split(sh(m.t, m.dir, fmt.Sprintf(
+	lines := strings.Split(sh(m.t, m.dir, fmt.Sprintf(
 		"kubectl get configmaps -A"+each+" | grep '^[^ ]* tekton-pipelines' | grep -v ^pipelines-info\n"+
 			"kubectl get namespaces tekton-pipelines tekton-pipelines-resolvers"+each+"\n"+
 			"kubectl get -A clusterroles,clusterrolebindings,roles,rolebindings"+each+" | grep -E '^tekton|^millrace.*(aggregate-to|system:authenticated)'",
 		"{.data}", "{.metadata.labels}", "{.metadata.labels} {.rules} {.subjects}")), "\n")
+	return slices.DeleteFunc(lines, isCacheRole)
+}
+
+// isCacheRole reports whether a line of settings is one of the two roles that Millrace adds, with exactly the permission that the page names.
+func isCacheRole(line string) bool {
+	const rule = `} [{"apiGroups":["resolution.tekton.dev"],"resourceNames":["millrace-caches"],"resources":["resolutionrequests"],"verbs":`
+	if strings.HasPrefix(line, "millrace-caches-view ") {
+		return strings.HasSuffix(line, rule+`["get"]}] `)
+	}
+	return strings.HasPrefix(line, "millrace-caches-edit ") && strings.HasSuffix(line, rule+`["patch"]}] `) && !strings.Contains(line, "aggregate-to-view")
 }
 
 func (m *migration) wantSettings(want []string, after string) {
