@@ -86,13 +86,18 @@ func (g *Groups) StepDown() {
 	clear(g.unjoinedRuns.byUID)
 }
 
-// groupOfRemovedLabel returns a run's old group if the change removed or replaced its group label.
+// groupOfRemovedLabel returns a run's old group if the change removed or replaced its group label, or deleted the run.
+// The deletion of a completed run counts, because the change that completed the run may have been merged into it.
 func groupOfRemovedLabel(c indexer.Change) (group groupKey, lost bool) {
-	if c.Old == nil || c.New == nil {
+	if c.Old == nil {
 		return group, false
 	}
 	oldLabel, _ := c.Old.Label(Label)
-	if newLabel, _ := c.New.Label(Label); oldLabel == "" || newLabel == oldLabel {
+	var newLabel string
+	if c.New != nil {
+		newLabel, _ = c.New.Label(Label)
+	}
+	if oldLabel == "" || newLabel == oldLabel {
 		return group, false
 	}
 	return groupKey{strings.Clone(c.Key.Namespace), strings.Clone(oldLabel)}, true

@@ -92,6 +92,9 @@ func mayRunSteps(o *wire.Object) bool {
 // that took the slot has completed or been deleted.
 func (g *Groups) handleDescendantChange(descendants *descendantIndex, c indexer.Change) {
 	before := descendants.slotsInUse(c.Old)
+	if c.New == nil { // Old is the final state, so the cache may have counted the object as active until now
+		before = ancestorSlots(c.Old)
+	}
 	if len(before) == 0 {
 		return
 	}

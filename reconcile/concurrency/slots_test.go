@@ -69,6 +69,10 @@ func TestRunHoldsItsConcurrencySlotUntilItsPodStops(t *testing.T) {
 			pod.Status.Phase = corev1.PodFailed
 			r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
 		},
+		"pod has failed and is gone in one change": func(r *fixture, pod *corev1.Pod) {
+			pod.Status.Phase = corev1.PodFailed
+			r.apply(r.podCache, r.podHandler, fifo.Deleted, pod)
+		},
 		"only a sidecar runs": func(r *fixture, pod *corev1.Pod) {
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-s",
 				State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}}
@@ -93,6 +97,35 @@ func TestRunHoldsItsConcurrencySlotUntilItsPodStops(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+func TestRunThatCompletesAndIsDeletedInOneChangeFreesItsSlot(t *testing.T) {
+	for last, setUp := range map[string]func(*fixture){
+		"a": func(r *fixture) { r.admit("a", "a") },
+		"child": func(r *fixture) {
+			r.admit("a", "a")
+			r.child("a", "child")
+			r.set("a", corev1.ConditionFalse, "Cancelled")
+		},
+		"u": func(r *fixture) { // an older run that has not joined yet
+			r.set("a", corev1.ConditionFalse, "Cancelled")
+			r.create("u", "1", crds.ConcurrencyQueue)
+		},
+	} {
+		withFixture(t, func(r *fixture) {
+			r.create("a", "1", crds.ConcurrencyQueue)
+			setUp(r)
+			r.create("b", "1", crds.ConcurrencyQueue)
+			r.admitsAfter("b", func() {
+				handler := r.handler
+				r.handler = func(c indexer.Change) {
+					handler(indexer.Change{Type: indexer.Deleted, Key: c.Key, Old: c.New, Merged: 1})
+				}
+				r.set(last, corev1.ConditionTrue, "Succeeded")
+				r.handler = handler
+			})
+		})
 	}
 }
 

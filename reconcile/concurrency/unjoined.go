@@ -64,7 +64,8 @@ func (s *runKind) mayJoinGroupLater(run *wire.Object) bool {
 // handleUnjoinedChange tracks a run that has not joined a group yet. When that run changes, it
 // enqueues the newer runs that wait for it.
 func (g *Groups) handleUnjoinedChange(s *runKind, c indexer.Change) {
-	wasUnjoined, isUnjoined := s.mayJoinGroupLater(c.Old), s.mayJoinGroupLater(c.New)
+	// A deleted run's final state may be newer than the cached one, which was unjoined.
+	wasUnjoined, isUnjoined := c.New == nil || s.mayJoinGroupLater(c.Old), s.mayJoinGroupLater(c.New)
 	if !wasUnjoined && !isUnjoined {
 		return
 	}
