@@ -86,9 +86,9 @@ func (g *Groups) StepDown() {
 	clear(g.unjoinedRuns.byUID)
 }
 
-// groupOfRemovedLabel returns a run's old group if the change removed or replaced its group label, or deleted the run.
+// groupLeftBy returns a run's old group if the change removed or replaced its group label, or deleted the run.
 // The deletion of a completed run counts, because the change that completed the run may have been merged into it.
-func groupOfRemovedLabel(c indexer.Change) (group groupKey, lost bool) {
+func groupLeftBy(c indexer.Change) (group groupKey, lost bool) {
 	if c.Old == nil {
 		return group, false
 	}
@@ -107,7 +107,7 @@ func groupOfRemovedLabel(c indexer.Change) (group groupKey, lost bool) {
 func (g *Groups) handleMemberChange(s *runKind, c indexer.Change) {
 	oldGroup, ok := s.groupOf(c.Old)
 	if !ok {
-		oldGroup, ok = groupOfRemovedLabel(c) // a completed run holds its slot while its pods run, unless its group label is removed
+		oldGroup, ok = groupLeftBy(c) // a completed run holds its slot while its pods run, unless its group label is removed
 	}
 	if !ok {
 		return
