@@ -102,6 +102,9 @@ func (p *Pass) rereadRun(ctx context.Context) error {
 	if err := p.observePod(ctx, false); err != nil || p.Pod != nil || p.Waiting != nil || p.PodFromServer {
 		return err
 	}
+	if p.store.getActiveState(p.Key).rejectedAttempt == currentAttempt(p.Run) {
+		return nil // this process found no pod before, so it knows of any pod that was created since
+	}
 	// The pod cache may be stale too. If the pod has used a PVC that is now gone, creating the PVC again would hide the loss.
 	if p.Run.Status.Annotations[crds.StatusWorkspaceClaims] == "" && len(taskspec.Claims(p.Run, p.Workspaces)) > 0 {
 		return p.readPod(ctx)
