@@ -124,7 +124,7 @@ func (r *Reflector) list(ctx context.Context, m loopState) requestResult {
 		}
 		if err != nil {
 			l.abort()
-			return r.withRequestError(ctx, requestResult{pagesRead: pages - 1}, "list", err)
+			return r.withRequestError(ctx, requestResult{pagesRead: pages - 1, deliveredItem: l.deliveredItem}, "list", err)
 		}
 		if meta.Continue == "" {
 			l.commit(meta.ResourceVersion, List{Cause: m.relistCause, Pages: pages})

@@ -2,6 +2,7 @@ package reflector
 
 import (
 	"net/url"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -59,6 +60,30 @@ func TestStreamingRelistRequestsLastResourceVersionOrNewer(t *testing.T) {
 			s.t.Errorf("path %q, query (-want +got):\n%s", s.paths[1], diff)
 		}
 	})
+}
+
+// Guarantee 3: the objects of an incomplete list stay in the sink, so the next list must not be older than they are.
+func TestListAfterAnIncompleteListIsAConsistentRead(t *testing.T) {
+	unsupported, unavailable := response{fail(422, noWatchList)}, response{fail(503, status(503, "ServiceUnavailable", "restarting", ""))}
+	firstPage := response{list("30", "c1", pod("a", "29"))}
+	for name, test := range map[string]struct {
+		failures []response
+		want     string
+	}{
+		"stream closed":        {[]response{{event("ADDED", pod("a", "29"))}}, ""},
+		"stream reset":         {[]response{{event("ADDED", pod("a", "29")), reset}}, ""},
+		"second page failed":   {[]response{unsupported, firstPage, unavailable}, ""},
+		"second page expired":  {[]response{unsupported, firstPage, {fail(410, expiredStatus)}}, ""},
+		"nothing was received": {[]response{unsupported, unavailable}, "15"},
+	} {
+		script := slices.Concat([]response{healthyMinute(event("ERROR", expiredStatus))}, test.failures, []response{{list("31", "")}})
+		runScenario(t, Config{}, script, func(s *scenario) {
+			s.pass(70 * time.Second)
+			if last := s.urls[len(script)-1]; last.Has("watch") || last.Get("resourceVersion") != test.want {
+				s.t.Errorf("%s: the next request has the query %v, want a list with the resourceVersion %q", name, last, test.want)
+			}
+		})
+	}
 }
 
 // Each watch requests a timeout between WatchTimeout and twice that value.

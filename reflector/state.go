@@ -145,6 +145,8 @@ type requestResult struct {
 	needsRelist bool
 	// pagesRead is the number of pages that a list read before it failed.
 	pagesRead int
+	// deliveredItem means that a list passed an object to the sink before it failed.
+	deliveredItem bool
 	// backoffInterruptedAt is when Config.Pulse ended the backoff early, or zero.
 	backoffInterruptedAt time.Time
 	// stream is the response that a completed streaming list leaves open.

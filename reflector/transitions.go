@@ -55,9 +55,9 @@ func (m loopState) nextState(result requestResult) loopState {
 	case Probing:
 		return m.afterShardSupportCheck(result)
 	case WatchListing:
-		return m.afterWatchList(result)
+		return m.afterWatchList(result).withListProgress(result)
 	case Listing:
-		return m.afterList(result)
+		return m.afterList(result).withListProgress(result)
 	case Watching:
 		return m.afterWatch(result)
 	default: // BackingOff, Suspended
@@ -124,6 +124,15 @@ func (m loopState) afterFailedList(result requestResult) loopState {
 	default:
 		return m.backOff(listState, result)
 	}
+}
+
+// withListProgress makes the next list a consistent read if a failed list left objects in the sink.
+// They may be newer than minListRV, so a lagging server could replace them with older versions.
+func (m loopState) withListProgress(result requestResult) loopState {
+	if result.deliveredItem {
+		m.minListRV = ""
+	}
+	return m
 }
 
 // withWatchProgress returns m updated with the progress of a finished watch. A watch that was healthy or

@@ -61,7 +61,7 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 	if err != nil {
 		l.abort()
 		s.close()
-		return r.withStreamError(ctx, s, requestResult{gotHTTPSuccess: true}, "watch-list", err, errWatchListClosed)
+		return r.withStreamError(ctx, s, requestResult{gotHTTPSuccess: true, deliveredItem: l.deliveredItem}, "watch-list", err, errWatchListClosed)
 	}
 	s.idleTimeout = r.cfg.SilenceTimeout
 	l.commit(resourceVersion, List{Cause: m.relistCause, Streamed: true, Pages: 1})
