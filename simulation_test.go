@@ -343,6 +343,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
+		// An outage begins while a new leader works through 39 runs. Each run backs off separately, and invariant I11 must allow that.
+		`seed=1052937035 workload="features" chaos=1`,
 		// The controller never learns that it created a child: the response is lost, list requests fail, and the child is deleted.
 		// The check against duplicate creates (invariant I3) must allow the controller to create the child again.
 		`seed=1788644916 workload="features" chaos=1`,
@@ -364,6 +366,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=462 workload="storm" chaos=1`,
 		// When a webhook denies a pod, the controller must back off between its attempts to create the pod.
 		`seed=211 workload="storm" chaos=1`,
+		// While pods are forbidden, a run with a volumeClaimTemplate must not read its missing pod once more for each retry.
+		`seed=853211321 workload="storm" chaos=1`,
 		// A TaskRun waits for quota and then gets a pod. The controller must keep the pod even if a stale cache shows an older TaskRun status.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
 		// A stale cache shows a completed child run as running. The controller must not cancel the child run.
@@ -396,6 +400,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=6352222 workload="storm" chaos=1`,
 		// A started pod is deleted, and its run is deleted during the next reconcile. The controller must not recreate the pod.
 		`seed=900095 workload="storm" chaos=1`,
+		// An incomplete list shows that a pod has started, and a lagging server could show it as pending again. The pod must not be recreated.
+		`seed=718790409 workload="retests" chaos=1`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.

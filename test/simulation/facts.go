@@ -60,7 +60,8 @@ func (p period) length() time.Duration { return p.to.Sub(p.from) }
 type outage struct {
 	period
 
-	dials int // connection attempts during the outage
+	dials int            // connection attempts during the outage
+	reads map[string]int // how many of them were reads of a single Tekton object, by process and path
 }
 
 // A silentWatch is a watch on which the API server sent nothing until the client closed it.

@@ -70,7 +70,7 @@ func (w *World) takeDown() (up func()) {
 	w.record(func(f *Facts) {
 		if w.downs++; w.downs == 1 {
 			w.Server.Down()
-			f.outages = append(f.outages, outage{period{from: time.Now()}, w.dialsLocked()})
+			f.outages = append(f.outages, outage{period{from: time.Now()}, w.dialsLocked(), map[string]int{}})
 		}
 	})
 	return func() {

@@ -111,7 +111,8 @@ func (c checker) limitRejections() func(apiserver.Exchange, retriedRequest) {
 }
 
 // backsOff checks invariant I11: the controller retries a rejected list or watch at most once per second, averaged over 30 s. The limit is per label selector,
-// because the lists for different runs back off independently. backsOff also limits the connection attempts during an API server outage.
+// because the lists for different runs back off independently. backsOff also limits the connection attempts during an API server outage,
+// apart from the reads that each key's own backoff allows.
 func backsOff(c checker) {
 	rejected := c.limitRejections()
 	c.onExchange(func(e apiserver.Exchange) {
@@ -122,7 +123,7 @@ func backsOff(c checker) {
 	c.onEnd(func() {
 		const loops = 7 // independent retry loops allowed per replica: Lease, Events, worker writes, and four for informers
 		for _, o := range c.outages {
-			if most := loops * (o.length().Seconds() + 10) * 2; !o.to.IsZero() && float64(o.dials) > most {
+			if most := loops*(o.length().Seconds()+10)*2 + float64(o.readsWithinBackoff()); !o.to.IsZero() && float64(o.dials) > most {
 				c.reportf("the controller made %d connection attempts in an outage of %s, want at most %.0f", o.dials, o.length(), most)
 			}
 		}

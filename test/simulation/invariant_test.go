@@ -128,7 +128,7 @@ var scripts = map[string][]string{
 		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=1 first-lists={0|1}",
 		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading={1|0} first-lists=0",
 	},
-	"I11": {"rejected watch {20|40}"},
+	"I11": {"rejected watch {20|40}", "outage 40 {12|24}", "outage 1 {400|500}"},
 	"I11b": {
 		"rejected patch {20|40}",
 		"taskrun a; edit-often a {1|2}",

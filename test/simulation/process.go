@@ -58,7 +58,7 @@ func (w *World) start(pod string) {
 	register(w, &w.links, p.link)
 	w.notef("%s starts", actor)
 	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&w.facts.logs), textlogger.Verbosity(w.workload.verbosity))))
-	var transport http.RoundTripper = newReusedConnections(p.transport, w.Plan.Seed, actor)
+	var transport http.RoundTripper = newReusedConnections(refusedReads{p.transport, w, actor}, w.Plan.Seed, actor)
 	if w.facts.config.Stagger {
 		ctx, transport = withCallers(ctx), staggered{transport, w.Plan.Seed}
 	}

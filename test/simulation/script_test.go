@@ -266,6 +266,13 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 				time.Sleep(29 * time.Second / time.Duration(number(arg)))
 			}
 		},
+		"outage": func() { // fakes an outage of 20 s; in "outage 3 5", the controller tries five times to read each of three runs
+			o := outage{period{s.start, s.start.Add(20 * time.Second)}, number(subject) * number(arg), map[string]int{}}
+			for run := range number(subject) {
+				o.reads[fmt.Sprint(run)] = number(arg)
+			}
+			s.outages = []outage{o}
+		},
 		// "over-quota" fakes a create request that a ResourceQuota rejects.
 		"over-quota": func() { s.request("create", subject, runKey("b"), 403, "") },
 		"grant":      func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },

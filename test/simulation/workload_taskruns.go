@@ -96,6 +96,11 @@ func singleFaultWorkloads() []Workload {
 			w.endsWatches(soon+time.Second, apiserver.Close)
 			w.rejects(soon+time.Millisecond, 40*time.Second, "500", all, internalError())
 		}},
+		{Name: "server down", Users: func(w *World) {
+			w.creates(soon, "blue", "a", twoSteps)
+			w.rejects(0, soon+time.Second, "500", createsPod, internalError()) // so that a worker is retrying when the outage begins
+			w.Agenda.After(soon+100*time.Millisecond, func() { w.Agenda.After(20*time.Second, w.takeDown()) })
+		}},
 		{Name: "no pod can be made for a while", Users: func(w *World) {
 			w.creates(soon, "blue", "a", twoSteps)
 			w.rejects(0, 20*time.Second, "500", createsPod, internalError())

@@ -315,6 +315,17 @@ func Mutations() []Mutation {
 `,
 		},
 		{
+			Name: "impatient-worker", Description: "a worker retries a refused connection without backoff", CaughtBy: "I11",
+			Dir: "reconcile", Plans: workloadOnly("server down"),
+			Old: `	case serverError:
+`,
+			New: `	case serverError && mutated("impatient-worker") && errors.As(err, new(*net.OpError)):
+		p.queue.AddTroubled(key, 0, 10*time.Millisecond, p.newCause("retry"))
+		return
+	case serverError:
+`,
+		},
+		{
 			Name: "lost-timer", Description: "AddAfter drops the key", CaughtBy: "I2",
 			Dir: "workqueue", Plans: workloadOnly("quota refuses at first"),
 			Old: `	q.stats.Delays++
