@@ -146,7 +146,7 @@ func (s space) editedTaskInTheClusterIsNamed(cli string) {
 	s.expectParts(s.expectExit(command("-w", "source=./src", "--clone-task=auto"), 1), `Secret "api": add the key token`)
 	s.must("patch", "secret", "api", "-p", `{"stringData": {"token": "x"}}`)
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 0),
-		`warning: src/unit.yaml has your changes to Task "unit"`, "The run may not have tested all of your changes")
+		`the cluster's Task "unit" instead of src/unit.yaml: they differ`, "The run may not have tested all of your changes")
 	_, lines, _ := strings.Cut(s.cliOutput(cli, 0, "logs", "--last", "--tail=2"), "\n")
 	s.expectOutput(lines, "[s] 2\n[s] 3\n")
 	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), "- kind: TaskRun\n", "reason: Succeeded")
