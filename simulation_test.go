@@ -402,6 +402,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=900095 workload="storm" chaos=1`,
 		// An incomplete list shows that a pod has started, and a lagging server could show it as pending again. The pod must not be recreated.
 		`seed=718790409 workload="retests" chaos=1`,
+		// A list damages the metadata of a child that the cache lacks, and the child is then deleted. It must not be created again.
+		`seed=87162982 workload="definitions" chaos=1`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.

@@ -16,7 +16,7 @@ import (
 )
 
 // Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.
-// A response of another kind is a transient error, because it cannot be the stored object.
+// A response of another kind or with invalid metadata is a transient error, because it cannot be the stored object.
 func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, error) {
 	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx))
 	if err != nil {
@@ -37,6 +37,9 @@ func decodeKind[T any](raw []byte, kind string) (*T, error) {
 	}
 	object := new(T)
 	if err := unmarshalObject(raw, object); err != nil {
+		if json.Unmarshal(raw, new(metav1.PartialObjectMetadata)) != nil { // the API server validates the metadata of every object
+			return nil, fmt.Errorf("decode the response: %w", err)
+		}
 		return nil, &UnreadableError{err}
 	}
 	return object, nil
@@ -52,7 +55,7 @@ func unmarshalObject(raw []byte, into any) error {
 }
 
 // List reads objects without pagination. If some do not decode as T, it returns the rest with an
-// *UnreadableError. An item of another kind fails the whole list, as in Get.
+// *UnreadableError. An item that Get would reject as transient fails the whole list.
 func List[T any](ctx context.Context, request *rest.Request, kind string) ([]T, error) {
 	list, err := Get[struct {
 		Items []json.RawMessage `json:"items"`

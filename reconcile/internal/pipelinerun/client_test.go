@@ -157,3 +157,20 @@ func TestClientRejectsAResponseOfAnotherKind(t *testing.T) {
 		}
 	}
 }
+
+// If the list omitted such an item, the child would appear not to exist, and could be created a second time.
+func TestClientRejectsAResponseWithInvalidMetadata(t *testing.T) {
+	for _, metadata := range []any{7, map[string]any{"name": "x", "labels": []string{"none"}}} {
+		object := map[string]any{"kind": crds.KindTaskRun, "metadata": metadata}
+		w := &reconciletest.Stub{Answer: object}
+		c, key := clientOf(w), types.NamespacedName{Namespace: "ns", Name: "x"}
+		var unreadable *call.UnreadableError
+		if run, err := c.GetTaskRun(t.Context(), key); run != nil || err == nil || errors.As(err, &unreadable) {
+			t.Errorf("get with metadata %v: got %v, %v; want a transient error", metadata, run, err)
+		}
+		w.Answer = map[string]any{"kind": "TaskRunList", "items": []any{object}}
+		if runs, err := c.ListTaskRuns(t.Context(), key); runs != nil || err == nil || errors.As(err, &unreadable) {
+			t.Errorf("list with metadata %v: got %v, %v; want a transient error", metadata, runs, err)
+		}
+	}
+}
