@@ -404,6 +404,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=718790409 workload="retests" chaos=1`,
 		// A list damages the metadata of a child that the cache lacks, and the child is then deleted. It must not be created again.
 		`seed=87162982 workload="definitions" chaos=1`,
+		// After a wait for quota, the controller sees the pod late while the server's clock is ahead. The run must start when the pod was created.
+		`seed=580868529 workload="features" chaos=1`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.

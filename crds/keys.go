@@ -374,6 +374,9 @@ const (
 	// AnnotationNoSidecars is "true" on a pod that is created with AnnotationReady because it has no sidecar. If a webhook injects one, the
 	// admission policy PolicySidecars rejects the pod. The controller then retries with "false" and without AnnotationReady.
 	AnnotationNoSidecars = "millrace.dev/no-sidecars"
+	// AnnotationCreatedAt is on the pod of a run that waited for quota. It holds the pod's creation time by the controller's clock,
+	// which becomes the run's start time.
+	AnnotationCreatedAt = "millrace.dev/created-at"
 )
 
 // AnnotationCAPublishedAt is on the webhook's Secret. It holds the time from which every caBundle has contained all of the Secret's CAs.

@@ -36,7 +36,7 @@ func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelW
 func lateAnnotations() []string {
 	return []string{
 		layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
-		crds.AnnotationFailures,
+		crds.AnnotationFailures, crds.AnnotationCreatedAt,
 	}
 }
 

@@ -45,6 +45,9 @@ func (c Clock) Deadline(start *metav1.Time) time.Time { return start.Add(c.Timeo
 // condition change or the end of its previous attempt.
 func (c Clock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	created := pod.CreationTimestamp
+	if local, err := time.Parse(time.RFC3339, pod.Annotations[crds.AnnotationCreatedAt]); err == nil {
+		created = metav1.NewTime(local)
+	}
 	if condition, ok := c.run.Status.Conditions.Get(crds.ConditionSucceeded); ok && created.Before(&condition.LastTransitionTime) {
 		created = condition.LastTransitionTime
 	}

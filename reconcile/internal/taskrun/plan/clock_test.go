@@ -37,6 +37,22 @@ func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 	}
 }
 
+// The controller sees the pod 20 seconds after it created it, at the end of a 10-minute wait for quota.
+func TestRunThatWaitedForQuotaStartsWhenItsPodIsCreated(t *testing.T) {
+	created := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for _, off := range []time.Duration{-time.Hour, 0, time.Hour} {
+		run := &crds.TaskRun{}
+		run.Status.Conditions.Set(status.InProgress(crds.TaskRunReasonExceededResourceQuota, "full"), created.Add(-10*time.Minute))
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+			CreationTimestamp: metav1.NewTime(created.Add(off)), Annotations: map[string]string{crds.AnnotationCreatedAt: "2026-01-01T12:00:00Z"},
+		}}
+		d := newPlanner(Observation{Run: run, PodLookup: PodLookup{Pod: pod}}, created.Add(20*time.Second))
+		if at := d.StatusForPod().StartTime; !at.Time.Equal(created) {
+			t.Errorf("the server is %s ahead: the run starts at %s, want %s", off, at, created)
+		}
+	}
+}
+
 // The retry's pod has a skewed creationTimestamp. Its startTime must not precede the previous attempt's completionTime.
 func TestRetryStartsAfterPreviousAttempt(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)

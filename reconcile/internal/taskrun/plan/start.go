@@ -119,6 +119,9 @@ func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
 		p.Lookups = built.MissingImages
 		return p
 	}
+	if runStatus.StartTime == nil {
+		metav1.SetMetaDataAnnotation(&built.Pod.ObjectMeta, crds.AnnotationCreatedAt, pl.Clock.Now.UTC().Format(time.RFC3339))
+	}
 	pl.Built = &built
 	p.Actions = slices.Concat(p.Actions, ensureClaims(pl.Run, built.Claims), []Action{CreatePod{built.Pod}})
 	p.Requeue = pure.Soonest(pl.Clock.UntilTimeout(runStatus), firstPodEventTimeout)
