@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/internal/base/fastjson"
+	"millrace/reconcile/internal/partial"
 )
 
 // Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.
@@ -64,18 +65,22 @@ func List[T any](ctx context.Context, request *rest.Request, kind string) ([]T, 
 		return nil, err
 	}
 	items := make([]T, 0, len(list.Items))
-	var unreadable *UnreadableError
+	var incomplete partial.ListError
 	for i, raw := range list.Items {
 		item, err := decodeKind[T](raw, kind)
-		switch {
-		case err == nil:
+		if err == nil {
 			items = append(items, *item)
-		case !errors.As(err, &unreadable):
+			continue
+		}
+		var metadata metav1.PartialObjectMetadata
+		unreadable, ok := errors.AsType[*UnreadableError](err)
+		if !ok || json.Unmarshal(raw, &metadata) != nil {
 			return nil, fmt.Errorf("item %d: %w", i, err)
 		}
+		incomplete.Omitted, incomplete.Err = append(incomplete.Omitted, metadata), unreadable.Err
 	}
-	if unreadable != nil {
-		return items, unreadable
+	if incomplete.Err != nil {
+		return items, &UnreadableError{&incomplete}
 	}
 	return items, nil
 }

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/reconcile/call"
+	"millrace/reconcile/internal/partial"
 	"millrace/reconcile/internal/pipelinerun/dag"
 	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/pipelinerun/runinfo"
@@ -74,10 +74,17 @@ func newChildren[T any, P interface {
 }
 
 // listAndMergeCached lists a run's children from the API server. It adds the cached children that
-// the list lacks because they were deleted, lost their label or cannot be decoded.
+// the list lacks because they were deleted, lost their label or cannot be decoded. An undecodable
+// child that is not cached counts as running, so that it is not created again.
 func (c Children) listAndMergeCached(ctx context.Context, client Client, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
 	live, err := c.listFromAPIServer(ctx, client, run)
-	if unreadable := new(call.UnreadableError); err != nil && !errors.As(err, &unreadable) {
+	if incomplete, ok := errors.AsType[*partial.ListError](err); ok {
+		for _, item := range incomplete.Omitted {
+			if metav1.IsControlledBy(&item, run) && !slices.ContainsFunc(cached, func(c *dag.Child) bool { return c.Name == item.Name }) {
+				live = append(live, summarizeRun(c.kind, &item, crds.Condition{}, "", ""))
+			}
+		}
+	} else if err != nil {
 		return nil, fmt.Errorf("list %ss: %w", c.kind, err)
 	}
 	all, listed := make([]*dag.Child, len(live), len(live)+len(cached)), map[string]bool{}

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/internal/pipelinerun/dag"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 	"millrace/reconcile/internal/shell"
 	"millrace/wire"
 )
@@ -75,27 +76,25 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 type DeletedChildren struct {
 	records  *runStore
 	inFlight *shell.InFlight
-	kinds    []Children
 }
 
 // NewDeletedChildren returns the DeletedChildren of r.
 func NewDeletedChildren(r *Reconciler) DeletedChildren {
-	return DeletedChildren{&r.runStates, &r.inFlight, r.parts.Caches.Children}
+	return DeletedChildren{&r.runStates, &r.inFlight}
 }
 
-// Record records a child's deletion. It ignores a child that cannot be decoded.
+// Record records a child's deletion. It reads only metadata, because the rest may be undecodable.
 func (d DeletedChildren) Record(kind string, run *wire.Object) {
 	owner, ok := run.Controller()
-	i := slices.IndexFunc(d.kinds, func(c Children) bool { return c.kind == kind })
-	if !ok || owner.Kind != crds.KindPipelineRun || i < 0 {
+	if !ok || owner.Kind != crds.KindPipelineRun {
 		return
 	}
-	if child, err := d.kinds[i].decodeSummary(run); err == nil {
-		d.records.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) {
-			record.addChild(owner.UID, dag.Child{Kind: kind, Name: child.Name, PipelineTask: child.PipelineTask})
-			record.confirmChild(owner.UID, child.ID())
-		})
-	}
+	task, _ := run.Label(runinfo.LabelPipelineTask)
+	child := dag.Child{Kind: kind, Name: run.Key().Name, PipelineTask: task}
+	d.records.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) {
+		record.addChild(owner.UID, child)
+		record.confirmChild(owner.UID, child.ID())
+	})
 }
 
 // Forget frees the child records of a completed or deleted run. A standby replica has no other way to free them, because

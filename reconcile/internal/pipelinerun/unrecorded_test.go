@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"bytes"
 	"testing"
 
 	"millrace/crds"
@@ -35,6 +36,17 @@ func TestChildSeenByTheWatchIsNotRecreatedAfterALostCreateResponse(t *testing.T)
 
 func TestNewControllerDoesNotRecreateAChildWhoseDeletionItObserved(t *testing.T) {
 	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	h.Restart()
+	NewDeletedChildren(h.reconciler()).Record(crds.KindTaskRun, child)
+	h.wantOutput("reconcile", failsWithoutACreate)
+}
+
+func TestNewControllerDoesNotRecreateAnUndecodableChild(t *testing.T) {
+	h, child := deleteUnrecordedChild(t, loseSecondStatusWrite)
+	child = must(wire.NewScanner().Scan(wire.JSON, bytes.Replace(child.Bytes(), []byte(`"spec":{`), []byte(`"spec":{"retries":"many",`), 1)))
+	if _, err := wire.Decode[crds.TaskRun](child); err == nil {
+		t.Fatal("the damaged child can be decoded")
+	}
 	h.Restart()
 	NewDeletedChildren(h.reconciler()).Record(crds.KindTaskRun, child)
 	h.wantOutput("reconcile", failsWithoutACreate)

@@ -56,7 +56,7 @@ internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 internal/stepusage: [crds]
-reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, reconcile/internal/rejection]
+reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, reconcile/internal/partial, reconcile/internal/rejection]
 reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
   reconcile/call, reconcile/variables, wire]
 reconcile/controls: [crds]
@@ -118,8 +118,9 @@ reconcile/internal/features/waiting: [crds, crds/reference, crds/validation, int
 reconcile/internal/legacy: [crds, crds/graph, reconcile/internal/pipelinerun/expand, reconcile/internal/taskrun/layout, reconcile/variables]
 reconcile/internal/lostfiles: [crds, reconcile/internal/legacy]
 reconcile/internal/namespacedefaults: [crds, crds/validation]
+reconcile/internal/partial: []
 reconcile/internal/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/notes, internal/base/pac, internal/base/pure, reconcile,
-  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/internal/beside, reconcile/internal/namespacedefaults,
+  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/partial,
   reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
   reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/placement,
   reconcile/internal/shell, reconcile/prestart, reconcile/resolution, reconcile/variables, test/util/golden, test/util/reconciletest, test/util/transcript,
