@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"millrace/crds"
 	"millrace/test/util/cgroup"
 	"millrace/test/util/testcluster"
 )
@@ -128,6 +129,16 @@ func isReady(pod corev1.Pod) bool {
 	return false
 }
 
+// probeNamespace holds a pending run for each failover. It gives the next leader something to write, even if the kubelet is too busy to update any pod.
+const probeNamespace = "kill-probe"
+
+func createProbe(t *testing.T, c *cluster) {
+	t.Helper()
+	const run = `{"apiVersion": "tekton.dev/v1", "kind": "TaskRun", "metadata": {"generateName": "probe-"},
+		"spec": {"status": "TaskRunPending", "taskSpec": {"steps": [{"image": "busybox", "script": "exit 0"}]}}}`
+	must(t, c.Tekton.Post().Namespace(probeNamespace).Resource(crds.ResourceTaskRuns).Body([]byte(run)).Do(t.Context()).Error())
+}
+
 // endLeader stops the leader, and measures the time until the next leader's first write.
 func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h failover, line string) {
 	t.Helper()
@@ -137,6 +148,7 @@ func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h f
 	if how.back {
 		at = time.Now()
 	}
+	createProbe(t, c)
 	eligible := func(pod string) bool { return how.back || pod != leader.Name }
 	testcluster.Eventually(t, 2*time.Minute, "another leader's first write, after "+leader.Name+" was "+how.name, func() bool {
 		renewal, write, both := w.next(at.Add(underway), eligible)
@@ -161,7 +173,8 @@ func TestRunsExecuteExactlyOnceAcrossLeaderFailovers(t *testing.T) {
 	every, err := time.ParseDuration(cmp.Or(os.Getenv("EVERY"), "20s"))
 	must(t, err)
 	minutes, runs := envInt(t, "MINUTES", 10), envInt(t, "RUNS", 50)
-	audited := newAuditRecorder(t, c, "kill")
+	c.Namespace(t, metav1.ObjectMeta{Name: probeNamespace})
+	audited := newAuditRecorder(t, c, "kill", probeNamespace)
 	w := newWorkload(t, c, "kill", runs)
 	drain := begin(t, w)
 	testcluster.Eventually(t, patience, "the first runs to end", func() bool { return w.ended() >= 3 })
