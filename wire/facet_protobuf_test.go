@@ -2,6 +2,7 @@ package wire_test
 
 import (
 	stdjson "encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"millrace/wire"
 )
@@ -158,9 +160,14 @@ func FuzzProtobufFacets(f *testing.F) {
 	f.Add(envelope(f, slices.Concat(phase("first"), tagged(3, 2, tagged(2, 2, nil)))))
 	ready := tagged(3, 2, tagged(2, 2, tagged(1, 2, []byte("Ready"))))
 	f.Add(envelope(f, slices.Concat(ready, ready)))
+	f.Add(append([]byte("k8s\x00"), marshalled(f, &runtime.Unknown{TypeMeta: runtime.TypeMeta{Kind: "Node"}, Raw: tagged(1, 2, tagged(1, 2, []byte("a")))})...))
 	s := wire.NewScanner(podFacets...)
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		o, err := s.Scan(wire.Protobuf, raw)
+		var outer runtime.Unknown
+		if errors.Is(err, wire.ErrWrongKind) && (outer.Unmarshal(raw[len("k8s\x00"):]) != nil || outer.Kind != "" && outer.Kind != "Pod") {
+			return // a Pod's facets reject every other kind
+		}
 		if _, plain := wire.Scan(wire.Protobuf, raw); (err != nil) != (plain != nil) {
 			t.Fatalf("with facets: %v, without: %v", err, plain)
 		}
