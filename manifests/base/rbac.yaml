@@ -167,7 +167,7 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [millrace-controller]
-  verbs: [get, update]
+  verbs: [get, update, watch]
 # Each ConfigMap is read at startup and then watched by name.
 - apiGroups: [""]
   resources: [configmaps]

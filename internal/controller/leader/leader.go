@@ -45,7 +45,8 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	// The elector ignores ctx's cancellation, so that it renews the Lease until work has returned.
 	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
 	defer resign()
-	leading := make(chan struct{})
+	standby, elected := context.WithCancel(electionCtx)
+	defer elected()
 	guarded := &guardedLock{Interface: lock, renewDeadline: cfg.RenewDeadline, expired: make(chan struct{})}
 	defer guarded.stopExpiryTimer()
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
@@ -56,7 +57,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 		RetryPeriod:     cfg.RetryPeriod,
 		ReleaseOnCancel: true,
 		Callbacks: leaderelection.LeaderCallbacks{
-			OnStartedLeading: func(context.Context) { close(leading) },
+			OnStartedLeading: func(context.Context) { elected() },
 			OnStoppedLeading: func() {}, // client-go requires this callback; electorDone is used instead
 			OnNewLeader: func(holder string) {
 				if holder != lock.Identity() {
@@ -71,7 +72,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	electorDone := make(chan struct{})
 	go func() {
 		defer close(electorDone)
-		elector.Run(electionCtx)
+		runElector(electionCtx, elector, func() bool { return awaitRelease(standby, cfg, lock) })
 	}()
 	defer func() {
 		guarded.allowRelease()
@@ -80,7 +81,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	}()
 
 	select {
-	case <-leading:
+	case <-standby.Done():
 	case <-ctx.Done():
 		return nil
 	}

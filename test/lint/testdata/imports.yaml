@@ -321,7 +321,7 @@ internal/base/hook: []
 internal/base/imageconfig: []
 internal/base/jsontree: [crds, test/util/require]
 internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, test/util/require, wire, workqueue]
-internal/controller/leader: [internal/controller/config, reconcile, shard, test/util/race, test/util/require]
+internal/controller/leader: [internal/controller/config, reconcile, shard, test/simulation/apiserver, test/util/race, test/util/require, test/util/testserver]
 internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/config,
   internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader, internal/controller/metrics,
   internal/controller/prune, internal/controller/runs, internal/controller/settings, internal/controller/tracing, internal/network/egress,

@@ -1,0 +1,132 @@
+package leader
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+
+	"millrace/test/simulation/apiserver"
+	"millrace/test/util/testserver"
+)
+
+// watches matches the watches of Leases, because the elector names the Lease in the path of each GET.
+const watches = "^GET .*/leases$"
+
+func startServer(t *testing.T) *testserver.Server {
+	t.Helper()
+	server := testserver.Start(t, apiserver.Config{})
+	server.Apply("namespaces/" + defaultConfig(t).Namespace)
+	return server
+}
+
+// lead runs a replica that works for the given time after it is elected. It returns when the replica has released the Lease.
+func lead(t *testing.T, server *testserver.Server, name string, term time.Duration) (began time.Time) {
+	t.Helper()
+	cfg := defaultConfig(t)
+	cfg.PodName = name
+	lock, err := NewLock(cfg, coordination.NewForConfigOrDie(server.Config()))
+	if err == nil {
+		err = Run(t.Context(), cfg, lock, func(context.Context) error {
+			began = time.Now()
+			time.Sleep(term)
+			return nil
+		}, func(error) {})
+	}
+	if err != nil {
+		t.Errorf("replica %s: %v", name, err)
+	}
+	return began
+}
+
+// handOver lets a replica lead for a minute, and returns how long its standby then takes to begin.
+func handOver(t *testing.T, server *testserver.Server) time.Duration {
+	t.Helper()
+	began := make(chan time.Time)
+	time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
+	lead(t, server, "a", time.Minute)
+	released := time.Now()
+	return (<-began).Sub(released)
+}
+
+func countWatches(server *testserver.Server) int {
+	return len(slices.DeleteFunc(server.TakeRequests(), func(r string) bool { return !strings.Contains(r, "watch=true") }))
+}
+
+func TestStandbyTakesOverWhenTheLeaseIsReleased(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startServer(t)
+		if waited := handOver(t, server); waited != 0 {
+			t.Errorf("the standby began %s after the release, want 0s", waited)
+		}
+		if n := countWatches(server); n != 1 {
+			t.Errorf("got %d watches, want only the standby's", n)
+		}
+	})
+}
+
+func TestStandbyWatchesAgainAfterItsWatchEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startServer(t)
+		time.AfterFunc(10*time.Second, server.Handle(watches, func(http.ResponseWriter, *http.Request) {}))
+		if waited := handOver(t, server); waited != 0 {
+			t.Errorf("the standby began %s after the release, want 0s", waited)
+		}
+	})
+}
+
+// The Role of release 0.6.0 does not allow the watch.
+func TestStandbyPollsIfItMayNotWatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startServer(t)
+		server.Forbid(watches)
+		if waited := handOver(t, server); waited < 0 || waited > 2200*time.Millisecond {
+			t.Errorf("the standby began %s after the release, want 2.2 retry periods at most", waited)
+		}
+		if n := countWatches(server); n != 4 {
+			t.Errorf("got %d watches in a minute, want one per lease duration", n)
+		}
+	})
+}
+
+// The standby's poll can see the release first. The watch event then interrupts the request that acquires the Lease.
+func TestLateWatchEventDoesNotCostTheLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startServer(t)
+		acquired := make(chan struct{})
+		server.Handle(watches, func(w http.ResponseWriter, _ *http.Request) {
+			const event = `{"type": "MODIFIED", "object": {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "spec": {"holderIdentity": %q}}}`
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprintf(w, event, "a")
+			<-acquired
+			fmt.Fprintf(w, event, "")
+		})
+		began := make(chan time.Time)
+		time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
+		lead(t, server, "a", time.Minute)
+
+		var stored time.Time
+		var remove func()
+		remove = server.Handle("^PUT ", func(_ http.ResponseWriter, r *http.Request) {
+			remove()
+			response := httptest.NewRecorder()
+			server.Model.ServeHTTP(response, r)
+			if response.Code != http.StatusOK {
+				t.Errorf("acquiring the Lease: %s", response.Body)
+			}
+			stored = time.Now()
+			close(acquired)
+			<-r.Context().Done()
+		})
+		if waited := (<-began).Sub(stored); waited != 0 {
+			t.Errorf("the standby began %s after it had acquired the Lease, want 0s", waited)
+		}
+	})
+}
