@@ -104,9 +104,9 @@ func TestLateWatchEventDoesNotCostTheLease(t *testing.T) {
 		server.Handle(watches, func(w http.ResponseWriter, _ *http.Request) {
 			const event = `{"type": "MODIFIED", "object": {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "spec": {"holderIdentity": %q}}}`
 			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, event, "a")
+			_, _ = fmt.Fprintf(w, event, "a")
 			<-acquired
-			fmt.Fprintf(w, event, "")
+			_, _ = fmt.Fprintf(w, event, "")
 		})
 		began := make(chan time.Time)
 		time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
