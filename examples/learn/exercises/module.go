@@ -191,9 +191,11 @@ func goCommand(ctx context.Context, dir string, args ...string) (string, error) 
 	var messages strings.Builder
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = dir, &messages
+	cgo := "CGO_ENABLED=0" // only the race detector needs a C compiler
 	if slices.Contains(args, "-race") {
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=1") // the Makefile disables cgo
+		cgo = "CGO_ENABLED=1"
 	}
+	cmd.Env = append(os.Environ(), cgo)
 	out, err := cmd.Output()
 	if err != nil {
 		return messages.String(), fmt.Errorf("go %s: %w\n%s", args[0], err, messages.String())
