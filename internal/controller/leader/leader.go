@@ -72,7 +72,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	electorDone := make(chan struct{})
 	go func() {
 		defer close(electorDone)
-		runElector(electionCtx, elector, func() bool { return awaitRelease(standby, cfg, lock) })
+		runElector(electionCtx, elector, func() bool { return awaitRelease(standby, lock, cfg.RetryPeriod) })
 	}()
 	defer func() {
 		guarded.allowRelease()

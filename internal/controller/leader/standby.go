@@ -11,9 +11,10 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
-
-	"millrace/internal/controller/config"
 )
+
+// watchPeriod is how often a standby replaces its watch of the Lease, which may have failed or gone silent.
+const watchPeriod = 30 * time.Second
 
 var errLeaseReleased = errors.New("the Lease was released")
 
@@ -41,18 +42,19 @@ func runElector(ctx context.Context, elector *leaderelection.LeaderElector, awai
 }
 
 // awaitRelease returns true when another replica releases the Lease, and false when ctx is cancelled.
-// It first waits one retry period, so that a replica that is elected at once opens no watch.
-func awaitRelease(ctx context.Context, cfg config.Config, lock resourcelock.Interface) bool {
+// It first waits for delay, so that a replica that is elected at once opens no watch.
+func awaitRelease(ctx context.Context, lock resourcelock.Interface, delay time.Duration) bool {
 	lease, ok := lock.(*resourcelock.LeaseLock)
 	if !ok {
 		return false // a shard's lock stands for any of several Leases, which are only polled
 	}
-	for delay := cfg.RetryPeriod; ; delay = cfg.LeaseDuration {
+	for next := time.After(delay); ; {
 		select {
 		case <-ctx.Done():
 			return false
-		case <-time.After(delay):
+		case <-next:
 		}
+		next = time.After(watchPeriod)
 		if watchForRelease(ctx, lease) {
 			return true
 		}
@@ -62,6 +64,8 @@ func awaitRelease(ctx context.Context, cfg config.Config, lock resourcelock.Inte
 // watchForRelease returns true when it sees the Lease change from held to free, and false if the watch ends first.
 // A failed watch only delays a takeover, because the elector also polls.
 func watchForRelease(ctx context.Context, lock *resourcelock.LeaseLock) bool {
+	ctx, cancel := context.WithTimeout(ctx, watchPeriod)
+	defer cancel()
 	w, err := lock.Client.Leases(lock.LeaseMeta.Namespace).Watch(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + lock.LeaseMeta.Name})
 	if err != nil {
 		klog.FromContext(ctx).V(2).Info("Cannot watch the Lease, so a takeover waits for the next poll", "err", err)

@@ -66,20 +66,30 @@ func TestStandbyTakesOverWhenTheLeaseIsReleased(t *testing.T) {
 		if waited := handOver(t, server); waited != 0 {
 			t.Errorf("the standby began %s after the release, want 0s", waited)
 		}
-		if n := countWatches(server); n != 1 {
-			t.Errorf("got %d watches, want only the standby's", n)
+		if n := countWatches(server); n != 2 {
+			t.Errorf("got %d watches, want only the standby's two", n)
 		}
 	})
 }
 
-func TestStandbyWatchesAgainAfterItsWatchEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		server := startServer(t)
-		time.AfterFunc(10*time.Second, server.Handle(watches, func(http.ResponseWriter, *http.Request) {}))
-		if waited := handOver(t, server); waited != 0 {
-			t.Errorf("the standby began %s after the release, want 0s", waited)
-		}
-	})
+func TestStandbyReplacesABrokenWatch(t *testing.T) {
+	for name, broken := range map[string]http.HandlerFunc{
+		"closed": func(http.ResponseWriter, *http.Request) {},
+		"silent": func(w http.ResponseWriter, r *http.Request) {
+			_ = http.NewResponseController(w).Flush()
+			<-r.Context().Done()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				server := startServer(t)
+				time.AfterFunc(10*time.Second, server.Handle(watches, broken))
+				if waited := handOver(t, server); waited != 0 {
+					t.Errorf("the standby began %s after the release, want 0s", waited)
+				}
+			})
+		})
+	}
 }
 
 // The Role of release 0.6.0 does not allow the watch.
@@ -90,8 +100,8 @@ func TestStandbyPollsIfItMayNotWatch(t *testing.T) {
 		if waited := handOver(t, server); waited < 0 || waited > 2200*time.Millisecond {
 			t.Errorf("the standby began %s after the release, want 2.2 retry periods at most", waited)
 		}
-		if n := countWatches(server); n != 4 {
-			t.Errorf("got %d watches in a minute, want one per lease duration", n)
+		if n := countWatches(server); n != 2 {
+			t.Errorf("got %d watches in a minute, want 2", n)
 		}
 	})
 }
@@ -110,7 +120,7 @@ func TestLateWatchEventDoesNotCostTheLease(t *testing.T) {
 		})
 		began := make(chan time.Time)
 		time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
-		lead(t, server, "a", time.Minute)
+		lead(t, server, "a", watchPeriod/2)
 
 		var stored time.Time
 		var remove func()
