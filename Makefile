@@ -43,7 +43,7 @@ endif
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
 
 # make unit runs these packages under the race detector.
-CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|test/stagetest
+CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|internal/cli/logs|test/stagetest
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/internal/taskrun ./reconcile/internal/taskrun/pod ./webhook/... \

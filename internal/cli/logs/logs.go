@@ -223,7 +223,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	seen := map[string]bool{}
 	var order printOrder
 	var err error
-	for {
+	for err == nil {
 		// Under a parallelism limit, a child may start only after an unrelated sibling completes. Print that sibling's log before the child's.
 		hasCompleted := func(childRun) bool { return false }
 		if p.Follow && run.HasParallelismLimit() {
@@ -231,12 +231,13 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 		}
 		for _, child := range unseenChildren(run, key.Name, seen) {
 			upstream, done := order.add(child, hasCompleted)
+			isSelected := selected(run, child) // the goroutine must not read run, which this loop reassigns
 			children.Go(func() error {
 				defer close(done)
 				for _, other := range upstream {
 					<-other
 				}
-				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, selected(run, child)))
+				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, isSelected))
 				return nil
 			})
 		}
@@ -247,9 +248,6 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 			run, err = waitAndReport(ctx, p, crds.KindPipelineRun, key, run, p.PipelineRun)
 		} else { // the children report their own waits
 			run, err = waitForChange(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun)
-		}
-		if err != nil {
-			break
 		}
 	}
 	_ = children.Wait() // the goroutines record their errors in p.failures
