@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,8 +42,8 @@ func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result rec
 	case next.ReadLog:
 		return true, result, p.readResultsLog(ctx)
 	case next.Inquire:
-		p.readPodEvents(ctx)
-		return true, result, nil
+		replan, result = p.inquire(ctx)
+		return replan, result, nil
 	case next.FindPod:
 		return p.refreshPod(ctx)
 	default:
@@ -159,21 +158,6 @@ func (p *Pass) RereadPod(ctx context.Context) error {
 	}
 	p.SyncMemory()
 	return nil
-}
-
-// readPodEvents polls for the pod's latest warning event. A failed request does not fail the reconcile:
-// the previous warning is kept until the next poll.
-func (p *Pass) readPodEvents(ctx context.Context) {
-	warning, err := p.API.Warning(ctx, p.Pod.Namespace, p.Pod.UID)
-	if err != nil {
-		klog.FromContext(ctx).V(2).Info("Cannot read the pod's events", "err", err)
-		warning = p.Events.WarningFor(p.Pod.UID)
-	}
-	if p.Pod.Spec.NodeName != "" && strings.HasPrefix(warning, "FailedScheduling: ") {
-		warning = "" // the event is outdated
-	}
-	p.Events = p.Events.Next(p.Pod.UID, time.Now(), warning)
-	p.store.updateActiveState(p.Key, func(a *activeRun) { a.lastEventCheck = p.Events })
 }
 
 func (p *Pass) deletePod(ctx context.Context, a plan.DeletePod) (resourceVersion string, err error) {

@@ -33,13 +33,14 @@ type Reconciler struct {
 	store        runStore
 	inFlight     shell.InFlight
 	modeSelector modeSelector
+	eventReads   chan struct{} // one item for each worker that is reading pod events
 	planHooks    []plan.Feature
 	podHooks     []pod.Feature
 }
 
 // New returns a Reconciler with these optional features. It starts no goroutines.
 func New(config Config, parts Parts, features []Feature) *Reconciler {
-	r := &Reconciler{config: config, parts: parts, api: newAPI(parts.Client), features: features}
+	r := &Reconciler{config: config, parts: parts, api: newAPI(parts.Client), features: features, eventReads: make(chan struct{}, maxEventReads)}
 	for _, f := range features {
 		r.planHooks, r.podHooks = append(r.planHooks, f.Plan), append(r.podHooks, f.Pod)
 	}
