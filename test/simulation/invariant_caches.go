@@ -94,12 +94,15 @@ func (c checker) checkInformerQueues(who string, m metrics, resource string, mos
 // watch events may still be in flight.
 func memoryIsBounded(c checker) {
 	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
+	hasLed := map[string]bool{} // by process
 	var checks []func()
 	boundNewSamples := func() { // computes the size limits for new metrics samples; call it before each h.see
 		for _, s := range c.samples[len(checks):] {
 			cacheable := h.mayBeCached(s, h.version)
 			queueable := cacheable
-			if s.leaderAwaitsFirstList() {
+			process := h.starts[s.pod].actor
+			hasLed[process] = hasLed[process] || s.leading() != 0
+			if hasLed[process] && s.awaitsFirstList() {
 				queueable = h.mayBeCached(s, h.starts[s.pod].version-listLag)
 			}
 			checks = append(checks, func() { c.checkSizes(s, cacheable, queueable) })
@@ -120,10 +123,10 @@ func memoryIsBounded(c checker) {
 	})
 }
 
-// leaderAwaitsFirstList reports whether the leader is still waiting for an informer's initial list. Until that list arrives, no workers run, so the keys of
-// deleted runs stay in the work queues.
-func (m metrics) leaderAwaitsFirstList() bool {
-	return m.leading() != 0 && slices.ContainsFunc(m.resources(), func(resource string) bool {
+// awaitsFirstList reports whether a process is still waiting for an informer's initial list. Until that list arrives, no workers run. So the keys that a
+// leader has queued stay in the work queues, even if their runs are deleted or the Lease is lost.
+func (m metrics) awaitsFirstList() bool {
+	return slices.ContainsFunc(m.resources(), func(resource string) bool {
 		return m.value(`informer_relists_total{cause="start",resource="`+resource+`"}`) < 1
 	})
 }

@@ -158,7 +158,8 @@ reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, in
   reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
   reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
   reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture, test/util/golden,
-  test/util/reconciletest, test/util/transcript, test/util/verdicts]
+  test/util/reconciletest,
+  test/util/require, test/util/transcript, test/util/verdicts]
 reconcile/internal/taskrun/failure: [crds]
 reconcile/internal/taskrun/layout: [crds, internal/base/pure]
 reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,

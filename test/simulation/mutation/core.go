@@ -144,9 +144,9 @@ func Mutations() []Mutation {
 		{
 			Name: "standby-works", Description: "a standby starts reconciling after 20 s without the Lease", CaughtBy: "I8",
 			Dir: "internal/controller/leader", Plans: workloadOnly("two replicas"),
-			Old: `	case <-leading:
+			Old: `	case <-standby.Done():
 `,
-			New: `	case <-leading:
+			New: `	case <-standby.Done():
 	case <-mutatedAfter("standby-works", 20e9):
 `,
 		},
