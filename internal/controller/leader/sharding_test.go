@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
@@ -307,6 +308,11 @@ func (l *leaseClient) List(_ context.Context, o metav1.ListOptions) (list *coord
 		}
 		return nil
 	})
+}
+
+// Watch fails, so that the replicas only poll.
+func (*leaseClient) Watch(context.Context, metav1.ListOptions) (watch.Interface, error) {
+	return nil, errors.ErrUnsupported
 }
 
 func TestJoiningReplicaGetsANamespaceRange(t *testing.T) {
