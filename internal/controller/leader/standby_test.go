@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -46,12 +47,12 @@ func lead(t *testing.T, server *testserver.Server, name string, term time.Durati
 	return began
 }
 
-// handOver lets a replica lead for a minute, and returns how long its standby then takes to begin.
+// handOver lets a replica lead until the middle of the second watch period, and returns how long its standby then takes to begin.
 func handOver(t *testing.T, server *testserver.Server) time.Duration {
 	t.Helper()
 	began := make(chan time.Time)
 	time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
-	lead(t, server, "a", time.Minute)
+	lead(t, server, "a", 3*watchPeriod/2)
 	released := time.Now()
 	return (<-began).Sub(released)
 }
@@ -101,7 +102,7 @@ func TestStandbyPollsIfItMayNotWatch(t *testing.T) {
 			t.Errorf("the standby began %s after the release, want 2.2 retry periods at most", waited)
 		}
 		if n := countWatches(server); n != 2 {
-			t.Errorf("got %d watches in a minute, want 2", n)
+			t.Errorf("got %d watches, want one in each of two watch periods", n)
 		}
 	})
 }
@@ -122,19 +123,22 @@ func TestLateWatchEventDoesNotCostTheLease(t *testing.T) {
 		time.AfterFunc(time.Second, func() { began <- lead(t, server, "b", time.Minute) })
 		lead(t, server, "a", watchPeriod/2)
 
-		var stored time.Time
-		var remove func()
-		remove = server.Handle("^PUT ", func(_ http.ResponseWriter, r *http.Request) {
-			remove()
+		var interrupted atomic.Bool
+		server.Handle("^PUT ", func(w http.ResponseWriter, r *http.Request) {
+			if interrupted.Swap(true) {
+				server.Model.ServeHTTP(w, r)
+				return
+			}
 			response := httptest.NewRecorder()
 			server.Model.ServeHTTP(response, r)
 			if response.Code != http.StatusOK {
 				t.Errorf("acquiring the Lease: %s", response.Body)
 			}
-			stored = time.Now()
 			close(acquired)
 			<-r.Context().Done()
 		})
+		<-acquired
+		stored := time.Now()
 		if waited := (<-began).Sub(stored); waited != 0 {
 			t.Errorf("the standby began %s after it had acquired the Lease, want 0s", waited)
 		}
