@@ -1,6 +1,7 @@
 // Package leader runs work only while this replica holds a Lease. It adds two
 // guarantees to client-go's elector: work stops at the renew deadline, and the
-// Lease is released only after work has returned.
+// Lease is released only after work has returned. A standby also watches the
+// Lease, so that it takes over as soon as the Lease is released.
 package leader
 
 import (
