@@ -32,15 +32,18 @@ type failureMode struct {
 	bound time.Duration
 	// back is true if the same pod may restart and become the leader again.
 	back bool
-	do   func(t *testing.T, c *cluster, leader *corev1.Pod)
+	// do returns when the leader has stopped reconciling.
+	do func(t *testing.T, c *cluster, leader *corev1.Pod)
+	// after, if set, runs after the failover. pid was the leader's process.
+	after func(t *testing.T, c *cluster, leader *corev1.Pod, pid int)
 }
 
 var (
-	killed     = failureMode{"killed, and started again", 20 * time.Second, true, kill}
-	gone       = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete}
-	terminated = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate}
+	killed     = failureMode{"killed, and started again", 20 * time.Second, true, kill, nil}
+	gone       = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete, nil}
+	terminated = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate, deleteAfterExit}
 	// The test sets no failover deadline for pod deletion, because the kubelet decides when to send SIGTERM.
-	deleted = failureMode{"its pod is deleted", 0, false, remove}
+	deleted = failureMode{"its pod is deleted", 0, false, remove, nil}
 )
 
 // process returns the PID of the controller in the leader's pod.
@@ -73,12 +76,16 @@ func (c *cluster) forceDelete(t *testing.T, pod *corev1.Pod) {
 	must(t, c.CoreV1().Pods(system).Delete(t.Context(), pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &now}))
 }
 
-// terminate sends SIGTERM to the leader. After the process exits, it deletes the pod so that the same pod cannot
-// become the leader again.
+// terminate sends SIGTERM to the leader. It does not wait for the process, which serves the webhook for five more seconds.
 func terminate(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
-	pid := process(t, leader)
-	must(t, syscall.Kill(pid, syscall.SIGTERM))
+	must(t, syscall.Kill(process(t, leader), syscall.SIGTERM))
+	c.awaitRelease(t, leader)
+}
+
+// deleteAfterExit deletes the pod when its process has exited, so that the same pod cannot become the leader again.
+func deleteAfterExit(t *testing.T, c *cluster, leader *corev1.Pod, pid int) {
+	t.Helper()
 	testcluster.Eventually(t, time.Minute, leader.Name+" to end", func() bool { return syscall.Kill(pid, 0) != nil })
 	c.forceDelete(t, leader)
 }
@@ -86,6 +93,15 @@ func terminate(t *testing.T, c *cluster, leader *corev1.Pod) {
 func remove(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
 	must(t, c.CoreV1().Pods(system).Delete(t.Context(), leader.Name, metav1.DeleteOptions{}))
+	c.awaitRelease(t, leader)
+}
+
+func (c *cluster) awaitRelease(t *testing.T, leader *corev1.Pod) {
+	t.Helper()
+	testcluster.Eventually(t, 2*time.Minute, leader.Name+" to release the Lease", func() bool {
+		lease, err := c.CoordinationV1().Leases(system).Get(t.Context(), leaderLease, metav1.GetOptions{})
+		return err == nil && (lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity != leader.Name)
+	})
 }
 
 // leader waits until the Lease holder has a running process, and returns its pod. With allReady, it also waits for
@@ -143,6 +159,7 @@ func createProbe(t *testing.T, c *cluster) {
 func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h failover, line string) {
 	t.Helper()
 	leader := c.leader(t, !how.back)
+	pid := process(t, leader)
 	at := time.Now()
 	how.do(t, c, leader)
 	if how.back {
@@ -163,6 +180,9 @@ func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h f
 		line = fmt.Sprintf("%s: %s; %s leads after %s, writes after %s", leader.Name, how.name, next, seconds(h.lease), seconds(h.write))
 		return true
 	})
+	if how.after != nil {
+		how.after(t, c, leader, pid)
+	}
 	return h, line
 }
 
