@@ -344,7 +344,6 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
 		// An outage begins while a new leader works through 39 runs. Each run backs off separately, and invariant I11 must allow that.
-		// A leader also loses its Lease before its first list arrives. It still has the key of a deleted run, and invariant I10 must allow that.
 		`seed=1052937035 workload="features" chaos=1`,
 		// The controller never learns that it created a child: the response is lost, list requests fail, and the child is deleted.
 		// The check against duplicate creates (invariant I3) must allow the controller to create the child again.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/test/simulation/apiserver"
 )
 
@@ -93,18 +95,14 @@ func (c checker) checkInformerQueues(who string, m metrics, resource string, mos
 // memoryIsBounded checks invariant I10: cache and queue sizes are bounded by the number of objects. Recently deleted objects count too, because their
 // watch events may still be in flight.
 func memoryIsBounded(c checker) {
-	h := &deletionHistory{deletions: map[string][]deletion{}, slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}}
-	hasLed := map[string]bool{} // by process
+	h := &deletionHistory{
+		created: map[types.UID]time.Time{}, deletions: map[string][]deletion{},
+		slowReads: map[[2]string]time.Time{}, starts: map[string]processStart{}, renewals: map[string]time.Time{},
+	}
 	var checks []func()
 	boundNewSamples := func() { // computes the size limits for new metrics samples; call it before each h.see
 		for _, s := range c.samples[len(checks):] {
-			cacheable := h.mayBeCached(s, h.version)
-			queueable := cacheable
-			process := h.starts[s.pod].actor
-			hasLed[process] = hasLed[process] || s.leading() != 0
-			if hasLed[process] && s.awaitsFirstList() {
-				queueable = h.mayBeCached(s, h.starts[s.pod].version-listLag)
-			}
+			cacheable, queueable := h.mayBeCached(s), h.mayBeQueued(s)
 			checks = append(checks, func() { c.checkSizes(s, cacheable, queueable) })
 		}
 	}
@@ -123,8 +121,7 @@ func memoryIsBounded(c checker) {
 	})
 }
 
-// awaitsFirstList reports whether a process is still waiting for an informer's initial list. Until that list arrives, no workers run. So the keys that a
-// leader has queued stay in the work queues, even if their runs are deleted or the Lease is lost.
+// awaitsFirstList reports whether a process is still waiting for an informer's initial list. Until that list arrives, no workers run.
 func (m metrics) awaitsFirstList() bool {
 	return slices.ContainsFunc(m.resources(), func(resource string) bool {
 		return m.value(`informer_relists_total{cause="start",resource="`+resource+`"}`) < 1
@@ -161,12 +158,15 @@ func (c checker) checkSizes(s sample, cacheable, queueable map[string]int) {
 // A deletionHistory records every deletion. It also records slow reads and process starts, which can delay a controller's view of a deletion.
 type deletionHistory struct {
 	version   int                     // the server's latest resourceVersion
+	created   map[types.UID]time.Time // when each object was created
 	deletions map[string][]deletion   // by resource
 	slowReads map[[2]string]time.Time // when an informer opened a list or watch that "slow network" delays, by controller pod and resource
 	starts    map[string]processStart // by controller pod
+	renewals  map[string]time.Time    // when each process last wrote the leader Lease
 }
 
 type deletion struct {
+	created time.Time
 	at      time.Time
 	version int
 }
@@ -182,9 +182,15 @@ func (h *deletionHistory) see(e apiserver.Exchange) {
 	switch {
 	case e.Committed() && e.After != nil:
 		h.version = int(e.After.Version())
+		if created(e) {
+			h.created[e.After.GetUID()] = e.At
+		}
+		if e.Resource == "leases" && e.After.GetName() == leaseName {
+			h.renewals[e.Actor] = e.At
+		}
 	case e.Committed():
 		h.version++
-		h.deletions[e.Resource] = append(h.deletions[e.Resource], deletion{e.At, h.version})
+		h.deletions[e.Resource] = append(h.deletions[e.Resource], deletion{h.created[e.Before.GetUID()], e.At, h.version})
 	case e.Verb != "watch" && (e.Verb != "list" || e.Key.Namespace != ""):
 	case e.Fault == "slow network":
 		h.slowReads[[2]string{pod, e.Resource}] = e.At
@@ -196,19 +202,45 @@ func (h *deletionHistory) see(e apiserver.Exchange) {
 	}
 }
 
-// mayBeCached returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects, and deleted objects whose
-// delete event may not have arrived yet. That applies to a deletion in any of these cases:
-//   - It happened in the last 15 minutes, which is long enough to cover a network partition.
-//   - Its resourceVersion is greater than the argument from.
-//   - A slow list or watch may be delaying it.
-func (h *deletionHistory) mayBeCached(s sample, from int) map[string]int {
+// mayBeCached returns the maximum number of objects of each resource that a controller may have cached.
+func (h *deletionHistory) mayBeCached(s sample) map[string]int {
 	counts := maps.Clone(s.objects)
 	for resource, all := range h.deletions {
-		opened, isSlow := h.slowReads[[2]string{s.pod, resource}]
-		cached := int(s.version(resource))
+		counts[resource] += count(all, h.mayBeInFlight(s, resource))
+	}
+	return counts
+}
+
+// mayBeQueued returns the maximum number of keys of each resource in a controller's work queues. Until the workers first start, the queues
+// also keep the key of each object that the process saw as the leader, even if the object is deleted or the Lease is lost.
+func (h *deletionHistory) mayBeQueued(s sample) map[string]int {
+	if !s.awaitsFirstList() {
+		return h.mayBeCached(s)
+	}
+	start, termEnd := h.starts[s.pod], s.at
+	if s.leading() == 0 {
+		renewed, hasLed := h.renewals[start.actor]
+		if !hasLed {
+			return h.mayBeCached(s)
+		}
+		termEnd = renewed.Add(time.Minute) // the Lease has expired by then
+	}
+	counts := maps.Clone(s.objects)
+	for resource, all := range h.deletions {
+		inFlight := h.mayBeInFlight(s, resource)
 		counts[resource] += count(all, func(d deletion) bool {
-			return s.at.Sub(d.at) < 15*time.Minute || d.version > from || isSlow && (d.at.After(opened) || cached > 0 && d.version > cached)
+			return inFlight(d) || d.version > start.version-listLag && d.created.Before(termEnd)
 		})
 	}
 	return counts
+}
+
+// mayBeInFlight returns a predicate for the deletions whose watch event may not have reached a controller yet. Such a deletion happened
+// in the last 15 minutes, which is long enough to cover a network partition, or a slow list or watch may be delaying it.
+func (h *deletionHistory) mayBeInFlight(s sample, resource string) func(deletion) bool {
+	opened, isSlow := h.slowReads[[2]string{s.pod, resource}]
+	cached := int(s.version(resource))
+	return func(d deletion) bool {
+		return s.at.Sub(d.at) < 15*time.Minute || d.version > h.version || isSlow && (d.at.After(opened) || cached > 0 && d.version > cached)
+	}
 }

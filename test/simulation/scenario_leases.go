@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"slices"
 	"time"
 
 	"millrace/test/simulation/apiserver"
@@ -29,6 +30,30 @@ func leaderReturnsStale(w *World) {
 		w.rejects(150*time.Second, 2*time.Minute, "Lease cannot be renewed", renewal(false), etcdTimeout())
 	})
 	w.submits(soon+6*time.Second, "blue", "q", pipelineRun(pipelineTask("a"))) // its event is the one that stalls
+}
+
+// termWithoutWorkers lets the leader lose its Lease before its first list of pods arrives. One run is created and deleted during the term, and
+// another after it.
+func termWithoutWorkers(w *World) {
+	listsPods := func(r apiserver.Request) bool {
+		return isController(r.Actor) && r.Resource == "pods" && (r.Verb == "list" || r.Verb == "watch")
+	}
+	w.Agenda.After(27*time.Minute, w.forbid("pods cannot be listed", listsPods, apiserver.Verdict{Reject: etcdTimeout()}))
+	w.rejects(2*time.Minute, 25*time.Minute, "Lease cannot be renewed", renewsLease, etcdTimeout())
+	w.creates(soon, "blue", "during", twoSteps).deletes(soon + time.Minute)
+	w.creates(6*time.Minute, "blue", "after", twoSteps).deletes(7 * time.Minute)
+	w.sample(27 * time.Minute)
+}
+
+// formerLeaderKeepsOneKey checks that termWithoutWorkers reaches the case that invariant I10 allows.
+func formerLeaderKeepsOneKey(c checker) {
+	c.onEnd(func() {
+		if !slices.ContainsFunc(c.samples, func(s sample) bool {
+			return s.at.Sub(c.start) > 25*time.Minute && s.leading() == 0 && s.awaitsFirstList() && s.depth("taskrun") == 1
+		}) {
+			c.reportf("no late sample shows a former leader with one queued key and no workers")
+		}
+	})
 }
 
 func leaseIsRegained(c checker) {

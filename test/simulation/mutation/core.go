@@ -157,6 +157,12 @@ func Mutations() []Mutation {
 			New: `return s.isLeader.Load() || mutated("standby-hoards")`,
 		},
 		{
+			Name: "former-leader-hoards", Description: "a replica keeps enqueuing keys after it loses the Lease", CaughtBy: "I10",
+			Dir: "internal/controller/runs", Plans: workloadOnly("a term without workers"),
+			Old: `s.isLeader.Store(false)`,
+			New: `s.isLeader.Store(mutated("former-leader-hoards"))`,
+		},
+		{
 			Name: "delete-whoever", Description: "a pod is deleted without a UID precondition", CaughtBy: "I8",
 			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("cancel"),
 			Old: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
