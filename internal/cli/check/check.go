@@ -21,7 +21,6 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/call"
 )
 
 // timeout limits all checks. Execution reports a cluster that does not answer.
@@ -38,12 +37,7 @@ type Report struct {
 func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	all, ofFirstTasks := p.Needs(func(n plan.Need) *crds.TaskSpec {
-		if task, err := call.Get[crds.Task](ctx, client.Object(n.Kind, n.Namespace, n.Name), crds.KindTask); err == nil {
-			return &task.Spec
-		}
-		return nil
-	})
+	all, ofFirstTasks := p.Needs(func(n plan.Need) *crds.TaskSpec { return client.TaskSpec(ctx, n.Namespace, n.Name) })
 	id := func(n plan.Need) string { return fmt.Sprintf("%s %q", n.Kind, path.Join(n.Namespace, n.Name)) }
 	byObject := map[string][]plan.Need{}
 	for _, n := range all {

@@ -76,6 +76,14 @@ func (c *Client) Object(kind, namespace, name string) *rest.Request {
 	return request
 }
 
+// TaskSpec returns the spec of a Task, or nil if the name is empty or the Task cannot be read.
+func (c *Client) TaskSpec(ctx context.Context, namespace, name string) *crds.TaskSpec {
+	if task, err := call.Get[crds.Task](ctx, c.Object(crds.KindTask, namespace, name), crds.KindTask); err == nil {
+		return &task.Spec
+	}
+	return nil
+}
+
 // Get reads an object of the core API group.
 func Get[T any](ctx context.Context, c *Client, resource, name string) (*T, error) {
 	return Read[T](ctx, c.API.Get().Namespace(c.Namespace).Resource(resource).Name(name))

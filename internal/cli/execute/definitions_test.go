@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
@@ -14,12 +15,11 @@ import (
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
 
 func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
-	filetest.InNewDir(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
+	n := newNamespace(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
 		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}")
 	shell(t, ".", "git init -q; git add .; "+commit+" -m first; rm a.yaml; w t.yaml '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: renamed}}'")
 	for run, want := range map[string]string{
@@ -29,7 +29,7 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
 		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
 	} {
-		warnings := (&execution{plan: &plan.Plan{}}).checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
+		warnings := (&execution{plan: &plan.Plan{}, client: n.client()}).checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
 		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
 }
@@ -38,9 +38,10 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		task = `{apiVersion: tekton.dev/%s, kind: Task, metadata: {name: unit},
   spec: {params: [{name: p%s}], steps: [{image: %s, timeout: %s, script: "{{ .x }}"}]}}`
-		push    = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
-		instead = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
-		differ  = instead + "they differ; run kubectl apply -f ci/unit.yaml -n "
+		push     = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
+		annotate = "sed -i.old 's/name: unit/&, annotations: {a: b}/' ci/unit.yaml"
+		instead  = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
+		differ   = instead + "they differ; run kubectl apply -f ci/unit.yaml -n "
 	)
 	older, applied := fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s"), fmt.Sprintf(task, "v1", ", type: string", "new", "1h0m0s")
 	for name, tc := range map[string]struct{ stored, then, namespace, upload, want string }{
@@ -57,6 +58,12 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		"pushed and broken": {
 			stored: older, then: "sed -i.old 's/spec:/spec: [/' ci/unit.yaml; " + push, want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
 		},
+		"unknown field": {
+			stored: applied, then: "sed -i.old 's/image:/arg: [x], &/' ci/unit.yaml", want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
+		},
+		"new label":          {stored: applied, then: "sed -i.old 's/name: unit/&, labels: {a: b}/' ci/unit.yaml", want: differ + "ci"},
+		"changed annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: c}}", then: annotate, want: differ + "ci"},
+		"applied annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: b, added: c}}", then: annotate},
 		"applied during the run": {
 			stored: applied + "\n---\nmetadata: {managedFields: [{time: '2999-01-01T00:00:00Z'}]}",
 			want:   instead + "the cluster's copy changed during the run; run it again",
@@ -119,7 +126,7 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		"unit": "", "vet": "", "docs": "", "setup": "", "elsewhere": `Task "elsewhere"`,
 		"clone": `Task "git-clone"`, "deploy": `Task "deploy"`, "apply": `StepAction "apply"`, "slow": `task "slow"`, "notify": `task "notify"`,
 	} {
-		filetest.InNewDir(t, "ci.yaml="+tasks, "docs.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: docs}, spec: {steps: [{image: old-docs}]}}",
+		n := newNamespace(t, "ci.yaml="+tasks, "docs.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: docs}, spec: {steps: [{image: old-docs}]}}",
 			"other.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: elsewhere}, spec: {steps: [{image: old-elsewhere}]}}")
 		shell(t, ".", "git init -q; git remote add origin https://host/o/r; git add .; "+commit+" -m first; sed -i.old s/old-"+edit+"/new/ *.yaml")
 		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"ci.yaml", "docs.yaml"}, Root: "."})
@@ -133,6 +140,68 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		if want != "" {
 			want = cmp.Or(map[string]string{"elsewhere": "other.yaml"}[edit], "ci.yaml") + " has your changes to " + want + ", which this run does not use"
 		}
-		require.Equal(t, strings.Join((&execution{plan: p}).checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}), "\n"), want)
+		e := &execution{plan: p, client: n.client()}
+		require.Equal(t, strings.Join(e.checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}), "\n"), want)
+	}
+}
+
+// The command has read ci.yaml, but only the controller resolves the references of a Task that is not local.
+func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
+	const (
+		action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}, spec: {image: %s}}"
+		push   = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
+		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; run kubectl apply -f ci.yaml -n ci`
+		unused = `ci.yaml has your changes to StepAction "act", which this run does not use`
+	)
+	for name, tc := range map[string]struct{ task, step, stored, then, want string }{
+		"edited":             {"name: unit", "act", "old", ":", differ},
+		"pushed":             {"name: unit", "act", "old", push, differ},
+		"edited and applied": {"name: unit", "act", "new", ":", ""},
+		"edited and unused":  {"name: unit", "other", "old", ":", unused},
+		"pushed and unused":  {"name: unit", "other", "old", push, ""},
+		"named by a param":   {"name: unit", "$(params.p)", "old", push, differ},
+		"Task from a URL":    {"resolver: http", "other", "old", push, differ},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "ci.yaml="+fmt.Sprintf(action, "old")+
+				"\n---\n{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}")
+			shell(t, ".", "git init -q; "+push+"; sed -i.old s/old/new/ ci.yaml; "+tc.then)
+			n.Apply("tasks/ci/unit", "spec: {steps: [{ref: {name: "+tc.step+"}}]}")
+			n.Apply("stepactions/ci/act", fmt.Sprintf(action, tc.stored))
+			runs := []runspec.Run{decode[crds.TaskRun](t, "spec: {taskRef: {"+tc.task+"}}")}
+			require.Equal(t, strings.Join(n.createFromFile("ci.yaml").checkDefinitions(t.Context(), runs), "\n"), tc.want)
+		})
+	}
+}
+
+// createFromFile creates the run of millrace run -f FILE.
+func (n *namespace) createFromFile(file string) *localRun {
+	set, err := definitions.Load(n.t.Context(), definitions.Source{Paths: []string{file}})
+	must(n.t, err)
+	p, err := plan.New(plan.Input{Definitions: set, ReadAt: time.Now()})
+	must(n.t, err)
+	return n.createFor(p)
+}
+
+func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
+	const saved = "millrace: warning: ci.yaml changed during the run, so the run did not test that; run it again\n"
+	for name, tc := range map[string]struct {
+		edit, want string
+		readBefore time.Duration // how long before its last change the command has read the file
+	}{
+		"unchanged":    {edit: ":"},
+		"skipped edit": {edit: "sed -i.old s/old/new/ ci.yaml", want: "millrace: warning: step \"t/s\" was skipped, so it did not test your files\n"},
+		"saved":        {edit: ":", readBefore: time.Hour, want: saved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "ci.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{name: s, image: old}]}}")
+			shell(t, ".", "git init -q; git add .; "+commit+" -m first; "+tc.edit)
+			r := n.createFromFile("ci.yaml")
+			r.plan.ReadAt = r.plan.ReadAt.Add(-tc.readBefore)
+			r.printed.Reset()
+			must(t, r.reportWhatWasTested(t.Context(), decode[crds.TaskRun](t, `{metadata: {name: t},
+				status: {conditions: [{type: Succeeded, status: "True"}], steps: [{name: s, terminationReason: Skipped}]}}`)))
+			require.Equal(t, r.printed.String(), tc.want)
+		})
 	}
 }

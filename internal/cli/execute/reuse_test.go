@@ -120,14 +120,18 @@ func (n *namespace) create(args ...string) *localRun {
 
 func (n *namespace) createFor(p *plan.Plan) *localRun {
 	n.t.Helper()
-	config, r := n.Config(), &localRun{}
-	config.QPS = -1
-	client := &cluster.Client{API: typedcorev1.NewForConfigOrDie(config).RESTClient(), Namespace: "ci", Exec: n.exec}
-	r.execution = newExecution(client, p, Options{Streams: command.Streams{Err: &r.printed}})
+	r := &localRun{}
+	r.execution = newExecution(n.client(), p, Options{Streams: command.Streams{Err: &r.printed}})
 	must(n.t, r.create(n.t.Context()))
 	r.run, _ = r.execution.run.(*crds.PipelineRun)
 	r.printed.Reset()
 	return r
+}
+
+func (n *namespace) client() *cluster.Client {
+	config := n.Config()
+	config.QPS = -1
+	return &cluster.Client{API: typedcorev1.NewForConfigOrDie(config).RESTClient(), Namespace: "ci", Exec: n.exec}
 }
 
 func (n *namespace) start(args ...string) *localRun {

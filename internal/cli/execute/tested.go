@@ -32,14 +32,18 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 		warnings = append(warnings, "cannot tell which definitions and files the tasks used: "+readErr.Error())
 	}
 	if warnings = append(warnings, e.checkDefinitions(ctx, runs)...); len(e.plan.Uploads) == 0 {
+		if saved := worktree.ChangedSince(e.plan.Files, e.plan.ReadAt); len(saved) > 0 {
+			warnings = append(warnings, pure.List(saved)+" changed during the run, so the run did not test that; run it again")
+		}
 		e.Warn(warnings...)
 		return err
 	}
 	found := weighEvidence(runs)
+	warnings = slices.DeleteFunc(warnings, func(w string) bool { return slices.Contains(found.warnings, w) })
 	switch warnings = slices.Concat(warnings, local, found.warnings); {
 	case readErr != nil || !succeeded || found.anyIntact:
 	case len(found.warnings) == 0:
-		warnings = append(warnings, "no step confirmed that it saw your changes; check which workspaces and subPaths the tasks mount, "+
+		warnings = append(warnings, "no step confirmed that it saw your changes; check which tasks ran, which workspaces and subPaths they mount, "+
 			"and that the controller is 0.6.0 or later")
 	case found.anyLost && e.plan.SeemsToReplaceUpload(completed, children): // a test may also clean up after itself
 		err = errors.Join(err, errors.New("a commit replaced your changes before any step had tested them; leave that task out, or pass --allow-clone"))
@@ -125,17 +129,16 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 	named := map[string]bool{}
 	for _, run := range runs {
 		task, ok := run.(*crds.TaskRun)
+		reports := edits.ParseReports(cmp.Or(task, &crds.TaskRun{}).Status.Annotations[crds.StatusEdits])
+		if len(reports)+len(runspec.Bindings(run)) > 0 {
+			found.warnings = append(found.warnings, unfinished(run, runs[len(runs)-1])...)
+		}
 		if !ok {
 			continue
 		}
-		name := cmp.Or(task.Labels[runspec.LabelPipelineTask], task.Labels[crds.LabelTask], task.Name)
-		reports := edits.ParseReports(task.Status.Annotations[crds.StatusEdits])
-		group := &found.seen
+		name, group := taskName(task), &found.seen
 		if len(reports) == 0 {
 			group = &found.unseen
-		}
-		if len(reports)+len(task.Spec.Workspaces) > 0 {
-			found.warnings = append(found.warnings, skippedSteps(name, task)...)
 		}
 		for _, r := range reports {
 			if r.State == edits.Intact {
@@ -156,12 +159,24 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 	return found
 }
 
-// skippedSteps returns a warning for each step that a when expression has skipped. A failure skips steps too, but needs no warning.
-func skippedSteps(name string, task *crds.TaskRun) (warnings []string) {
-	for _, step := range task.Status.Steps {
-		if step.TerminationReason == "Skipped" && !task.IsFailed() {
-			warnings = append(warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name+"/"+step.Name))
+// unfinished warns about a task, or each of its steps, that did not run to its end. A failure needs no warning if the top-level run failed too.
+func unfinished(run, top runspec.Run) (warnings []string) {
+	const ignored = "%s %q failed, and onError ignores that, so it may not have tested your files"
+	switch task, ok := run.(*crds.TaskRun); {
+	case run.Succeeded().Status == corev1.ConditionFalse && top.Succeeded().Status == corev1.ConditionTrue:
+		return []string{fmt.Sprintf(ignored, "task", taskName(run))}
+	case ok && !task.IsFailed():
+		for _, step := range task.Status.Steps {
+			if name := taskName(run) + "/" + step.Name; step.IsFailureIgnored() {
+				warnings = append(warnings, fmt.Sprintf(ignored, "step", name))
+			} else if step.TerminationReason == "Skipped" {
+				warnings = append(warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name))
+			}
 		}
 	}
 	return warnings
+}
+
+func taskName(run runspec.Run) string {
+	return cmp.Or(run.GetLabels()[runspec.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
 }

@@ -197,6 +197,27 @@ func TestSkippedStepOfASucceededTaskIsNamed(t *testing.T) {
 	}
 }
 
+func TestIgnoredFailureIsNamed(t *testing.T) {
+	const (
+		child     = `{metadata: {name: a}, spec: {workspaces: [%s]}, status: {conditions: [{type: Succeeded, status: %q}], %s}}`
+		continued = "steps: [{name: s, terminationReason: Continued, terminated: {exitCode: 1, reason: Completed}}]"
+		ignored   = " failed, and onError ignores that, so it may not have tested your files"
+	)
+	for _, tc := range []struct {
+		child     runspec.Run
+		top, want string
+	}{
+		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "True", `task "a"` + ignored},
+		{decode[crds.PipelineRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "True", `task "a"` + ignored},
+		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "True", continued)), "True", `step "a/s"` + ignored},
+		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "False", ""},
+		{decode[crds.TaskRun](t, fmt.Sprintf(child, "", "False", "")), "True", ""},
+	} {
+		top := decode[crds.PipelineRun](t, fmt.Sprintf(child, "{name: w}", tc.top, ""))
+		require.Equal(t, strings.Join(weighEvidence([]runspec.Run{tc.child, top}).warnings, "\n"), tc.want)
+	}
+}
+
 func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
 	for dir, want := range map[string]string{".": "Your latest changes", "./app": "Your latest changes in ./app"} {
 		n := newNamespace(t, "app/main", "lib/util")

@@ -69,7 +69,7 @@ func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.Re
 		return local, err
 	}
 	if remote.Resolver != "" || name == "" {
-		if need := inCluster(kind, name, remote); need.Name != "" {
+		if need := InCluster(kind, name, remote); need.Name != "" {
 			need.Task = e.task
 			e.plan.unresolved = append(e.plan.unresolved, need)
 		}

@@ -20,6 +20,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
@@ -69,6 +70,7 @@ type Plan struct {
 	Outputs []Output
 	Secrets []corev1.Secret
 	Debug   bool
+	Files   []string  // the files that the command has read definitions from
 	ReadAt  time.Time // a download keeps the files that changed later
 
 	Findings []lint.Finding
@@ -127,7 +129,7 @@ func New(in Input) (*Plan, error) {
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
-	p.inputs = in.Definitions
+	p.inputs, p.Files = in.Definitions, pure.Map(in.Definitions.Objects, (*lint.Object).File)
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }
 

@@ -23,8 +23,8 @@ import (
 
 var wholePlaceholder = regexp.MustCompile(`^\{\{\s*([\w-]+)\s*\}\}$`)
 
-// inCluster returns the definition that a reference names directly or through the cluster resolver. For any other reference, its Name is empty.
-func inCluster(kind, name string, remote crds.ResolverRef) Need {
+// InCluster returns the definition that a reference names directly or through the cluster resolver. For any other reference, its Name is empty.
+func InCluster(kind, name string, remote crds.ResolverRef) Need {
 	switch params := variables.Values(nil, remote.Params); {
 	case remote.Resolver == "":
 		return Need{Kind: kind, Name: name}
@@ -35,14 +35,9 @@ func inCluster(kind, name string, remote crds.ResolverRef) Need {
 	}
 }
 
-// NeedOf returns the run's reference to the cluster's copy of a definition. Its Name is empty if there is none.
-func (p *Plan) NeedOf(o *lint.Object) Need {
-	return cmp.Or(slices.DeleteFunc(slices.Clone(p.unresolved), func(n Need) bool { return n.Kind != o.Kind || n.Name != o.Name })...)
-}
-
 // useHub applies --from-hub to a reference.
 func (e *embedder) useHub(ref *crds.TaskRef) {
-	named := inCluster(crds.KindTask, ref.Name, ref.ResolverRef).Name
+	named := InCluster(crds.KindTask, ref.Name, ref.ResolverRef).Name
 	for _, flag := range e.FromHub {
 		if name, version, _ := strings.Cut(flag, "="); name == named && name != "" {
 			*ref = crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "hub", Params: crds.Params{

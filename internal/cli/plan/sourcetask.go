@@ -72,7 +72,7 @@ func (p *Plan) sourceTasks(run any, mounts map[string]mount) []*sourceTask {
 func (t *sourceTask) define(name string, labels map[string]string, ref *crds.TaskRef, spec *crds.TaskSpec, passed crds.Params) {
 	t.names, t.spec = []string{name, labels[crds.LabelTask]}, spec
 	if ref != nil {
-		t.names, t.ref = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...), inCluster(crds.KindTask, ref.Name, ref.ResolverRef)
+		t.names, t.ref = append(t.names, referenceNames(ref.Name, ref.ResolverRef)...), InCluster(crds.KindTask, ref.Name, ref.ResolverRef)
 	}
 	t.hasPod = spec != nil || refersToTask(ref)
 	t.params = variables.Values(cmp.Or(spec, &crds.TaskSpec{}).Params, passed)

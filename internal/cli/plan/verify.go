@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/reference"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
@@ -57,11 +58,6 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 }
 
-// HasRead reports whether the command has read definitions from a file. inFile reports whether an object is from that file.
-func (p *Plan) HasRead(inFile func(*lint.Object) bool) bool {
-	return p.inputs != nil && slices.ContainsFunc(p.inputs.Objects, inFile)
-}
-
 // UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and
 // that the completed run has not embedded, or has skipped.
 func (p *Plan) UnusedEdits(completed runspec.Run, inFile func(*lint.Object) bool, before, after *lint.Object) (names []string) {
@@ -102,17 +98,26 @@ func (p *Plan) skippedUsers(top *crds.PipelineRun, children []runspec.Run) (warn
 		if !ok || len(p.Uploads) == 0 {
 			continue
 		}
-		for _, task := range cmp.Or(run.Status.PipelineSpec, run.Spec.PipelineSpec, &crds.PipelineSpec{}).Tasks {
+		for _, task := range runspec.Tasks(cmp.Or(run.Status.PipelineSpec, run.Spec.PipelineSpec, &crds.PipelineSpec{})) {
+			if slices.Contains(p.args.Only, task.Name) || dependsOnOutcome(task) {
+				continue
+			}
 			var t sourceTask
-			t.bind(&task, mounts, valuesOf())
+			t.bind(task, mounts, valuesOf())
 			i := slices.IndexFunc(run.Status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == task.Name })
-			if i >= 0 && (len(t.mounts) > 0 || run != top && len(run.Spec.Workspaces) > 0) && !slices.Contains(p.args.Only, task.Name) {
+			if i >= 0 && (len(t.mounts) > 0 || run != top && len(run.Spec.Workspaces) > 0) {
 				warnings = append(warnings,
 					fmt.Sprintf("task %q was skipped (%s), so it did not test your files", task.Name, run.Status.SkippedTasks[i].Reason))
 			}
 		}
 	}
 	return warnings
+}
+
+// dependsOnOutcome reports whether a task is guarded by the status of other tasks, as a finally task that reports a failure is.
+func dependsOnOutcome(task *crds.PipelineTask) (depends bool) {
+	reference.EachTask(jsonOf(task.When), func(ref reference.Task) { depends = depends || ref.Kind == reference.State })
+	return depends
 }
 
 func (p *Plan) uploadMounts() map[string]mount {
@@ -138,7 +143,7 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 	}
 	if len(p.Uploads) == 0 && p.args.substitution != nil {
 		warnings = append(warnings,
-			"no task gets your files; bind a workspace for them, or check the when expressions; --clone-task none turns this warning off")
+			"no task gets your files; bind a workspace for them, or check --only, --skip and the when expressions; --clone-task none turns this warning off")
 	}
 	for _, upload := range slices.Sorted(slices.Values(p.Uploaded())) {
 		users := p.users(run, upload)

@@ -162,6 +162,10 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		inCluster = `pipelineRef: {name: p}, workspaces: [{name: source, emptyDir: {}}]`
 	)
 	guarded, noClone := beforeTest(catalogRef+`, when: [{cel: "true"}]`), beforeTest(`taskRef: {name: lint}`)
+	finallyIf := func(input string) string {
+		return withTasks(`{name: first, ` + inline("make") + `}], finally: [{name: test, ` + inline("make test") +
+			`, when: [{input: "` + input + `", operator: in, values: [Failed]}]}`)
+	}
 	for name, tc := range map[string]struct {
 		files, status, firstTask string
 		only                     []string
@@ -188,6 +192,9 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 			status: bothRan + `, pipelineSpec: {tasks: [{name: first, ` + catalogRef + `}, ` + testTask + `]}`,
 			want:   mayReplace,
 		},
+		"finally test was skipped": {files: finallyIf("$(params.fetch)"), status: firstRan, want: skippedTest},
+		"no failure to report":     {files: finallyIf("$(tasks.status)"), status: firstRan},
+
 		"only user was skipped": {files: noClone, status: firstRan, want: unused + "\n" + skippedTest},
 		"--only was skipped":    {files: noClone, status: noneRan, only: []string{"test"}, want: "error: " + onlyTest},
 		"one --only ran":        {files: noClone, status: firstRan, only: []string{"first", "test"}, want: unused + "\n" + onlyTest},

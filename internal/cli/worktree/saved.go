@@ -32,12 +32,19 @@ func (s Source) SavedSince(sent *uploads.Tree, readAt time.Time) ([]string, erro
 			saved[file] = true
 		}
 	}
-	for _, file := range s.Definitions {
-		if e, err := uploads.Stat(file); file != "" && (err != nil || e.Mode.IsRegular() && e.ChangedAfter(readAt)) {
-			saved[file] = true
-		}
+	for _, file := range ChangedSince(s.Definitions, readAt) {
+		saved[file] = true
 	}
 	return slices.Sorted(maps.Keys(saved)), nil
+}
+
+// ChangedSince returns the files that were deleted, or were written after a time. It ignores stdin, which has no name, and pipes.
+func ChangedSince(files []string, at time.Time) []string {
+	return slices.DeleteFunc(slices.Compact(slices.Clone(files)), func(file string) bool {
+		resolved, _ := Resolve(file) // Stat then fails too
+		e, err := uploads.Stat(resolved)
+		return file == "" || err == nil && (!e.Mode.IsRegular() || !e.ChangedAfter(at))
+	})
 }
 
 // IsOwnOutput reports whether file receives this process's output: directly, or through a program such as tee. In the second case, the

@@ -228,7 +228,7 @@ internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/cl
   internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire,
   workqueue]
-internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, reconcile/call]
+internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
