@@ -10,7 +10,7 @@ import (
 
 // cacheNotes returns a line for each cache of each task, and the caches' warnings.
 func cacheNotes(root *Task) (notes, warnings []string) {
-	add := func(path string, t *Task) {
+	walkWithRoot(root, root.Name, func(path string, t *Task) {
 		for _, c := range t.Caches {
 			title, outcome := fmt.Sprintf("Cache %s of %s: ", c.Name, path), "miss"
 			if c.Hit {
@@ -26,9 +26,7 @@ func cacheNotes(root *Task) (notes, warnings []string) {
 				warnings = append(warnings, title+c.Warning)
 			}
 		}
-	}
-	add(root.Name, root)
-	walk(root, "", add)
+	})
 	return notes, warnings
 }
 

@@ -68,13 +68,11 @@ func lostLogHints(s *Summary, snap *snapshot) []string {
 		return slices.ContainsFunc(s.Failures, func(f *Failure) bool { return f.Pod == pod && f.LogError == podDeleted })
 	}
 	var tasks []string
-	visit := func(path string, t *Task) {
+	walkWithRoot(s.Task, s.Name, func(path string, t *Task) {
 		if slices.ContainsFunc(t.stoppedPods, deleted) {
 			tasks = append(tasks, path)
 		}
-	}
-	visit(s.Name, s.Task)
-	walk(s.Task, "", visit)
+	})
 	if len(tasks) == 0 {
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/crds/reference"
 	"millrace/internal/base/pure"
@@ -48,19 +47,6 @@ func (p *pipeline) matrix(node *graph.Node, needs []*Task, ready time.Time) *Tas
 		}
 	}
 	return t
-}
-
-func paramsOf(c child) crds.Params {
-	switch run := c.object.(type) {
-	case *crds.TaskRun:
-		return run.Spec.Params
-	case *crds.CustomRun:
-		return run.Spec.Params
-	case *crds.PipelineRun:
-		return run.Spec.Params
-	default:
-		return nil
-	}
 }
 
 // matrixIndex returns the number at the end of the name of a combination's run, or 0.

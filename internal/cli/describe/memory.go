@@ -87,7 +87,7 @@ func limitSource(tr *crds.TaskRun, step string) string {
 func memoryHints(root *Task) (hints []string) {
 	var fields []memoryField
 	paths, highest := map[memoryField][]string{}, map[memoryField]resource.Quantity{}
-	add := func(path string, t *Task) {
+	walkWithRoot(root, root.Name, func(path string, t *Task) {
 		for _, advice := range t.memoryAdvice {
 			field := advice.memoryField
 			if paths[field] = append(paths[field], path); len(paths[field]) == 1 {
@@ -97,9 +97,7 @@ func memoryHints(root *Task) (hints []string) {
 				highest[field] = advice.limit
 			}
 		}
-	}
-	add(root.Name, root)
-	walk(root, "", add)
+	})
 	for _, field := range fields {
 		hints = append(hints, fmt.Sprintf("In %s, step %s succeeded with %s of memory. To avoid the retries, set limits.memory to %[3]s in %s, "+
 			"and raise the request in proportion.", pure.List(paths[field]), field.step, new(highest[field]), field.source))

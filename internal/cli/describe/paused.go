@@ -23,7 +23,7 @@ func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
 	const lines = 100 // search this many lines, because a background process may keep logging after the pause message
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	visit := func(path string, t *Task) {
+	walkWithRoot(s.Task, s.Name, func(path string, t *Task) {
 		i := slices.IndexFunc(t.Steps, func(step *Step) bool { return step.State == Running })
 		if t.debuggedPod == "" || i < 0 {
 			return
@@ -34,9 +34,7 @@ func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
 			t.Detail = fmt.Sprintf("step %s has failed and is paused for debugging", step.Name)
 			s.Paused = append(s.Paused, &PausedStep{path, step.Name, t.debuggedPod, step.container})
 		}
-	}
-	visit(s.Name, s.Task)
-	walk(s.Task, "", visit)
+	})
 }
 
 func (r *renderer) pausedSteps() (lines []string) {

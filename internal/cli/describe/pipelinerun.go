@@ -208,13 +208,14 @@ func (p *pipeline) task(node *graph.Node, needs []*Task, ready time.Time) *Task 
 
 func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	var t *Task
+	var params crds.Params
 	switch run := c.object.(type) {
 	case *crds.TaskRun:
-		t = p.taskRun(run, ready, p.now)
+		t, params = p.taskRun(run, ready, p.now), run.Spec.Params
 	case *crds.CustomRun:
-		t = customRun(run, ready, p.now)
+		t, params = customRun(run, ready, p.now), run.Spec.Params
 	case *crds.PipelineRun:
-		t = p.pipelineRun(run, ready, p.now)
+		t, params = p.pipelineRun(run, ready, p.now), run.Spec.Params
 	default:
 		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
 	}
@@ -227,7 +228,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	}
 	t.DisplayName = c.DisplayName
 	if node.Matrix != nil {
-		t.Matrix = rerun.MatrixValues(node.Matrix, paramsOf(c))
+		t.Matrix = rerun.MatrixValues(node.Matrix, params)
 	}
 	return t
 }

@@ -229,15 +229,13 @@ func startDelay(run metav1.Object) string {
 func filesWarnings(root *Task) (warnings []string) {
 	var texts []string
 	paths := map[string][]string{}
-	add := func(path string, t *Task) {
+	walkWithRoot(root, root.Name, func(path string, t *Task) {
 		if text := t.filesWarning; text != "" {
 			if paths[text] = append(paths[text], path); len(paths[text]) == 1 {
 				texts = append(texts, text)
 			}
 		}
-	}
-	add(root.Name, root)
-	walk(root, "", add)
+	})
 	for _, text := range texts {
 		warnings = append(warnings, "Files of "+pure.List(paths[text])+": "+text)
 	}
@@ -270,4 +268,10 @@ func walk(t *Task, path string, visit func(path string, t *Task)) {
 		visit(p, child)
 		walk(child, p, visit)
 	}
+}
+
+// walkWithRoot calls visit for root, with name as its path, and then for its descendants.
+func walkWithRoot(root *Task, name string, visit func(path string, t *Task)) {
+	visit(name, root)
+	walk(root, "", visit)
 }

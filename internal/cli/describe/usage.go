@@ -14,13 +14,11 @@ const maxUsageRows = 12
 // usageTable shows what the steps have used. Of too many steps, it shows those with a note, and then those with the most memory.
 func (r *renderer) usageTable(wanted bool) []string {
 	var rows []usage.Row
-	add := func(path string, t *Task) {
+	walkWithRoot(r.Task, "", func(path string, t *Task) {
 		for _, step := range t.Usage {
 			rows = append(rows, usage.Row{Label: truncateMiddle(plain(joinNonEmpty(" : ", path, step.Name)), 2*keptNameWidth), Step: step})
 		}
-	}
-	add("", r.Task)
-	walk(r.Task, "", add)
+	})
 	if !wanted || len(rows) == 0 {
 		return nil
 	}
