@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"millrace/crds"
 	"millrace/internal/cli/cluster"
 )
 
@@ -44,10 +43,7 @@ type Scope struct {
 func Runs(ctx context.Context, c *cluster.Client, scope Scope, word string) (words []string, whole bool) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	kinds := []string{crds.KindTaskRun, crds.KindPipelineRun}
-	if scope.Kind != "" {
-		kinds = []string{scope.Kind}
-	}
+	kinds := RunKinds(scope.Kind)
 	namespace := cmp.Or(scope.Namespace, c.Namespace)
 	if first, prefix, hasSlash := strings.Cut(word, "/"); hasSlash {
 		if kind := RunKind(first); kind != "" {

@@ -23,3 +23,11 @@ func RunKind(word string) string {
 	}
 	return ""
 }
+
+// RunKinds returns the kinds of run to search: only, or if that is empty, TaskRun and then PipelineRun.
+func RunKinds(only string) []string {
+	if only != "" {
+		return []string{only}
+	}
+	return []string{crds.KindTaskRun, crds.KindPipelineRun}
+}

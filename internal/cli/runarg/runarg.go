@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/complete"
@@ -155,7 +154,7 @@ func (f *Flags) runExists(ctx context.Context, key types.NamespacedName) bool {
 	if err == nil {
 		_, err = cluster.Read[metav1.PartialObjectMetadata](ctx, client.API.Get().Resource("namespaces").Name(key.Namespace))
 	}
-	return (err == nil || apierrors.IsForbidden(err)) && slices.ContainsFunc(f.kinds(), func(kind string) bool {
+	return (err == nil || apierrors.IsForbidden(err)) && slices.ContainsFunc(complete.RunKinds(f.OnlyKind), func(kind string) bool {
 		_, err := cluster.Read[metav1.PartialObjectMetadata](ctx, client.RunRequest(client.API.Get(), kind).Name(key.Name))
 		return err == nil
 	})
@@ -172,7 +171,8 @@ func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
 	}
 	var newest Ref
 	var created metav1.Time
-	for _, kind := range f.kinds() {
+	kinds := complete.RunKinds(f.OnlyKind)
+	for _, kind := range kinds {
 		runs, err := cluster.List[metav1.PartialObjectMetadata](ctx, client.TopLevel(kind))
 		if err != nil {
 			return Ref{}, fmt.Errorf("--last: list %ss: %w", kind, err)
@@ -184,16 +184,9 @@ func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
 		}
 	}
 	if newest.Kind == "" {
-		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", client.Namespace, strings.Join(f.kinds(), " or "))
+		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", client.Namespace, strings.Join(kinds, " or "))
 	}
 	return newest, nil
-}
-
-func (f *Flags) kinds() []string {
-	if f.OnlyKind != "" {
-		return []string{f.OnlyKind}
-	}
-	return []string{crds.KindTaskRun, crds.KindPipelineRun}
 }
 
 // Open is like Resolve, and also returns a client for the run's namespace.
@@ -220,10 +213,7 @@ func (f *Flags) Get(ctx context.Context, streams command.Streams, args []string)
 	if err != nil {
 		return nil, err
 	}
-	kinds := f.kinds()
-	if ref.Kind != "" {
-		kinds = []string{ref.Kind}
-	}
+	kinds := complete.RunKinds(ref.Kind)
 	var found *Stored
 	for _, kind := range kinds {
 		switch object, err := client.GetRun(ctx, kind, ref.Key.Name); {

@@ -293,7 +293,7 @@ internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/wo
 internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/base/pure, internal/cli/cluster, internal/cli/command,
   internal/cli/runspec, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
-internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
+internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
