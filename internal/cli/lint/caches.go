@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -124,14 +123,12 @@ func (a cacheAnnotation) checkDefinition(task *crds.Task) {
 	a.check(tasks...)
 }
 
-func (a cacheAnnotation) taskNames() []string {
-	names := map[string]bool{}
+func (a cacheAnnotation) taskNames() (names []string) {
 	for _, c := range a.caches {
-		for _, name := range c.Tasks {
-			names[name] = true
-		}
+		names = append(names, c.Tasks...)
 	}
-	return slices.Sorted(maps.Keys(names))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func (a cacheAnnotation) checkPipeline(s cacheScope, spec *crds.PipelineSpec, at *field.Path, overridden []string) {

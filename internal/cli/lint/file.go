@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -95,7 +94,7 @@ func walkManifests(root string, found func(name string)) error {
 				if target, _ := worktree.Resolve(name); !strings.HasPrefix(realRoot, strings.TrimSuffix(target, separator)+separator) {
 					pending = append(pending, name)
 				}
-			case slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name))):
+			case worktree.IsManifest(name):
 				found(name)
 			}
 			return nil

@@ -18,11 +18,8 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 		return
 	}
 	known := slices.Concat(required, optional)
-	has := func(name string) bool {
-		return slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == name })
-	}
 	for i, param := range ref.Params {
-		if ref.Resolver == "git" && param.Name == "token" && has("url") && !has("repo") && !has("gitToken") {
+		if ref.Resolver == "git" && param.Name == "token" && hasParam(ref.Params, "url") && !hasParam(ref.Params, "repo") && !hasParam(ref.Params, "gitToken") {
 			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
 				`the git resolver ignores the param "token" when it clones a url: use gitToken`)
 		}
@@ -33,7 +30,7 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 		}
 	}
 	for _, name := range required {
-		if !has(name) {
+		if !hasParam(ref.Params, name) {
 			o.report(ruleResolverParam, Error, at.Child("params").String(), fmt.Sprintf("the %s resolver requires the param %q: pass it", ref.Resolver, name))
 		}
 	}

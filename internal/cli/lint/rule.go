@@ -49,15 +49,6 @@ func allRules() []Rule {
 	}
 }
 
-// ParseRule returns the rule of the given name.
-func ParseRule(name string) (Rule, error) {
-	names := pure.Map(allRules(), func(rule Rule) string { return string(rule) })
-	if slices.Contains(names, name) {
-		return Rule(name), nil
-	}
-	return "", fmt.Errorf("unknown rule %q: %s", name, suggest(name, names, "use one of "+strings.Join(names, ", ")))
-}
-
 // admissionRule classifies one of admission's errors or warnings, which have only a field and a text.
 func admissionRule(path, message string) Rule {
 	switch {
@@ -76,13 +67,13 @@ func admissionRule(path, message string) Rule {
 
 // ParseRules parses the values of --disable.
 func ParseRules(names []string) (map[Rule]bool, error) {
+	known := pure.Map(allRules(), func(rule Rule) string { return string(rule) })
 	rules := map[Rule]bool{}
-	for _, name := range names {
-		rule, err := ParseRule(strings.TrimSpace(name))
-		if err != nil {
-			return nil, fmt.Errorf("--disable: %w", err)
+	for _, name := range pure.Map(names, strings.TrimSpace) {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("--disable: unknown rule %q: %s", name, suggest(name, known, "use one of "+strings.Join(known, ", ")))
 		}
-		rules[rule] = true
+		rules[Rule(name)] = true
 	}
 	return rules, nil
 }

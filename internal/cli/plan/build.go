@@ -26,22 +26,20 @@ func (e *embedder) build(target *lint.Object, args Arguments) error {
 		return fmt.Errorf("--service-account %s: not a valid name; use lowercase letters, digits, hyphens and dots", name)
 	}
 	e.noteEmbeddedCopies(target)
-	var err error
 	switch target.Typed.(type) {
 	case *crds.PipelineRun:
-		err = e.pipelineRun(target, nil, definition[crds.PipelineRun](target), args)
+		return e.pipelineRun(target, nil, definition[crds.PipelineRun](target), args)
 	case *crds.Pipeline:
 		e.noteRivals(target)
-		err = e.pipelineRun(target, target, &crds.PipelineRun{}, args)
+		return e.pipelineRun(target, target, &crds.PipelineRun{}, args)
 	case *crds.TaskRun:
-		err = e.taskRun(target, nil, definition[crds.TaskRun](target), args)
+		return e.taskRun(target, nil, definition[crds.TaskRun](target), args)
 	case *crds.Task:
 		e.noteRivals(target)
-		err = e.taskRun(target, target, &crds.TaskRun{}, args)
+		return e.taskRun(target, target, &crds.TaskRun{}, args)
 	default:
-		err = fmt.Errorf("a %s cannot be run", target.Kind)
+		return fmt.Errorf("a %s cannot be run", target.Kind)
 	}
-	return err
 }
 
 // pipelineRun completes run. local is its Pipeline, or nil if run specifies the pipeline itself.

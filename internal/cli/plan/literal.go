@@ -3,7 +3,6 @@ package plan
 import (
 	"reflect"
 	"regexp"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -17,7 +16,7 @@ var notInParamName = regexp.MustCompile(`[^\w-]+`)
 // instead of inlining value, so that the controller's own substitution rules for arrays, objects and CEL apply.
 func addLiteralParam(run *crds.PipelineRunSpec, purpose string, value crds.ParamValue) string {
 	param := crds.Param{Name: "millrace-" + notInParamName.ReplaceAllString(purpose, "-"), Value: value}
-	if containsDollar(value) {
+	if mentions(value, "$") {
 		param.Value = variables.LiteralValue(value)
 	}
 	for _, existing := range run.Params {
@@ -31,11 +30,6 @@ func addLiteralParam(run *crds.PipelineRunSpec, purpose string, value crds.Param
 	run.Params = append(run.Params, param)
 	run.PipelineSpec.Params = append(run.PipelineSpec.Params, visibleParams(nil, crds.Params{param})...)
 	return param.Name
-}
-
-func containsDollar(value crds.ParamValue) bool {
-	raw, _ := value.MarshalJSON() // cannot fail for strings
-	return strings.Contains(string(raw), "$")
 }
 
 // sealLiterals removes from spec the markers with which variables.LiteralValue protects $(...) from expansion.

@@ -314,7 +314,7 @@ func (s *resultSupplier) fillPipelineResults() {
 		reference.EachOf(result.Value, func(name string) {
 			_, variable, _ := s.parse(name)
 			w := s.wanted[variable]
-			hasVariable = hasVariable || w != nil && w.value != nil && containsDollar(*w.value)
+			hasVariable = hasVariable || w != nil && w.value != nil && mentions(w.value, "$")
 		})
 		if hasVariable {
 			s.warnf("the pipeline result %q is left out, because the $ in a value of --result could start a variable there", result.Name)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -63,8 +62,7 @@ func (p *Plan) withUploadsAsPVCs() Arguments {
 // addTransfers adds the annotations for uploads and --debug to run, and checks that its workspace bindings allow the uploads and downloads.
 // The argument written is the original object from the user's YAML file.
 func (p *Plan) addTransfers(written metav1.Object) error {
-	run, annotations := p.Run, map[string]string{}
-	maps.Copy(annotations, run.GetAnnotations())
+	run, annotations := p.Run, pure.Merged(p.Run.GetAnnotations(), nil)
 	delete(annotations, crds.AnnotationDebug) // a run that was exported from a cluster may have these annotations
 	delete(annotations, crds.AnnotationEdits)
 	if !keepsInputs(run) {
@@ -172,10 +170,7 @@ func trustRepositories(run metav1.Object) {
 	default:
 		return
 	}
-	own := crds.PodTemplate{}
-	if *template != nil {
-		own = **template
-	}
+	own := *cmp.Or(*template, &crds.PodTemplate{})
 	trust := corev1.EnvVar{Name: "GIT_CONFIG_PARAMETERS", Value: "'safe.directory=*'"}
 	if !slices.ContainsFunc(own.Env, func(v corev1.EnvVar) bool { return v.Name == trust.Name }) {
 		own.Env = append(slices.Clip(own.Env), trust)
