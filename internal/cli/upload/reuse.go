@@ -171,16 +171,9 @@ func (v *Volumes) confirmTakeover(ctx context.Context, run metav1.Object, claim 
 
 // isMounted reports whether a pod may still write to a PVC. The pod of a cancelled run can outlive the run.
 func (v *Volumes) isMounted(ctx context.Context, claim string) bool {
-	type pod struct {
-		Spec struct {
-			RestartPolicy corev1.RestartPolicy `json:"restartPolicy"`
-			Volumes       []corev1.Volume      `json:"volumes"`
-		} `json:"spec"`
-		Status corev1.PodStatus `json:"status"`
-	}
 	request := v.API.Get().Namespace(v.Namespace).Resource("pods").Param("fieldSelector", "status.phase!=Succeeded,status.phase!=Failed")
-	pods, err := cluster.List[pod](ctx, request)
-	return err != nil || slices.ContainsFunc(pods, func(p *pod) bool {
+	pods, err := cluster.List[corev1.Pod](ctx, request)
+	return err != nil || slices.ContainsFunc(pods, func(p *corev1.Pod) bool {
 		// The phase changes a second or two after the last container has exited, and the user may start the next run sooner.
 		containers := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
 		exited := p.Spec.RestartPolicy == corev1.RestartPolicyNever && len(p.Status.ContainerStatuses) > 0 &&

@@ -260,17 +260,13 @@ func (u Uploader) sync(ctx context.Context, c cluster.Container, source *source,
 		_, _ = stdin.CloseWithError(uploads.ErrUnconfirmed), stdout.CloseWithError(uploads.ErrUnconfirmed)
 		called <- err
 	}()
-	var bar *progressBar
+	bar := u.newProgressBar("Uploading "+source.Workspace, 0)
 	options := uploads.SyncOptions{Into: source.Into, Keep: source.Caches, Blank: source.Blank}
 	synced, err := source.snapshot.tree.Sync(requests, replies, options, func(done, total int64) {
-		if bar == nil {
-			bar = u.newProgressBar("Uploading "+source.Workspace, total)
-		}
+		bar.total = total
 		bar.update(done)
 	})
-	if bar != nil {
-		bar.clear()
-	}
+	bar.clear()
 	// Wait for the command even after an error, so that it no longer changes the volume when the next one starts.
 	_ = requests.Close()
 	_, _ = io.Copy(io.Discard, replies)

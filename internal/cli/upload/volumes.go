@@ -220,7 +220,7 @@ func (v *Volumes) Release(ctx context.Context, run metav1.Object) {
 	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] == "true" // read it again here: the run may inherit it from its Pipeline
 	for _, claim := range v.claims {
 		if state := claim.Labels[crds.LabelTemporary]; state == awaitingDownload || cleanup && state == "" {
-			_ = v.patchClaim(ctx, claim.Name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelTemporary, released))
+			_ = v.patchClaimMetadata(ctx, claim.Name, map[string]any{"labels": map[string]string{crds.LabelTemporary: released}})
 		}
 	}
 	if cleanup && len(v.claims) > 0 {
