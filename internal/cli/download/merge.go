@@ -1,6 +1,7 @@
 package download
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -63,9 +64,7 @@ func newHistory(start time.Time, sent worktree.Manifest) *history {
 
 // edited reports whether the user changed file while the CLI was running. The argument local is the file's current state, or nil if it does not exist.
 func (h *history) edited(file string, local *uploads.Entry) bool {
-	if known := h.downloaded[file]; known != nil {
-		return !sameContent(known, local)
-	} else if known := h.uploaded[file]; known != nil {
+	if known := cmp.Or(h.downloaded[file], h.uploaded[file]); known != nil {
 		return !sameContent(known, local)
 	}
 	return local != nil && local.ChangedAfter(h.start) && (!local.Mode.IsRegular() || !h.moved[local.Sum])

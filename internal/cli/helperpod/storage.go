@@ -100,13 +100,11 @@ func (r Runner) explainClaim(ctx context.Context, name string, waited time.Durat
 	case err != nil || claim.Spec.VolumeName != "":
 		return "", false
 	}
-	class := ""
-	if claim.Spec.StorageClassName != nil {
-		class = *claim.Spec.StorageClassName
-	}
 	const fix = "set storageClassName in the workspace's volumeClaimTemplate to a class from kubectl get storageclass"
+	class := ""
 	noClass := fmt.Sprintf("PVC %q names no StorageClass, the cluster has no default one, and no volume matches; %s", name, fix)
 	if claim.Spec.StorageClassName != nil {
+		class = *claim.Spec.StorageClassName
 		noClass = fmt.Sprintf("PVC %q has an empty storageClassName, and no volume matches; %s", name, fix)
 	}
 	events, err := r.eventsOf(ctx, claim)

@@ -115,7 +115,8 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: &lineWriter{out: out, useColour: cfg.Colour, onError: stop}, cancel: stop}
+	writer := &lineWriter{out: out, useColour: cfg.Colour, colourIndex: map[string]int{}, onError: stop}
+	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: writer, cancel: stop}
 	var condition crds.Condition
 	kind := crds.KindPipelineRun
 	switch {

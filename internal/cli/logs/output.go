@@ -29,13 +29,16 @@ func (p *lineWriter) writeLine(label, text string) error {
 
 // prefix returns the text that precedes each line with the given label.
 func (p *lineWriter) prefix(label string) string {
+	text := "[" + terminal.Plain(label, "") + "]"
+	if !p.useColour {
+		return text + " "
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	before, after := "", ""
-	if p.useColour {
-		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
+	if _, ok := p.colourIndex[label]; !ok {
+		p.colourIndex[label] = len(p.colourIndex) % len(colours())
 	}
-	return before + "[" + terminal.Plain(label, "") + "]" + after + " "
+	return fmt.Sprintf("\x1b[%dm%s\x1b[0m ", colours()[p.colourIndex[label]], text)
 }
 
 func (p *lineWriter) write(line string) error {
@@ -47,18 +50,6 @@ func (p *lineWriter) write(line string) error {
 		p.onError(err)
 	}
 	return err
-}
-
-func (p *lineWriter) colourForLabelLocked(label string) int {
-	if p.colourIndex == nil {
-		p.colourIndex = map[string]int{}
-	}
-	n, ok := p.colourIndex[label]
-	if !ok {
-		n = len(p.colourIndex)
-		p.colourIndex[label] = n
-	}
-	return colours()[n%len(colours())]
 }
 
 // notef prints a status message, prefixed with "-- " to distinguish it from log lines.

@@ -48,10 +48,7 @@ func (set stepSet) modes() []string {
 }
 
 func (set stepSet) String() string {
-	numbers := make([]string, 0, full)
-	for _, mode := range set.modes() {
-		numbers = append(numbers, strconv.Itoa(int(stepOf(mode))))
-	}
+	numbers := pure.Map(set.modes(), func(mode string) string { return strconv.Itoa(int(stepOf(mode))) })
 	switch {
 	case set == allSteps:
 		return "every step"

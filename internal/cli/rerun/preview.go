@@ -1,6 +1,7 @@
 package rerun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,11 +107,9 @@ func (p *Preview) warnf(format string, args ...any) {
 
 // markAllTasksToRun lists each task as one to run. It uses current, if not nil, or source's spec.
 func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipeline) {
-	spec := source.Status.PipelineSpec
+	spec := cmp.Or(source.Spec.PipelineSpec, source.Status.PipelineSpec)
 	if current != nil {
 		spec = &current.Spec
-	} else if source.Spec.PipelineSpec != nil {
-		spec = source.Spec.PipelineSpec
 	}
 	if spec == nil {
 		p.warnf("cannot list the tasks before the new run starts; every task will run")

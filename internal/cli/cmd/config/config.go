@@ -150,13 +150,9 @@ func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) [
 }
 
 func (r configReport) print(out io.Writer, format string) error {
-	if format == "table" {
-		return r.printTable(out)
+	if format != "table" {
+		return command.PrintJSONOrYAML(out, format, r)
 	}
-	return command.PrintJSONOrYAML(out, format, r)
-}
-
-func (r configReport) printTable(out io.Writer) error {
 	options := make([]string, 0, 1+len(r.Options))
 	options = append(options, "OPTION\tVALUE\tFROM")
 	for _, o := range r.Options {

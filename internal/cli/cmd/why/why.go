@@ -51,23 +51,16 @@ func New(streams command.Streams) *cobra.Command {
 			return why.In(c.Context(), rc, install, q, streams.Out)
 		},
 	}
-	for _, row := range []struct {
-		flag  string
-		value option.Value
-		help  string
-	}{
-		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"),
-			"taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
-		{"controller-namespace", option.Text(&install.Namespace, "tekton-pipelines"),
-			"namespace where Millrace is installed; if RUN is NAMESPACE/NAME, --namespace also sets it"},
-		{"selector", option.Text(&install.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "labels of the controller's pods"},
-		{"port", option.Text(&install.Port, "6060"), "port of the controller's --debug-bind-address"},
-		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"),
-			"ServiceAccount with permission to get /debug/*; the command requests a token for it"},
-		{"server", option.Text(&server, ""), "URL to query directly, for example through kubectl port-forward: http://127.0.0.1:6060"},
-	} {
-		c.Flags().Var(row.value, row.flag, row.help)
-	}
+	c.Flags().Var(option.Choice(&controller, "either", "taskrun", "pipelinerun"), "controller",
+		"taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name")
+	c.Flags().Var(option.Text(&install.Namespace, "tekton-pipelines"), "controller-namespace",
+		"namespace where Millrace is installed; if RUN is NAMESPACE/NAME, --namespace also sets it")
+	c.Flags().Var(option.Text(&install.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "selector",
+		"labels of the controller's pods")
+	c.Flags().Var(option.Text(&install.Port, "6060"), "port", "port of the controller's --debug-bind-address")
+	c.Flags().Var(option.Text(&install.ServiceAccount, "millrace-debug"), "service-account",
+		"ServiceAccount with permission to get /debug/*; the command requests a token for it")
+	c.Flags().Var(option.Text(&server, ""), "server", "URL to query directly, for example through kubectl port-forward: http://127.0.0.1:6060")
 	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	target.AddFlags(c.Flags())
 	return c
