@@ -11,6 +11,7 @@ import (
 
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -29,6 +30,8 @@ type Object struct {
 	// Typed is the object as written, such as a *crds.Task, converted to v1 and without defaults. It
 	// is nil if the object cannot be decoded, which is an error in the report.
 	Typed metav1.Object
+	// StatusAnnotations holds status.annotations of an exported run. Typed has no status.
+	StatusAnnotations map[string]string
 	// Findings holds the lint errors and warnings about this object.
 	Findings []Finding
 
@@ -103,6 +106,7 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 		o.reportErrors(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling"))
 		return
 	}
+	o.StatusAnnotations, _, _ = unstructured.NestedStringMap(fields, "status", "annotations")
 	delete(fields, "status") // the API server ignores status on create
 	if namespace, ok := metadata["namespace"].(string); ok && !o.templated["metadata.namespace."] {
 		o.Namespace = namespace

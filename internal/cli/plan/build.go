@@ -13,7 +13,6 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
-	"millrace/internal/origin"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )
@@ -53,7 +52,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		run.Spec.Status = ""
 	}
 	e.propagates = lint.IsPipelinesAsCode(run)
-	run.ObjectMeta = newMetadata(target, &run.ObjectMeta, origin.Of(run, run.Status.Annotations))
+	run.ObjectMeta = newMetadata(target, &run.ObjectMeta)
 	run.Spec.TaskRunTemplate.ServiceAccountName = cmp.Or(args.ServiceAccount, run.Spec.TaskRunTemplate.ServiceAccountName)
 	if ref := run.Spec.PipelineRef; ref != nil {
 		if local, err = e.find(target, crds.KindPipeline, ref.Name, ref.ResolverRef); err != nil {
@@ -138,7 +137,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	if definitions.IsExported(run) || run.Spec.Status == crds.TaskRunSpecStatusCancelled {
 		run.Spec.Status, run.Spec.StatusMessage = "", ""
 	}
-	run.ObjectMeta = newMetadata(target, &run.ObjectMeta, origin.Of(run, run.Status.Annotations))
+	run.ObjectMeta = newMetadata(target, &run.ObjectMeta)
 	run.Spec.ServiceAccountName = cmp.Or(args.ServiceAccount, run.Spec.ServiceAccountName)
 	if ref := run.Spec.TaskRef; ref != nil {
 		e.useHub(ref)

@@ -18,8 +18,8 @@ import (
 
 // newMetadata returns the metadata of a new run. The argument written is the metadata in the user's file. newMetadata sets
 // generateName and copies the labels and annotations, except those that record an earlier run's state or parent.
-// A copy of an exported run gets no more trust than that run's origin, from.
-func newMetadata(target *lint.Object, written *metav1.ObjectMeta, from origin.Origin) metav1.ObjectMeta {
+// A copy of an exported run gets no more trust than that run's origin.
+func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectMeta {
 	const maxPrefix = content.LabelValueMaxLength - len("-xxxxx")
 	name, labels, annotations := definitions.NameOf(target), written.Labels, written.Annotations
 	if definitions.IsExported(written) {
@@ -44,7 +44,7 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta, from origin.Or
 		Annotations:  annotations,
 	}
 	if definitions.IsExported(written) {
-		from.LimitCopy(&meta)
+		origin.Of(target.Typed, target.StatusAnnotations).LimitCopy(&meta)
 	}
 	return meta
 }

@@ -298,6 +298,19 @@ func TestExportedRunStartsFresh(t *testing.T) {
 	expect(t, specOf(mustBuild(t, written, Arguments{})).Status, "PipelineRunPending")
 }
 
+// Only the status shows that a run with ordinary metadata has, for example, reused the tasks of a pull request.
+func TestCopyOfAnExportedRunGetsNoMoreTrustThanItsStoredOrigin(t *testing.T) {
+	for kind, ref := range map[string]string{"PipelineRun": "pipelineRef", "TaskRun": "taskRef"} {
+		for untrusted, savesNothing := range map[string]bool{"": false, "a reason": true} {
+			r := mustBuild(t, object(kind, "r", `, uid: u}, spec: {`+ref+`: {name: p}},
+  status: {annotations: {`+crds.StatusCodeOrigin+`: '{"kind": "branch", "name": "main", "untrusted": "`+untrusted+`"}'}`), Arguments{})
+			if branch, isSet := r.Run.GetAnnotations()[crds.AnnotationCacheBranch]; branch != "" || isSet != savesNothing {
+				t.Errorf("%s, untrusted for %q: got the annotations %v", kind, untrusted, r.Run.GetAnnotations())
+			}
+		}
+	}
+}
+
 func TestOnlyErrorsInUsedObjectsBlockTheRun(t *testing.T) {
 	wanted := withSpec("PipelineRun", "wanted", `pipelineSpec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, taskRef: {name: elsewhere}}]}`)
 	const unparsed = "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata:\n  name: t\nspec: [\n"
