@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,9 +30,12 @@ import (
 // checkDefinitions warns about the user's definitions that did not run, in the uploads and in the rest of the repository. runs ends with the top-level run.
 func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (warnings []string) {
 	sources, lookups := e.plan.Uploads, e.lookupsOf(ctx, runs)
-	if p, err := project.Find(ctx, os.Getenv); err == nil && worktree.Exists(filepath.Join(p.Root(), ".git")) &&
-		!slices.ContainsFunc(sources, func(s worktree.Source) bool { return worktree.SameFile(s.Root, p.Root()) }) {
-		repository, err := worktree.ParseSource("", p.Root())
+	root := project.RepositoryOf(ctx, filepath.Dir(cmp.Or(e.plan.Files...)), os.Getenv("HOME"))
+	if p, err := project.Find(ctx, os.Getenv); err == nil && worktree.Exists(filepath.Join(p.Root(), ".git")) {
+		root = p.Root()
+	}
+	if root != "" && !slices.ContainsFunc(sources, func(s worktree.Source) bool { return worktree.SameFile(s.Root, root) }) {
+		repository, err := worktree.ParseSource("", root)
 		if err != nil {
 			return []string{"cannot check the definitions in your repository: " + err.Error()}
 		}
@@ -49,58 +51,73 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 
 // checkManifest checks the objects in each version of a file, newest first. The user may have deleted or renamed one since an earlier version.
 func (e *execution) checkManifest(ctx context.Context, file string, versions []string, runs []runspec.Run, lookups []lookup) (warnings []string) {
-	inFile := func(o *lint.Object) bool { return worktree.SameFile(o.File(), file) }
-	wasRead := slices.ContainsFunc(e.plan.Files, func(read string) bool { return worktree.SameFile(read, file) })
-	latest, top := map[string]*lint.Object{}, runs[len(runs)-1]
+	latest, wasRead := map[string]*lint.Object{}, slices.ContainsFunc(e.plan.Files, func(read string) bool { return worktree.SameFile(read, file) })
 	for i, text := range versions {
 		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return wasRead }})
 		if err != nil {
 			return []string{fmt.Sprintf("cannot tell what %s defines: %v", file, err)}
 		}
 		for _, o := range in.Objects {
-			name := definitions.Describe(o)
-			matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(o) })
-			// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
-			likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && wasRead })
-			switch latest[name] = cmp.Or(latest[name], o); {
-			case latest[name] != o && len(likely) == 0:
-				for _, edit := range e.plan.UnusedEdits(top, inFile, o, latest[name]) {
-					warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", file, edit))
-				}
-			case latest[name] != o, i > 0 && len(likely) == 0:
-			case i > 0:
-				warnings = append(warnings, fmt.Sprintf("%s no longer defines %s, but the run may have used a copy from the cluster or a resolver", file, name))
-			case len(versions) > 1 && slices.ContainsFunc(likely, func(l lookup) bool { return l.inCluster.Name == "" }):
-				warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; "+
-					"refer to it by name, and keep it in the directory of your Pipeline", file, name))
-			default:
-				for _, l := range matching {
-					if err := e.compare(ctx, file, o, l.inCluster.Namespace); call.UnlessGone(err) != nil {
-						warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", name, file, err))
-					}
-				}
+			if i == 0 {
+				latest[definitions.Describe(o)] = o
 			}
+			d := localDefinition{file: file, version: o, latest: latest[definitions.Describe(o)], wasRead: wasRead, changed: len(versions) > 1}
+			warnings = append(warnings, e.checkDefinition(ctx, d, runs, lookups)...)
 		}
 	}
-	if len(versions) > 1 { // the edit may be in any step, even one that mounts no files
-		for _, run := range runs {
-			warnings = append(warnings, unfinished(run, top)...)
+	return warnings
+}
+
+// A localDefinition is one version of an object in the user's files.
+type localDefinition struct {
+	file             string
+	version, latest  *lint.Object // latest is nil if the file no longer has the object
+	wasRead, changed bool         // whether the command has read the file, and whether it has unpushed changes
+}
+
+func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs []runspec.Run, lookups []lookup) (warnings []string) {
+	const mayUseCopy = "but the run may have used a copy from the cluster or a resolver"
+	name := definitions.Describe(d.version)
+	matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(d.version, e.client.Namespace) })
+	// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
+	likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && d.wasRead })
+	switch {
+	case d.latest == nil && len(likely) > 0:
+		return []string{fmt.Sprintf("%s no longer defines %s, %s", d.file, name, mayUseCopy)}
+	case d.latest == nil:
+		return nil
+	case d.changed && slices.ContainsFunc(likely, func(l lookup) bool { return l.inCluster.Name == "" }):
+		const advice = "refer to it by name, and keep it in the directory of your Pipeline"
+		return []string{fmt.Sprintf("%s has your changes to %s, %s; %s", d.file, name, mayUseCopy, advice)}
+	}
+	inFile := func(o *lint.Object) bool { return worktree.SameFile(o.File(), d.file) }
+	for _, edit := range e.plan.UnusedEdits(runs, inFile, d.version, d.latest, len(likely) > 0) {
+		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", d.file, edit))
+	}
+	for _, l := range matching {
+		if err := e.compare(ctx, d.file, d.version, d.latest, l.inCluster.Namespace); call.UnlessGone(err) != nil {
+			warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", name, d.file, err))
+		}
+	}
+	for _, run := range runs { // an edit may be in any step of the definition, even one that mounts no files
+		if d.changed && (d.latest.Kind != crds.KindTask || run.GetLabels()[crds.LabelTask] == d.latest.Name) {
+			warnings = append(warnings, unfinished(run, runs[len(runs)-1])...)
 		}
 	}
 	return warnings
 }
 
 // compare returns an error unless the cluster has had the spec, labels and annotations of a local definition since the run was created.
-func (e *execution) compare(ctx context.Context, file string, o *lint.Object, namespace string) error {
+func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.Object, namespace string) error {
 	if o.Typed == nil || slices.ContainsFunc(o.Findings, func(f lint.Finding) bool { return f.Rule == lint.RuleUnknownField }) {
 		return errors.New("the file is not valid; run millrace lint " + command.ShellQuote(file))
 	}
-	stored := map[string]metav1.Object{crds.KindTask: &crds.Task{}, crds.KindPipeline: &crds.Pipeline{}, crds.KindStepAction: &crds.StepAction{}}[o.Kind]
-	client := *e.client
+	client, stored, local := *e.client, lint.NewTypedObject(o.Kind), lint.NewTypedObject(o.Kind)
+	runspec.Convert(o.Typed, local)
 	client.Namespace = cmp.Or(namespace, client.Namespace)
 	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
-	case err == nil && (!pure.Same(specOf(o.Typed), specOf(stored)) || !hasMetadataOf(stored, o.Typed)):
+	case err == nil && (!pure.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
 		return fmt.Errorf("they differ; run kubectl apply -f %s %s", command.ShellQuote(file), client.ScopeFlags())
 	case slices.ContainsFunc(stored.GetManagedFields(), func(write metav1.ManagedFieldsEntry) bool {
 		return new(e.run.GetCreationTimestamp()).Before(write.Time)
@@ -111,11 +128,17 @@ func (e *execution) compare(ctx context.Context, file string, o *lint.Object, na
 	}
 }
 
-// hasMetadataOf reports whether stored has the labels and annotations of local, which runs inherit. Other programs may have added more.
-func hasMetadataOf(stored, local metav1.Object) bool {
-	includes := func(all, some map[string]string) bool { return maps.Equal(all, pure.Merged(all, some)) }
-	delete(local.GetAnnotations(), corev1.LastAppliedConfigAnnotation) // an exported file has an outdated one
-	return includes(stored.GetLabels(), local.GetLabels()) && includes(stored.GetAnnotations(), local.GetAnnotations())
+// hasMetadataOf reports whether stored agrees with local on each label and annotation that local or its earlier version has. Runs inherit
+// them. Other programs may have added more, and an exported file has an outdated copy of kubectl's annotation.
+func hasMetadataOf(stored, earlier, local metav1.Object) bool {
+	for _, of := range []func(metav1.Object) map[string]string{metav1.Object.GetLabels, metav1.Object.GetAnnotations} {
+		for key := range pure.Merged(of(earlier), of(local)) {
+			if of(stored)[key] != of(local)[key] && key != corev1.LastAppliedConfigAnnotation {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // specOf adds the defaults to a definition, as admission does, and returns its spec.

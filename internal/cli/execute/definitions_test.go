@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -64,6 +65,10 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		"new label":          {stored: applied, then: "sed -i.old 's/name: unit/&, labels: {a: b}/' ci/unit.yaml", want: differ + "ci"},
 		"changed annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: c}}", then: annotate, want: differ + "ci"},
 		"applied annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: b, added: c}}", then: annotate},
+		"removed annotation": {
+			stored: applied + "\n---\nmetadata: {annotations: {a: b}}", then: annotate + "; " + push + "; cp ci/unit.yaml.old ci/unit.yaml", want: differ + "ci",
+		},
+		"another namespace's": {stored: older, then: "sed -i.old 's/name: unit/&, namespace: prod/' ci/unit.yaml; " + push},
 		"applied during the run": {
 			stored: applied + "\n---\nmetadata: {managedFields: [{time: '2999-01-01T00:00:00Z'}]}",
 			want:   instead + "the cluster's copy changed during the run; run it again",
@@ -199,9 +204,47 @@ func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
 			r := n.createFromFile("ci.yaml")
 			r.plan.ReadAt = r.plan.ReadAt.Add(-tc.readBefore)
 			r.printed.Reset()
-			must(t, r.reportWhatWasTested(t.Context(), decode[crds.TaskRun](t, `{metadata: {name: t},
+			must(t, r.reportWhatWasTested(t.Context(), decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: t}},
 				status: {conditions: [{type: Succeeded, status: "True"}], steps: [{name: s, terminationReason: Skipped}]}}`)))
 			require.Equal(t, r.printed.String(), tc.want)
 		})
 	}
+}
+
+func TestEditThatANestedPipelineSkipsIsNamed(t *testing.T) {
+	const (
+		head  = "---\n{apiVersion: tekton.dev/v1, kind: "
+		tasks = `{tasks: [{name: a, taskSpec: {steps: [{image: old-a}]}}, {name: b, taskSpec: {steps: [{image: old-b}]}}, {name: c, taskRef: {name: c}}]}`
+		child = head + "Pipeline, metadata: {name: child}, spec: " + tasks + "}\n"
+		task  = head + "Task, metadata: {name: c}, spec: {steps: [{image: old-c}]}}\n"
+		top   = head + "PipelineRun, metadata: {name: r}, spec: {pipelineSpec: {tasks: [{name: sub, %s}]}}}\n"
+		byRef = "pipelineRef: {name: child}"
+	)
+	for name, tc := range map[string]struct{ run, applied, spec string }{
+		"inline":           {run: fmt.Sprintf(top, "pipelineSpec: "+tasks) + task},
+		"embedded":         {run: fmt.Sprintf(top, byRef) + child + task},
+		"from the cluster": {run: fmt.Sprintf(top, byRef) + task, applied: child, spec: byRef},
+	} {
+		for edit, want := range map[string]string{"a": "", "b": `task "b"`, "c": `Task "c"`} {
+			t.Run(name+"/"+edit, func(t *testing.T) {
+				n := newNamespace(t, "run.yaml="+tc.run, "applied.yaml="+tc.applied)
+				shell(t, ".", "git init -q; git add .; "+commit+" -m first; sed -i.old s/old-"+edit+"/new/ *.yaml")
+				n.Apply("pipelines/ci/child", strings.Replace(child, "old-"+edit, "new", 1))
+				nested := decode[crds.PipelineRun](t, "{spec: {"+tc.spec+"}, status: {skippedTasks: [{name: b}, {name: c}]}}")
+				warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{nested, &crds.PipelineRun{}})
+				_, got, _ := strings.Cut(strings.Join(warnings, "\n"), "has your changes to ")
+				require.Equal(t, strings.TrimSuffix(got, ", which this run does not use"), want)
+				require.Equal(t, len(warnings), min(len(want), 1))
+			})
+		}
+	}
+}
+
+func TestFileIsCheckedThroughASymlinkAndFromOutsideItsRepository(t *testing.T) {
+	const task = "={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: %s}, spec: {steps: [{image: old}]}}"
+	n := newNamespace(t, "r/used.yaml"+fmt.Sprintf(task, "used"), "r/other.yaml"+fmt.Sprintf(task, "other"))
+	shell(t, "r", "git init -q; git add .; "+commit+" -m first; sed -i.old s/old/new/ *.yaml; ln -s used.yaml link")
+	unrelated := decode[crds.TaskRun](t, "status: {steps: [{name: s, terminationReason: Skipped}]}")
+	warnings := n.createFromFile("r/link").checkDefinitions(t.Context(), []runspec.Run{unrelated})
+	require.Equal(t, pure.Map(warnings, filepath.Base), []string{`other.yaml has your changes to Task "other", which this run does not use`})
 }

@@ -58,6 +58,7 @@ func newLookup(kind, label, name string, remote crds.ResolverRef) lookup {
 	return lookup{kind: kind, name: cmp.Or(need.Name, label), inCluster: need}
 }
 
-func (l lookup) mayMean(o *lint.Object) bool {
-	return l.kind == o.Kind && o.Name != "" && (l.name == o.Name || l.name == "" && l.kind == crds.KindStepAction)
+func (l lookup) mayMean(o *lint.Object, runNamespace string) bool {
+	elsewhere := l.inCluster.Name != "" && o.Namespace != "" && o.Namespace != cmp.Or(l.inCluster.Namespace, runNamespace)
+	return !elsewhere && l.kind == o.Kind && o.Name != "" && (l.name == o.Name || l.name == "" && l.kind == crds.KindStepAction)
 }

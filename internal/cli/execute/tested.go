@@ -161,7 +161,7 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 
 // unfinished warns about a task, or each of its steps, that did not run to its end. A failure needs no warning if the top-level run failed too.
 func unfinished(run, top runspec.Run) (warnings []string) {
-	const ignored = "%s %q failed, and onError ignores that, so it may not have tested your files"
+	const ignored = "%s %q failed without failing the run, so it may not have tested your files"
 	switch task, ok := run.(*crds.TaskRun); {
 	case run.Succeeded().Status == corev1.ConditionFalse && top.Succeeded().Status == corev1.ConditionTrue:
 		return []string{fmt.Sprintf(ignored, "task", taskName(run))}

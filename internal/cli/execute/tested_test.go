@@ -201,7 +201,7 @@ func TestIgnoredFailureIsNamed(t *testing.T) {
 	const (
 		child     = `{metadata: {name: a}, spec: {workspaces: [%s]}, status: {conditions: [{type: Succeeded, status: %q}], %s}}`
 		continued = "steps: [{name: s, terminationReason: Continued, terminated: {exitCode: 1, reason: Completed}}]"
-		ignored   = " failed, and onError ignores that, so it may not have tested your files"
+		ignored   = " failed without failing the run, so it may not have tested your files"
 	)
 	for _, tc := range []struct {
 		child     runspec.Run

@@ -157,7 +157,7 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 	fields, _ := value.(map[string]any)
 	kind, _ := fields["kind"].(string)
 	apiVersion, _ := fields["apiVersion"].(string)
-	if items, ok := fields["items"].([]any); ok && newTypedObject(kind) == nil || strings.HasSuffix(kind, "List") {
+	if items, ok := fields["items"].([]any); ok && NewTypedObject(kind) == nil || strings.HasSuffix(kind, "List") {
 		for i, item := range items {
 			if untyped, ok := item.(map[string]any); ok && untyped["kind"] == nil && untyped["apiVersion"] == nil {
 				untyped["kind"], untyped["apiVersion"] = strings.TrimSuffix(kind, "List"), apiVersion
@@ -167,7 +167,7 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 		return
 	}
 	group, _, _ := strings.Cut(apiVersion, "/")
-	isTektonKind := newTypedObject(kind) != nil
+	isTektonKind := NewTypedObject(kind) != nil
 	lacksGroup := isTektonKind && !strings.Contains(apiVersion, "/") && fields["spec"] != nil
 	switch {
 	case group == crds.Group, group == crds.GroupResolution, lacksGroup, isTektonKind && resemblesTektonGroup(group):

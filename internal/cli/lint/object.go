@@ -63,8 +63,8 @@ func (o *Object) File() string {
 	return ""
 }
 
-// newTypedObject returns an empty object of the given kind, or nil for an unknown kind.
-func newTypedObject(kind string) metav1.Object {
+// NewTypedObject returns an empty object of the given kind, or nil for an unknown kind.
+func NewTypedObject(kind string) metav1.Object {
 	switch kind {
 	case crds.KindTask:
 		return new(crds.Task)
@@ -89,7 +89,7 @@ func newTypedObject(kind string) metav1.Object {
 
 // admit applies the API server's steps for a create: schema validation, conversion and admission.
 func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
-	value := newTypedObject(o.Kind)
+	value := NewTypedObject(o.Kind)
 	metadata, _ := fields["metadata"].(map[string]any)
 	o.Name, _ = metadata["name"].(string)
 	switch group, _, hasGroup := strings.Cut(apiVersion, "/"); {

@@ -29,7 +29,7 @@ func (d *document) noteUnidentified(objects []*Object) {
 	var problem string
 	isTekton := tektonHeader.Match(d.text)
 	i := slices.IndexFunc(objects, func(o *Object) bool {
-		return newTypedObject(o.Kind) == nil && !formerKind.MatchString(o.Kind) && o.templated == nil && (isTekton || !o.unparsed)
+		return NewTypedObject(o.Kind) == nil && !formerKind.MatchString(o.Kind) && o.templated == nil && (isTekton || !o.unparsed)
 	})
 	switch {
 	case isTekton && len(topLevelKind.FindAll(d.text, 2)) > 1:

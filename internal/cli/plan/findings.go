@@ -146,7 +146,7 @@ func (w usageWalker) pipeline(o *lint.Object, ref *crds.PipelineRef, spec *crds.
 		case refersToTask(t.TaskRef):
 			w.task(o, t.TaskRef, nil)
 		default:
-			w.pipeline(o, t.PipelineRef, t.PipelineSpec, Arguments{})
+			w.pipeline(o, t.PipelineRef, t.PipelineSpec, Arguments{skipped: args.skipped})
 		}
 	}
 }

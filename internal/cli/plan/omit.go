@@ -20,9 +20,9 @@ import (
 
 func (a Arguments) omitsTasks() bool { return len(a.Skip)+len(a.Only) > 0 }
 
-// omits reports whether a task of the top-level pipeline is left out, by a flag or because the working tree replaces it.
+// omits reports whether a task of the top-level pipeline is skipped, or left out by a flag or because the working tree replaces it.
 func (a Arguments) omits(task string) bool {
-	return a.omitsByFlag(task) || a.substitution != nil && a.substitution.tasksLeftOut[task]
+	return a.omitsByFlag(task) || slices.Contains(a.skipped, task) || a.substitution != nil && a.substitution.tasksLeftOut[task]
 }
 
 func (a Arguments) omitsByFlag(task string) bool {

@@ -41,6 +41,7 @@ type Arguments struct {
 	CloneTasks         []string // the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
 
 	substitution *substitution // set in Plan.args if the working tree replaces the run's clone
+	skipped      []string      // the tasks that a completed run has skipped, also in nested pipelines
 }
 
 // An Input holds everything that a Plan depends on.

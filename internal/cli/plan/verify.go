@@ -58,26 +58,37 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 }
 
-// UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and
-// that the completed run has not embedded, or has skipped.
-func (p *Plan) UnusedEdits(completed runspec.Run, inFile func(*lint.Object) bool, before, after *lint.Object) (names []string) {
+// UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and that the
+// completed runs have left out or skipped. lookedUp is true if the controller has resolved the object, so that it need not be embedded.
+func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, before, after *lint.Object, lookedUp bool) []string {
 	if pure.Same(before.Typed, after.Typed) {
 		return nil
 	}
 	args := p.args
-	if run, ok := completed.(*crds.PipelineRun); ok && !run.IsFailed() {
-		args.Skip = slices.Concat(args.Skip, pure.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name }))
+	for _, run := range runs {
+		if run, ok := run.(*crds.PipelineRun); ok && !run.IsFailed() {
+			args.skipped = append(args.skipped, pure.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name })...)
+		}
 	}
 	used := slices.Collect(maps.Keys(usedObjects(p.inputs.Inputs, p.inputs.Target, args)))
 	for _, referenced := range p.inputs.InRepository {
 		used = append(used, referenced.Objects...)
 	}
-	if !slices.ContainsFunc(used, func(o *lint.Object) bool { return o.Kind == after.Kind && o.Name == after.Name && inFile(o) }) {
+	if !lookedUp && !slices.ContainsFunc(used, func(o *lint.Object) bool { // the command may have read the file through a pipe or a symlink
+		return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || pure.Same(o.Typed, after.Typed))
+	}) {
 		return []string{definitions.Describe(after)}
 	}
-	for _, t := range runspec.Tasks(definitions.PipelineSpecOf(after)) {
-		if args.omits(t.Name) && !strings.Contains(jsonOf(definitions.PipelineSpecOf(before)), jsonOf(t)) {
+	return omittedEdits(jsonOf(definitions.PipelineSpecOf(before)), definitions.PipelineSpecOf(after), args)
+}
+
+// omittedEdits names the tasks of spec that args omits, and that an earlier spec lacks in that form.
+func omittedEdits(earlierJSON string, spec *crds.PipelineSpec, args Arguments) (names []string) {
+	for _, t := range runspec.Tasks(spec) {
+		if args.omits(t.Name) && !strings.Contains(earlierJSON, jsonOf(t)) {
 			names = append(names, fmt.Sprintf("task %q", t.Name))
+		} else if t.PipelineSpec != nil {
+			names = append(names, omittedEdits(earlierJSON, t.PipelineSpec, Arguments{skipped: args.skipped})...)
 		}
 	}
 	return names

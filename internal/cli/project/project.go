@@ -10,6 +10,7 @@ package project
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,19 +43,25 @@ func Find(ctx context.Context, getenv func(string) string) (*Project, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Project{root: current, current: current, viaSymlink: written != current, getenv: getenv}
 	home, _ := filepath.EvalSymlinks(getenv("HOME"))
-	top, err := git.In(current).Run(ctx, "rev-parse", "--show-toplevel")
-	// A repository in the home directory holds dotfiles, and a directory that git ignores is not part of its repository.
-	if top = strings.TrimSuffix(top, "\n"); err == nil && top != home {
-		if _, err := git.In(current).Run(ctx, "check-ignore", "--quiet", current); err != nil || top == current {
-			p.root, p.inGit = top, true
-		}
-	}
+	top := RepositoryOf(ctx, current, home)
+	p := &Project{root: cmp.Or(top, current), current: current, inGit: top != "", viaSymlink: written != current, getenv: getenv}
 	if p.root == home || p.root == filepath.Dir(p.root) {
 		return nil, fmt.Errorf("%s is not a project, so it is not uploaded; change to your project's directory, or name the YAML files with -f", p.root)
 	}
 	return p, nil
+}
+
+// RepositoryOf returns the top directory of the git repository that contains dir, or "". A repository in the home directory holds dotfiles,
+// so it does not count. A directory that git ignores is not part of its repository.
+func RepositoryOf(ctx context.Context, dir, home string) string {
+	dir, _ = worktree.Resolve(dir)
+	home, _ = filepath.EvalSymlinks(home)
+	top := git.In(dir).Line(ctx, "rev-parse", "--show-toplevel")
+	if top == home || top != dir && git.In(dir).Line(ctx, "check-ignore", dir) != "" {
+		return ""
+	}
+	return top
 }
 
 // Root returns the path of the working tree. It starts with "." or "/", as -w requires.

@@ -22,7 +22,7 @@ func RegisterFlagCompletions(c *cobra.Command) {
 			complete = cobra.FixedCompletions(v.Words(), cobra.ShellCompDirectiveNoFileComp)
 		}
 		switch f.Name {
-		case "namespace", "controller-namespace", "watch-namespace":
+		case "namespace", "controller-namespace", "watch-namespace", "run-namespace":
 			complete = completeNamespace
 		case "context":
 			complete = completeContext
