@@ -66,7 +66,8 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		"changed annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: c}}", then: annotate, want: differ + "ci"},
 		"applied annotation": {stored: applied + "\n---\nmetadata: {annotations: {a: b, added: c}}", then: annotate},
 		"removed annotation": {
-			stored: applied + "\n---\nmetadata: {annotations: {a: b}}", then: annotate + "; " + push + "; cp ci/unit.yaml.old ci/unit.yaml", want: differ + "ci",
+			stored: applied + "\n---\nmetadata: {annotations: {a: b}}", then: annotate + "; " + push + "; cp ci/unit.yaml.old ci/unit.yaml",
+			want: differ + "ci",
 		},
 		"another namespace's": {stored: older, then: "sed -i.old 's/name: unit/&, namespace: prod/' ci/unit.yaml; " + push},
 		"applied during the run": {

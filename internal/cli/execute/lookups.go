@@ -20,7 +20,7 @@ type lookup struct {
 	guessed    bool      // a Task that the command cannot read may use any StepAction
 }
 
-// lookupsOf relies on the labels in which the controller names a resolved definition. A StepAction has none, so it reads the Tasks.
+// lookupsOf relies on the labels in which the controller names a resolved definition.
 func (e *execution) lookupsOf(ctx context.Context, runs []runspec.Run) []lookup {
 	all := map[lookup]bool{}
 	for _, run := range runs {
@@ -30,24 +30,29 @@ func (e *execution) lookupsOf(ctx context.Context, runs []runspec.Run) []lookup 
 				all[newLookup(crds.KindPipeline, run.Labels[crds.LabelPipeline], ref.Name, ref.ResolverRef)] = true
 			}
 		case *crds.TaskRun:
-			spec := run.Spec.TaskSpec
-			if ref := run.Spec.TaskRef; ref != nil {
-				task := newLookup(crds.KindTask, run.Labels[crds.LabelTask], ref.Name, ref.ResolverRef)
-				if !all[task] && ref.Resolver != "hub" {
-					if spec = e.client.TaskSpec(ctx, task.inCluster.Namespace, task.inCluster.Name); spec == nil {
-						all[lookup{kind: crds.KindStepAction, guessed: true}] = true
-					}
-				}
-				all[task] = true
-			}
-			for _, step := range cmp.Or(spec, &crds.TaskSpec{}).Steps {
-				if step.Ref != nil {
-					all[newLookup(crds.KindStepAction, "", step.Ref.Name, step.Ref.ResolverRef)] = true
-				}
-			}
+			e.addTaskLookups(ctx, run, all)
 		}
 	}
 	return slices.Collect(maps.Keys(all))
+}
+
+// addTaskLookups adds the Task and the StepActions of run to all. No label names a StepAction, so it reads each Task once.
+func (e *execution) addTaskLookups(ctx context.Context, run *crds.TaskRun, all map[lookup]bool) {
+	spec := run.Spec.TaskSpec
+	if ref := run.Spec.TaskRef; ref != nil {
+		task := newLookup(crds.KindTask, run.Labels[crds.LabelTask], ref.Name, ref.ResolverRef)
+		if !all[task] && ref.Resolver != "hub" {
+			if spec = e.client.TaskSpec(ctx, task.inCluster.Namespace, task.inCluster.Name); spec == nil {
+				all[lookup{kind: crds.KindStepAction, guessed: true}] = true
+			}
+		}
+		all[task] = true
+	}
+	for _, step := range cmp.Or(spec, &crds.TaskSpec{}).Steps {
+		if step.Ref != nil {
+			all[newLookup(crds.KindStepAction, "", step.Ref.Name, step.Ref.ResolverRef)] = true
+		}
+	}
 }
 
 func newLookup(kind, label, name string, remote crds.ResolverRef) lookup {
