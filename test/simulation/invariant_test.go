@@ -126,7 +126,10 @@ var scripts = map[string][]string{
 		"exist 1 pipelineruns; scrape pipeline-queue={1|2}",
 		// A work queue may keep the key of a run that was deleted long ago, but only while the leader is waiting for an informer's initial list.
 		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=1 first-lists={0|1}",
-		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading={1|0} first-lists=0",
+		// A former leader may keep only the keys from its term. Each script acquires the Lease at its start.
+		sequence + "wait 2m; create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading={1|0} first-lists=0",
+		sequence + "wait {1s|2m}; create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=0 first-lists=0",
+		sequence + "create a; delete a; wait 1h; sample queue=1 cached-pods=0 leading=0 first-lists={0|1}",
 	},
 	"I11": {"rejected watch {20|40}", "outage 40 {12|24}", "outage 1 {400|500}"},
 	"I11b": {
