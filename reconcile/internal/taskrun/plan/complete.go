@@ -129,7 +129,8 @@ func (pl *Planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Con
 	attempts := append(slices.Clip(failed.RetriesStatus), failed)
 	conditions := pl.WithCondition(runStatus, policy.toBeRetried(attempts)).Conditions
 	next := retrywait.Hold(failed, conditions)
-	if failed.PodName == "" || !pl.Clock.Now.Before(policy.retryTime(attempts)) && !pl.PodMayRunSteps() {
+	// A pod may run although podName is empty, if it lost its owner reference before the status named it.
+	if !pl.PodMayRunSteps() && (failed.PodName == "" || !pl.Clock.Now.Before(policy.retryTime(attempts))) {
 		next = statusForRetry(&pl.Observation, failed, conditions)
 	}
 	if status.StepsStarted(failed.Steps) || pl.AttemptStarted() {
