@@ -28,7 +28,7 @@ func (p *process) shardedMode() runMode {
 		return func(ctx context.Context) error {
 			now := time.Now()
 			p.electionStart.Store(&now)
-			scopes := &shardScopes{process: p}
+			scopes := &shardScopes{process: p, shuttingDown: func() bool { return ctx.Err() != nil }}
 			err := leader.Repeat(ctx, func(held context.Context, onLost context.CancelCauseFunc) error {
 				lock := watchedLock{newMember(), scopes.dropIdle}
 				runRange := func(ctx context.Context, r shard.Range) error { return scopes.run(ctx, held, r) }

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/klog/v2"
 
 	"millrace/internal/controller/leader"
 	"millrace/shard"
@@ -15,7 +16,8 @@ import (
 // shardScopes starts a Scope for each namespace range of a sharded replica. If the Lease is lost, it keeps that
 // Scope's caches, because the replica usually gets the same range back.
 type shardScopes struct {
-	process *process
+	process      *process
+	shuttingDown func() bool
 
 	mu   sync.Mutex
 	idle *startedScope // nil during work
@@ -38,6 +40,11 @@ func (ss *shardScopes) run(ctx, held context.Context, hashRange shard.Range) err
 	defer stop()
 	defer s.onFailure(stop)()
 	err = leader.UnlessStopped(ctx, func(ctx context.Context) error { return s.lead(ctx, held) })(workCtx)
+	if err != nil && ctx.Err() != nil && !ss.shuttingDown() {
+		// A slow reconcile was interrupted. The workers have exited, and the run's next owner repeats the reconcile.
+		klog.FromContext(ctx).Error(err, "Workers did not stop cleanly for a change of the namespace range; continuing")
+		err = nil
+	}
 	if s.workers.haveExited() {
 		return cmp.Or(s.stop(), err)
 	}
