@@ -412,6 +412,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,
 		// A conflict on the patch that stops sidecars must not count as success.
 		`seed=45 workload="storm" chaos=1 only="conflict: millrace-0.1 patch pods/blue/run-21-pod #2" only="user run: blue/run-21"`,
+		// An attempt times out before the status names its pod, which is orphaned and terminating on a lost node. The retry must wait for it.
+		`seed=444127435 workload="storm" chaos=1`,
 		// A step killed by the timeout must not be reported as StepFailed.
 		`seed=110 workload="storm" chaos=1`,
 		// A PipelineRun must start immediately even if the server's clock is an hour ahead.
@@ -659,6 +661,18 @@ func TestShardsWriteOnlyTheirNamespaces(t *testing.T) {
 		if used[g] == 0 {
 			t.Errorf("permission %s is granted but never used", g)
 		}
+	}
+}
+
+// In this plan, a request outlasts the drain timeout while a shard's range changes.
+func TestShardKeepsRunningAfterAnInterruptedDrain(t *testing.T) {
+	onlyIf(t)
+	r := simulateSharded(t, simulation.RandomPlan(simulation.Features, 580868158))
+	if len(r.Violations) > 0 {
+		t.Error(r.Violations)
+	}
+	if !strings.Contains(r.Facts.Logs(), "Workers did not stop cleanly") {
+		t.Error("the plan no longer interrupts a drain; choose a seed that does")
 	}
 }
 

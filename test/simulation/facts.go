@@ -186,3 +186,6 @@ func (l *lockedBuffer) String() string {
 	defer l.mu.Unlock()
 	return l.b.String()
 }
+
+// Logs returns what all controller processes have logged.
+func (f *Facts) Logs() string { return f.logs.String() }
