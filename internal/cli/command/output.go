@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/internal/cli/lint"
+	"millrace/internal/cli/terminal"
 )
 
 // PrintJSONOrYAML prints a value in the format "json" or "yaml".
@@ -61,14 +62,6 @@ func WriteColumns(out io.Writer, lines []string) error {
 	return nil
 }
 
-// TableCell formats a value on one line, and makes an empty value visible.
-func TableCell(text string) string {
-	if text == "" || strings.ContainsFunc(text, unicode.IsControl) {
-		return fmt.Sprintf("%q", text)
-	}
-	return text
-}
-
 var shellSafe = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 
 // ShellQuote quotes a word of a command that is suggested to the user.
@@ -81,8 +74,8 @@ func ShellQuote(word string) string {
 
 // FindingLine formats a finding of lint as one line.
 func FindingLine(f lint.Finding) string {
-	if f.File, f.Message = TableCell(f.File), TableCell(f.Message); f.Field != "" {
-		f.Field = TableCell(f.Field)
+	if f.File, f.Message = terminal.Cell(f.File), terminal.Cell(f.Message); f.Field != "" {
+		f.Field = terminal.Cell(f.Field)
 	}
 	return f.String()
 }

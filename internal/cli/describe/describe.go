@@ -25,12 +25,11 @@ const DefaultLogLines = 10
 // Options selects the output format.
 type Options struct {
 	Colour   bool
-	Width    int // terminal columns; 0 means 100
-	LogLines int // lines to show from the end of a failed step's log
-	JSON     bool
-	YAML     bool // only for Print
-	Brief    bool // leave out a failure's message if its title says the same
-	Usage    bool // show the CPU and memory that the steps used
+	Width    int    // terminal columns; 0 means 100
+	LogLines int    // lines to show from the end of a failed step's log
+	Format   string // "json", or for Print also "yaml"; the default is text
+	Brief    bool   // leave out a failure's message if its title says the same
+	Usage    bool   // show the CPU and memory that the steps used
 	// ClusterFlags holds flags such as "--context prod", which are added to each command that the output suggests. The value must
 	// already be quoted for a shell.
 	ClusterFlags string
@@ -42,10 +41,8 @@ func Print(ctx context.Context, api rest.Interface, target Target, opts Options,
 	if err != nil {
 		return err
 	}
-	if opts.JSON {
-		return command.WriteJSON(out, s, "  ")
-	} else if opts.YAML {
-		return command.PrintJSONOrYAML(out, "yaml", s)
+	if opts.Format == "json" || opts.Format == "yaml" {
+		return command.PrintJSONOrYAML(out, opts.Format, s)
 	}
 	return writeLines(out, render(s, opts, 0))
 }

@@ -181,7 +181,7 @@ func TestTextMatchesGoldenFiles(t *testing.T) {
 
 func TestJSONMatchesGoldenFile(t *testing.T) {
 	var out strings.Builder
-	require.NoError(t, Print(t.Context(), scenario(t, "fail-fast").store(), Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out))
+	require.NoError(t, Print(t.Context(), scenario(t, "fail-fast").store(), Target{Namespace: "ci", Name: "run"}, Options{Format: "json", LogLines: 1}, &out))
 	golden.Compare(t, "testdata/fail-fast.json", out.String())
 }
 

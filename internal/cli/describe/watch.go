@@ -34,7 +34,7 @@ const (
 func Watch(ctx context.Context, api rest.Interface, target Target, opts Options, screen Screen, out, errOut io.Writer) error {
 	c := newClient(api, opts.LogLines)
 	w := &watcher{client: c, opts: opts, screen: screen, out: out, errOut: errOut, display: display{out: out}, now: time.Now, sleep: sleep.For}
-	if screen != nil && !opts.JSON {
+	if screen != nil {
 		stop := terminal.OnSuspend(&w.display.mu, func() { _, _ = w.display.leaveLocked() }) // the next draw reports a broken terminal
 		defer stop()
 	}
@@ -97,7 +97,7 @@ func (w *watcher) poll(ctx context.Context, target Target) error {
 
 func (w *watcher) show(s *Summary) error {
 	switch {
-	case w.opts.JSON:
+	case w.opts.Format == "json":
 		if len(w.changes(s)) == 0 {
 			return nil
 		}

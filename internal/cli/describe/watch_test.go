@@ -75,7 +75,7 @@ func TestWatchPrintsChangesAndThenASummaryWhenOutputIsNotATerminal(t *testing.T)
 
 func TestWatchPrintsOneJSONLinePerChange(t *testing.T) {
 	c, events := progressing(t)
-	out, _, err := c.watch(Options{JSON: true}, nil, events...)
+	out, _, err := c.watch(Options{Format: "json"}, nil, events...)
 	var got []string
 	for line := range strings.Lines(out) {
 		var s Summary

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -11,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/reference"
+	"millrace/internal/cli/runspec"
 )
 
 // A cacheScope is what a run and its pipelines pass to their tasks. Its methods work out each task's params and volumes.
@@ -130,15 +132,8 @@ func (s cacheScope) pipelineTask(t *crds.PipelineTask, at *field.Path) cacheTask
 		task.addDefaults()
 	}
 	s.pass(&task, t.Params)
-	if t.Matrix != nil {
-		for _, p := range t.Matrix.Params {
-			task.params[p.Name] = unknownParam(p.Name)
-		}
-		for _, include := range t.Matrix.Include {
-			for _, p := range include.Params {
-				task.params[p.Name] = unknownParam(p.Name)
-			}
-		}
+	for _, p := range slices.Concat(runspec.ParamLists(t)[1:]...) { // those of the matrix
+		task.params[p.Name] = unknownParam(p.Name)
 	}
 	for _, w := range t.Workspaces {
 		task.bind(w.Name, s.bindings[cmp.Or(w.Workspace, w.Name)])

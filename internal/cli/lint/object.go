@@ -145,7 +145,8 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
 		o.Typed = value
 		o.reportErrors(validateMetadata(value)...)
-		o.digest, o.version, o.signature = sha256.Sum256(raw), parseVersion(value.GetLabels()[labelVersion]), newSignature(o)
+		o.digest, o.signature = sha256.Sum256(raw), newSignature(o)
+		o.version, _ = version.ParseGeneric(value.GetLabels()[labelVersion]) // nil on error
 		o.scanVariables(fields)
 	}
 }

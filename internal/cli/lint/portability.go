@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -39,7 +40,7 @@ func (c portabilityChecker) check() {
 		if ref := v.Spec.TaskRef; ref != nil {
 			c.checkResolver(ref.ResolverRef, crds.KindTask, at.Child("taskRef"))
 		}
-		if claims := c.claimsByWorkspace(v.Spec.Workspaces); countDistinct(slices.Collect(maps.Values(claims))) > 1 {
+		if claims := c.claimsByWorkspace(v.Spec.Workspaces); sets.New(slices.Collect(maps.Values(claims))...).Len() > 1 {
 			c.warnf(at.Child("workspaces"), "the run %s", severalPVCs)
 		}
 	case *crds.PipelineRun:
@@ -124,7 +125,7 @@ func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path)
 			continue
 		case spec.Default.Type == crds.ParamTypeArray || spec.Default.Type == crds.ParamTypeObject:
 			problem = "params in an array or object default"
-		case countDistinct(used) > 1:
+		case sets.New(used...).Len() > 1:
 			problem = "a default that refers to several params"
 		case required[used[0]]:
 			problem = "a default that refers to a param without a default"
@@ -197,7 +198,7 @@ func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[stri
 		case t.PipelineSpec != nil:
 			c.checkClaims(t.PipelineSpec, bound, bindings)
 		case t.PipelineRef != nil, t.TaskRef != nil && IsCustomTask(t.TaskRef), t.TaskSpec != nil && t.TaskSpec.IsCustom():
-		case countDistinct(slices.Collect(maps.Values(bound))) > 1:
+		case sets.New(slices.Collect(maps.Values(bound))...).Len() > 1:
 			c.warnf(bindings, "task %q %s", t.Name, severalPVCs)
 		}
 	})
@@ -218,10 +219,6 @@ func (c portabilityChecker) claimsByWorkspace(bindings []crds.WorkspaceBinding) 
 		}
 	}
 	return claims
-}
-
-func countDistinct(names []string) int {
-	return len(namesOf(names, func(name string) string { return name }))
 }
 
 // checkResolver warns if a resolver reference would fail with Tekton's default resolver settings, in which default-kind is "task" and

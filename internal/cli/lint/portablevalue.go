@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
+	"millrace/internal/cli/runspec"
 	"millrace/reconcile/variables"
 )
 
@@ -165,14 +166,14 @@ func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec
 		}
 		reference.Each(string(raw), func(name string) {
 			v, isParam := reference.Of("params", name)
-			if !isParam || hasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {
+			if !isParam || runspec.HasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {
 				return
 			}
 			reported := false
 			eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
 				binds := slices.ContainsFunc(t.Workspaces,
 					func(w crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(w.Workspace, w.Name) == binding.Name })
-				if reported || !binds || passesParam(t, v.Name) {
+				if reported || !binds || runspec.HasParam(slices.Concat(runspec.ParamLists(t)...), v.Name) {
 					return
 				}
 				if task := c.knownTask(t); task != nil && !hasDefault(task.Params, v.Name) {
@@ -182,15 +183,6 @@ func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec
 			})
 		})
 	}
-}
-
-func passesParam(t *crds.PipelineTask, name string) bool {
-	return hasParam(t.Params, name) || t.Matrix != nil && (hasParam(t.Matrix.Params, name) ||
-		slices.ContainsFunc(t.Matrix.Include, func(include crds.MatrixInclude) bool { return hasParam(include.Params, name) }))
-}
-
-func hasParam(params crds.Params, name string) bool {
-	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
 }
 
 func hasDefault(specs crds.ParamSpecs, name string) bool {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/remote/resolver"
 )
 
@@ -18,8 +19,9 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 		return
 	}
 	known := slices.Concat(required, optional)
+	has := func(name string) bool { return runspec.HasParam(ref.Params, name) }
 	for i, param := range ref.Params {
-		if ref.Resolver == "git" && param.Name == "token" && hasParam(ref.Params, "url") && !hasParam(ref.Params, "repo") && !hasParam(ref.Params, "gitToken") {
+		if ref.Resolver == "git" && param.Name == "token" && has("url") && !has("repo") && !has("gitToken") {
 			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
 				`the git resolver ignores the param "token" when it clones a url: use gitToken`)
 		}
@@ -30,7 +32,7 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 		}
 	}
 	for _, name := range required {
-		if !hasParam(ref.Params, name) {
+		if !has(name) {
 			o.report(ruleResolverParam, Error, at.Child("params").String(), fmt.Sprintf("the %s resolver requires the param %q: pass it", ref.Resolver, name))
 		}
 	}

@@ -3,18 +3,10 @@ package lint
 import (
 	"fmt"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/version"
 )
 
 // labelVersion distinguishes the versions of a definition in a catalog.
 const labelVersion = "app.kubernetes.io/version"
-
-// parseVersion returns nil if label is not a version such as "0.10".
-func parseVersion(label string) *version.Version {
-	v, _ := version.ParseGeneric(label) // nil on error
-	return v
-}
 
 // requestedVersions returns each taskRef.version of a Pipeline, by the path of its task. Tekton has no
 // such field. Konflux's build replaces it with a reference to a bundle, so a Task of another version

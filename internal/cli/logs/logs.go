@@ -34,6 +34,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/runspec"
 	"millrace/reconcile/call"
 )
 
@@ -101,14 +102,9 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	if cfg.Patience <= 0 {
 		cfg.Patience = 5 * time.Minute
 	}
-	task, pipeline, err := findRun(ctx, c, cfg.Kind, key)
-	if err != nil {
-		return err
-	}
-	if task != nil {
-		err = CheckTasks(task, cfg.Tasks)
-	} else {
-		err = CheckTasks(pipeline, cfg.Tasks)
+	run, err := findRun(ctx, c, cfg.Kind, key)
+	if err == nil {
+		err = CheckTasks(run, cfg.Tasks)
 	}
 	if err != nil {
 		return err
@@ -118,19 +114,19 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	writer := &lineWriter{out: out, useColour: cfg.Colour, colourIndex: map[string]int{}, onError: stop}
 	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: writer, cancel: stop}
 	var condition crds.Condition
-	kind := crds.KindPipelineRun
-	switch {
-	case task != nil && cfg.Failed:
-		kind, condition = crds.KindTaskRun, p.printFailedTaskRun(ctx, key, task)
-	case task != nil:
-		kind, condition = crds.KindTaskRun, p.printTaskRun(ctx, key, task, "")
+	pipeline, _ := run.(*crds.PipelineRun)
+	switch task, isTask := run.(*crds.TaskRun); {
+	case isTask && cfg.Failed:
+		condition = p.printFailedTaskRun(ctx, key, task)
+	case isTask:
+		condition = p.printTaskRun(ctx, key, task, "")
 	case cfg.Failed:
 		condition = p.printFailedTasks(ctx, key, pipeline)
 	default:
 		condition = p.printPipelineRun(ctx, key, pipeline, p.isSelected)
 	}
 	if p.writer.lines.Load() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
-		p.printNoOutput(kind, key, condition)
+		p.printNoOutput(runspec.Kind(run), key, condition)
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -138,35 +134,35 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	case cfg.ExitStatus && condition.Status == corev1.ConditionFalse:
 		return cmp.Or(errors.Join(p.failures...), command.ErrReported)
 	case cfg.ExitStatus && condition.Status != corev1.ConditionTrue && !cfg.Follow:
-		p.failures = append(p.failures, fmt.Errorf("%s %s has not completed; add --follow to wait for its result", kind, key))
+		p.failures = append(p.failures, fmt.Errorf("%s %s has not completed; add --follow to wait for its result", runspec.Kind(run), key))
 	}
 	return errors.Join(p.failures...)
 }
 
-// findRun returns either the TaskRun or the PipelineRun that key names. kind may be empty.
-func findRun(ctx context.Context, c Cluster, kind string, key types.NamespacedName) (*crds.TaskRun, *crds.PipelineRun, error) {
+// findRun returns the TaskRun or PipelineRun that key names. kind may be empty.
+func findRun(ctx context.Context, c Cluster, kind string, key types.NamespacedName) (runspec.Run, error) {
 	switch kind {
 	case crds.KindTaskRun:
 		task, err := c.TaskRun(ctx, key)
-		return task, nil, explainNotFound(err, kind, key)
+		return task, explainNotFound(err, kind, key)
 	case crds.KindPipelineRun:
 		pipeline, err := c.PipelineRun(ctx, key)
-		return nil, pipeline, explainNotFound(err, kind, key)
+		return pipeline, explainNotFound(err, kind, key)
 	}
 	task, errTask := c.TaskRun(ctx, key)
 	pipeline, errPipeline := c.PipelineRun(ctx, key)
 	switch {
 	case errTask == nil && errPipeline == nil:
-		return nil, nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s",
+		return nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s",
 			key, key.Name, key.Namespace)
 	case errTask == nil:
-		return task, nil, nil
+		return task, nil
 	case errPipeline == nil:
-		return nil, pipeline, nil
+		return pipeline, nil
 	case apierrors.IsNotFound(errTask) && apierrors.IsNotFound(errPipeline):
-		return nil, nil, fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
+		return nil, fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
 	default:
-		return nil, nil, errors.Join(call.UnlessGone(errTask), call.UnlessGone(errPipeline))
+		return nil, errors.Join(call.UnlessGone(errTask), call.UnlessGone(errPipeline))
 	}
 }
 

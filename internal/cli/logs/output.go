@@ -23,10 +23,6 @@ type lineWriter struct {
 // colours returns ANSI colour codes that are readable on light and dark backgrounds.
 func colours() []int { return []int{36, 33, 32, 35, 34, 31} }
 
-func (p *lineWriter) writeLine(label, text string) error {
-	return p.write(p.prefix(label) + text + "\n")
-}
-
 // prefix returns the text that precedes each line with the given label.
 func (p *lineWriter) prefix(label string) string {
 	text := "[" + terminal.Plain(label, "") + "]"

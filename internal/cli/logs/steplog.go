@@ -22,7 +22,7 @@ type StepLog interface {
 // openStep returns the functions that write a step's lines and end its log.
 func (p *logPrinter) openStep(taskRun, label string) (write func(text string) error, closeLog func(failed bool)) {
 	if p.OpenStep == nil {
-		return func(text string) error { return p.writer.writeLine(label, text) }, func(bool) {}
+		return func(text string) error { return p.writer.write(p.writer.prefix(label) + text + "\n") }, func(bool) {}
 	}
 	log := p.OpenStep(taskRun, p.writer.prefix(label))
 	return func(text string) error {

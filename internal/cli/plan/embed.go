@@ -177,7 +177,7 @@ func rewriteTask(task *crds.EmbeddedTask, replace replacer) {
 // fail, but an embedded one would take the pipeline's value.
 func checkPassedParams(local *lint.Object, specs crds.ParamSpecs, t *crds.PipelineTask) error {
 	for _, spec := range specs {
-		if spec.Default == nil && !slices.ContainsFunc(paramLists(t), func(list crds.Params) bool { return hasParam(list, spec.Name) }) {
+		if spec.Default == nil && !runspec.HasParam(slices.Concat(runspec.ParamLists(t)...), spec.Name) {
 			return fmt.Errorf("%s requires the param %q; pass it, or give it a default", definitions.Describe(local), spec.Name)
 		}
 	}
@@ -207,7 +207,7 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 		rewriteTask(t.TaskSpec, rename)
 		e.rewritePodTemplate(local, t, s, rename)
 		t.TaskSpec.Params[i].Name = name
-		for _, list := range paramLists(t) {
+		for _, list := range runspec.ParamLists(t) {
 			if j := slices.IndexFunc(list, func(p crds.Param) bool { return p.Name == old.Name }); j >= 0 {
 				list[j].Name = name
 				if !alwaysPassed { // the display name of a matrix combination can use the combination's values
@@ -330,7 +330,7 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 		rewrite(&pipeline.Spec, constants{varPipelineName: local.Name}.replace)
 		referrer, t.PipelineRef, t.PipelineSpec = local, nil, &pipeline.Spec
 	}
-	inner := s.enter(t.PipelineSpec, slices.Concat(paramLists(t)...))
+	inner := s.enter(t.PipelineSpec, slices.Concat(runspec.ParamLists(t)...))
 	inner.topLevelTask = cmp.Or(s.topLevelTask, t.Name)
 	maps.Copy(inner.bound, s.passedWorkspaces(t))
 	return e.embedInPipeline(referrer, t.PipelineSpec, inner)
@@ -355,22 +355,6 @@ func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
 		e.warnf("nested %s loses these labels and annotations when it is embedded: %s", definitions.Describe(local), strings.Join(lost, ", "))
 	}
 	return nil
-}
-
-// paramLists returns the lists in which t passes params, without copying them.
-func paramLists(t *crds.PipelineTask) []crds.Params {
-	lists := []crds.Params{t.Params}
-	if t.Matrix != nil {
-		lists = append(lists, t.Matrix.Params)
-		for _, include := range t.Matrix.Include {
-			lists = append(lists, include.Params)
-		}
-	}
-	return lists
-}
-
-func hasParam(params crds.Params, name string) bool {
-	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
 }
 
 func appendOnce(list *[]string, item string) {

@@ -205,7 +205,7 @@ func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 
 // alwaysPasses reports whether t passes param to all of its child runs, through params or matrix.params.
 func alwaysPasses(t *crds.PipelineTask, param string) bool {
-	return hasParam(t.Params, param) || t.Matrix != nil && hasParam(t.Matrix.Params, param)
+	return runspec.HasParam(t.Params, param) || t.Matrix != nil && runspec.HasParam(t.Matrix.Params, param)
 }
 
 func passesWorkspace(t *crds.PipelineTask, name string) bool {

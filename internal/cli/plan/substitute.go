@@ -16,6 +16,7 @@ import (
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 )
 
@@ -231,7 +232,7 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	e.missing, e.plan.Warnings = append(e.missing, s.problems...), append(e.plan.Warnings, s.warnings...)
 	for _, p := range d.params {
 		value := cmp.Or(s.facts.value(p.Name), s.params[p.Name])
-		if value != "" && p.Default == nil && !hasParam(*params, p.Name) && defaulting.ParamType(p) == crds.ParamTypeString && len(p.Enum) == 0 {
+		if value != "" && p.Default == nil && !runspec.HasParam(*params, p.Name) && defaulting.ParamType(p) == crds.ParamTypeString && len(p.Enum) == 0 {
 			*params = append(*params, crds.Param{Name: p.Name, Value: crds.NewString(value)})
 			appendOnce(&s.supplied, "-p "+p.Name+"="+value)
 		}

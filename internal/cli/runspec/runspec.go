@@ -91,6 +91,23 @@ func Tasks(spec *crds.PipelineSpec) (tasks []*crds.PipelineTask) {
 	return tasks
 }
 
+// ParamLists returns the lists in which t passes params, without copying them: t.Params, and then those of its matrix.
+func ParamLists(t *crds.PipelineTask) []crds.Params {
+	lists := []crds.Params{t.Params}
+	if t.Matrix != nil {
+		lists = append(lists, t.Matrix.Params)
+		for _, include := range t.Matrix.Include {
+			lists = append(lists, include.Params)
+		}
+	}
+	return lists
+}
+
+// HasParam reports whether params has one with the given name.
+func HasParam(params crds.Params, name string) bool {
+	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
+}
+
 // EachString calls visit for each string field below a decoded JSON value. The path has no list indexes.
 func EachString(value any, path string, visit func(parent map[string]any, path, field string)) {
 	switch value := value.(type) {

@@ -9,15 +9,16 @@ import (
 	"millrace/internal/base/pure"
 )
 
-// Summarize lists the first few names.
-func Summarize(names []string) string {
-	return pure.List(pure.Map(names, func(name string) string {
-		if strings.ContainsFunc(name, unicode.IsControl) {
-			return strconv.Quote(name)
-		}
-		return name
-	}))
+// Cell formats a value on one line, and makes an empty value visible.
+func Cell(text string) string {
+	if text == "" || strings.ContainsFunc(text, unicode.IsControl) {
+		return strconv.Quote(text)
+	}
+	return text
 }
+
+// Summarize lists the first few names.
+func Summarize(names []string) string { return pure.List(pure.Map(names, Cell)) }
 
 // FileCount formats a number of files with their size.
 func FileCount(files int, bytes int64) string {

@@ -186,9 +186,7 @@ func (u Uploader) upload(ctx context.Context, c cluster.Container, run metav1.Ob
 	for _, file := range source.snapshot.grown {
 		u.Printf("millrace: warning: %s keeps growing, so only its start is uploaded; add it to .gitignore if no task needs it\n", file)
 	}
-	for _, warning := range source.snapshot.warnings {
-		u.Printf("millrace: warning: %s\n", warning)
-	}
+	u.Warn(source.snapshot.warnings...)
 	u.Printf("Uploaded %s from %s to workspace %s%s\n", terminal.FileCount(source.sent.Files, source.sent.Bytes), source.Dir, source.Workspace, details)
 	if len(lost) > 0 && source.claim == nil {
 		u.Printf("millrace: warning: --cache has no effect on workspace %s, because its files pass through a registry\n", source.Workspace)

@@ -3,11 +3,13 @@ package usage
 
 import (
 	"fmt"
+	"slices"
 	"strings"
-	"text/tabwriter"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/internal/base/pure"
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/stepusage"
 )
@@ -22,9 +24,7 @@ type Row struct {
 
 // Table returns a heading and a line for each row.
 func Table(rows []Row) []string {
-	var out strings.Builder
-	table := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "STEP\tPEAK MEMORY\tREQUEST\tLIMIT\tMEAN CPU\tREQUEST\tLIMIT\t")
+	table := append(make([]string, 0, 1+len(rows)), "STEP\tPEAK MEMORY\tREQUEST\tLIMIT\tMEAN CPU\tREQUEST\tLIMIT\t")
 	for _, r := range rows {
 		memory, cpu := fmt.Sprintf("%dMi", (r.MemoryBytes+mebibyte-1)/mebibyte), "-"
 		switch {
@@ -36,17 +36,14 @@ func Table(rows []Row) []string {
 		if r.Seconds > 0 {
 			cpu = fmt.Sprintf("%.0fm", r.Cores()*1000)
 		}
-		_, _ = fmt.Fprintln(table, strings.Join([]string{
+		table = append(table, strings.Join([]string{
 			terminal.Plain(r.Label, ""), memory, quantity(r.Requests, corev1.ResourceMemory), quantity(r.Limits, corev1.ResourceMemory),
 			cpu, quantity(r.Requests, corev1.ResourceCPU), quantity(r.Limits, corev1.ResourceCPU), Note(r.Step),
 		}, "\t"))
 	}
-	_ = table.Flush() // a Builder never fails
-	var lines []string
-	for line := range strings.Lines(out.String()) {
-		lines = append(lines, strings.TrimRight(line, " \n"))
-	}
-	return lines
+	var out strings.Builder
+	_ = command.WriteColumns(&out, table) // a Builder never fails
+	return pure.Map(slices.Collect(strings.Lines(out.String())), func(line string) string { return strings.TrimRight(line, " \n") })
 }
 
 func quantity(list corev1.ResourceList, name corev1.ResourceName) string {

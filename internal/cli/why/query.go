@@ -1,7 +1,6 @@
 package why
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,8 +15,10 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// A replicaGetter sends a GET request to one replica. It may return errUnknownKey.
-type replicaGetter func(ctx context.Context, path string, query url.Values) ([]byte, error)
+// A replicaGetter gets debugPath from a replica. It may return errUnknownKey.
+type replicaGetter func(replica string, query url.Values) ([]byte, error)
+
+const debugPath = "debug/key"
 
 var errUnknownKey = errors.New("unknown run")
 
@@ -40,11 +41,11 @@ func (q Question) accept() string {
 // queryReplicas prints the response of the first active replica that knows the key. If there is
 // none, it prints a standby replica's response. A Forbidden error ends the search, because all
 // replicas require the same permission.
-func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFor func(replica string) replicaGetter, out io.Writer) error {
+func (q Question) queryReplicas(replicas []string, get replicaGetter, out io.Writer) error {
 	var standbyBody []byte
 	var errs []error
 	for _, replica := range replicas {
-		body, err := q.queryControllers(ctx, getterFor(replica))
+		body, err := q.queryControllers(replica, get)
 		switch {
 		case errors.Is(err, errUnknownKey):
 		case apierrors.IsForbidden(err):
@@ -67,9 +68,9 @@ func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFo
 }
 
 // queryControllers queries each controller of one replica until one knows the key.
-func (q Question) queryControllers(ctx context.Context, get replicaGetter) ([]byte, error) {
+func (q Question) queryControllers(replica string, get replicaGetter) ([]byte, error) {
 	for _, controller := range q.Controllers {
-		body, err := get(ctx, "debug/key", url.Values{"controller": {controller}, "key": {q.Key.String()}})
+		body, err := get(replica, url.Values{"controller": {controller}, "key": {q.Key.String()}})
 		if !errors.Is(err, errUnknownKey) {
 			return body, err
 		}

@@ -70,14 +70,9 @@ func In(ctx context.Context, rc *rest.Config, install Install, q Question, out i
 	if err != nil {
 		return err
 	}
-	return q.queryReplicas(ctx, pods, func(pod string) replicaGetter { return install.proxyGetter(core, pod, token, q.accept()) }, out)
-}
-
-// proxyGetter returns a getter that reaches a pod through the API server's proxy.
-func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token, accept string) replicaGetter {
-	return func(ctx context.Context, path string, query url.Values) ([]byte, error) {
-		request := core.RESTClient().Get().Namespace(install.Namespace).Resource("pods").Name("http:"+pod+":"+install.Port).SubResource("proxy").Suffix(path).
-			SetHeader("Accept", accept).SetHeader(guard.TokenHeader, token)
+	get := func(pod string, query url.Values) ([]byte, error) {
+		request := core.RESTClient().Get().Namespace(install.Namespace).Resource("pods").Name("http:"+pod+":"+install.Port).SubResource("proxy").
+			Suffix(debugPath).SetHeader("Accept", q.accept()).SetHeader(guard.TokenHeader, token)
 		for name := range query {
 			request.Param(name, query.Get(name))
 		}
@@ -87,13 +82,14 @@ func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token,
 		}
 		return body, install.explainError(pod, body, err)
 	}
+	return q.queryReplicas(pods, get, out)
 }
 
 // At queries the replica at a URL, such as that of kubectl port-forward.
 func At(ctx context.Context, server string, q Question, out io.Writer) error {
 	client := &http.Client{Timeout: 30 * time.Second}
-	get := func(ctx context.Context, path string, query url.Values) ([]byte, error) {
-		endpoint := strings.TrimSuffix(server, "/") + "/" + path + "?" + query.Encode()
+	get := func(server string, query url.Values) ([]byte, error) {
+		endpoint := strings.TrimSuffix(server, "/") + "/" + debugPath + "?" + query.Encode()
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint, nil)
 		if err != nil {
 			return nil, fmt.Errorf("--server=%s: %w", server, err)
@@ -116,7 +112,7 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 		}
 		return body, nil
 	}
-	return q.queryReplicas(ctx, []string{server}, func(string) replicaGetter { return get }, out)
+	return q.queryReplicas([]string{server}, get, out)
 }
 
 // maxResponseBytes limits the size of a response, because --server can be any URL.

@@ -235,8 +235,8 @@ internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, i
 internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
-internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/controller/config, internal/controller/config/option,
-  internal/controller/manager, internal/controller/settings, internal/remote/resolver]
+internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
+  internal/controller/config/option, internal/controller/manager, internal/controller/settings, internal/remote/resolver]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
@@ -244,10 +244,10 @@ internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/contro
 internal/cli/cmd/list: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/sleep, internal/cli/terminal,
   internal/controller/config/option, test/util/require]
 internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
-internal/cli/cmd/man: [internal/cli/command, internal/cli/man, internal/controller/config]
+internal/cli/cmd/man: [internal/cli/command, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config,
   internal/controller/config/option]
-internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/controller/config/option, internal/controller/prune]
+internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config/option, internal/controller/prune]
 internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
 internal/cli/cmd/resources: [crds, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
   internal/cli/runspec, internal/cli/usage, internal/controller/config/option, reconcile/call]
@@ -277,12 +277,11 @@ internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
-  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/worktree, internal/remote/resolver, reconcile/variables, test/util/cputime,
-  test/util/require, webhook]
+  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/remote/resolver, reconcile/variables,
+  test/util/cputime, test/util/require, webhook]
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, crds/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
   internal/cli/terminal, reconcile/call, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/man: []
 internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
   internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
   reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
@@ -304,7 +303,7 @@ internal/cli/terminal: [internal/base/pure]
 internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
   test/util/require]
-internal/cli/usage: [crds, internal/base/yamlread, internal/cli/terminal, internal/stepusage]
+internal/cli/usage: [crds, internal/base/pure, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver,
   test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [crds, internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,

@@ -81,9 +81,9 @@ func list(streams command.Streams, client *cluster.Client, format string, record
 				size = "off (filled a volume)"
 			}
 			cells := []string{
-				command.TableCell(e.Name), command.TableCell(e.Scope.String()), size,
+				terminal.Cell(e.Name), terminal.Cell(e.Scope.String()), size,
 				e.Saved.Format(time.RFC3339), e.Started.Add(buildcache.MaxAge).Format(time.DateOnly),
-				command.TableCell(cmp.Or(e.Platform, "-")), command.TableCell(e.Repository), record.Namespace,
+				terminal.Cell(cmp.Or(e.Platform, "-")), terminal.Cell(e.Repository), record.Namespace,
 			}
 			byNamespace[record.Namespace] = append(byNamespace[record.Namespace], e)
 			lines = append(lines, strings.Join(cells[:1+strings.Count(lines[0], "\t")], "\t"))

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/config/option"
 	"millrace/internal/controller/manager"
@@ -156,7 +157,7 @@ func (r configReport) print(out io.Writer, format string) error {
 	options := make([]string, 0, 1+len(r.Options))
 	options = append(options, "OPTION\tVALUE\tFROM")
 	for _, o := range r.Options {
-		options = append(options, o.Flag+"\t"+command.TableCell(o.displayValue)+"\t"+o.From)
+		options = append(options, o.Flag+"\t"+terminal.Cell(o.displayValue)+"\t"+o.From)
 	}
 	if r.NoCluster != "" {
 		return errors.Join(command.WriteColumns(out, options),
@@ -168,7 +169,7 @@ func (r configReport) print(out io.Writer, format string) error {
 		if s.Problem != "" {
 			from += " (" + s.Problem + ")"
 		}
-		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+command.TableCell(s.Value)+"\t"+from)
+		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+terminal.Cell(s.Value)+"\t"+from)
 	}
 	return errors.Join(command.WriteColumns(out, options), command.WriteColumns(out, inCluster))
 }

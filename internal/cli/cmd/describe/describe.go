@@ -36,19 +36,15 @@ func New(streams command.Streams) *cobra.Command {
 			}
 			out, run := streams.Out, describe.Target{Kind: ref.Kind, Namespace: ref.Key.Namespace, Name: ref.Key.Name}
 			width, height := command.TerminalSize(out)
-			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, JSON: output == "json", ClusterFlags: target.CommandLine()}
-			opts.Usage, opts.YAML = true, output == "yaml"
+			opts := describe.Options{Colour: streams.Colour(), Width: width, LogLines: tail, Format: output, Usage: true, ClusterFlags: target.CommandLine()}
 			if !watch {
 				return describe.Print(c.Context(), client.API, run, opts, out)
 			}
-			var screen describe.Screen
-			if width > 0 && height > 0 && streams.Getenv("TERM") != "dumb" {
+			ctx, screen := c.Context(), describe.Screen(nil)
+			if output == "text" && width > 0 && height > 0 && streams.Getenv("TERM") != "dumb" {
 				screen = func() (int, int) { return command.TerminalSize(out) }
-			}
-			ctx := c.Context()
-			if screen != nil && !opts.JSON { // catch Ctrl-C, so that describe.Watch can restore the terminal before the process exits
 				var stop func()
-				ctx, stop = command.SignalContext(ctx)
+				ctx, stop = command.SignalContext(ctx) // catch Ctrl-C, so that describe.Watch can restore the terminal before the process exits
 				defer stop()
 			}
 			err = describe.Watch(ctx, client.API, run, opts, screen, out, streams.Err)

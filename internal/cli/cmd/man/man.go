@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/man"
 	"millrace/internal/controller/config"
 )
 
@@ -27,7 +26,7 @@ func New(streams command.Streams) *cobra.Command {
 }
 
 func manPage(root *cobra.Command) string {
-	return man.Page(root, config.EnvAnnotation, []man.Section{
+	return page(root, []section{
 		{Title: "FILES", Paragraphs: []string{
 			"The file that --config names is YAML of apiVersion " + config.APIVersion + " and kind " + config.Kind + ". " +
 				"Precedence, highest first: flag, environment variable, file, default. millrace config shows the source of each value.",

@@ -12,6 +12,7 @@ import (
 
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
 	"millrace/internal/controller/prune"
 )
@@ -48,7 +49,7 @@ func New(streams command.Streams) *cobra.Command {
 				return err
 			}
 			for _, ignored := range plan.Ignored {
-				streams.Println("millrace: warning:", command.TableCell(ignored.String()))
+				streams.Println("millrace: warning:", terminal.Cell(ignored.String()))
 			}
 			if waiting := plan.Unarchived; len(waiting) > 0 {
 				streams.Println("millrace: warning: runs that are kept until Tekton Results archives them:", strconv.Itoa(len(waiting)),
@@ -58,7 +59,7 @@ func New(streams command.Streams) *cobra.Command {
 				return err
 			}
 			for _, problem := range plan.Problems {
-				streams.Println("millrace:", command.TableCell(problem.String()))
+				streams.Println("millrace:", terminal.Cell(problem.String()))
 			}
 			return command.ErrReported
 		},

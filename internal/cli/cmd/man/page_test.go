@@ -1,11 +1,11 @@
-package man_test
+package man
 
 import (
 	"testing"
 
 	"github.com/spf13/cobra"
 
-	"millrace/internal/cli/man"
+	"millrace/internal/controller/config"
 )
 
 // The page must also escape text that roff would read as a request or an escape sequence.
@@ -17,7 +17,7 @@ func TestPageListsEveryCommandAndFlag(t *testing.T) {
 	clean.Flags().Int("stones", 2, "how many grind") // same as the root's flag, so the page lists it once
 	clean.Flags().String("wet", "", `with what "water"`)
 	root.AddCommand(clean)
-	root.Flags().Lookup("stones").Annotations = map[string][]string{"env": {"STONES"}}
+	root.Flags().Lookup("stones").Annotations = map[string][]string{config.EnvAnnotation: {"STONES"}}
 	want := `.TH "MILL" "1" "" "mill"
 .SH "NAME"
 mill \- grinds
@@ -45,7 +45,7 @@ baker(1)
 .PP
 a "miller"
 `
-	if got := man.Page(root, "env", []man.Section{{"SEE ALSO", []string{"baker(1)", `a "miller"`}}}); got != want {
+	if got := page(root, []section{{"SEE ALSO", []string{"baker(1)", `a "miller"`}}}); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }

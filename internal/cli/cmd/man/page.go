@@ -1,7 +1,3 @@
-// Package man renders a cobra command tree as one man(7) page.
-//
-// cobra/doc writes one page per command and omits environment variables. mango-cobra omits them too,
-// as well as the long descriptions of subcommands; it also dates the page, and adds four modules.
 package man
 
 import (
@@ -10,18 +6,22 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"millrace/internal/controller/config"
 )
 
-// A Section is a heading and paragraphs.
-type Section struct {
+// This file renders the command tree as one man(7) page. cobra/doc writes one page per command and omits environment variables.
+// mango-cobra omits them too, as well as the long descriptions of subcommands; it also dates the page, and adds four modules.
+
+// A section is a heading and paragraphs.
+type section struct {
 	Title      string
 	Paragraphs []string
 }
 
-// Page returns the manual page for root and its subcommands, with the given sections at the end.
-// envAnnotation is the key of the flag annotation that names a flag's environment variable.
-func Page(root *cobra.Command, envAnnotation string, sections []Section) string {
-	p := &pageWriter{envAnnotation: envAnnotation}
+// page returns the manual page for root and its subcommands, with the given sections at the end.
+func page(root *cobra.Command, sections []section) string {
+	p := &pageWriter{}
 	summary := strings.TrimSuffix(strings.TrimPrefix(root.Short, root.Name()+" "), ".")
 	p.writeMacro("TH", strings.ToUpper(root.Name()), "1", "", root.Name())
 	p.writeMacro("SH", "NAME")
@@ -49,11 +49,7 @@ func Page(root *cobra.Command, envAnnotation string, sections []Section) string 
 	return p.String()
 }
 
-type pageWriter struct {
-	strings.Builder
-
-	envAnnotation string
-}
+type pageWriter struct{ strings.Builder }
 
 // writeMacro writes a roff macro with quoted arguments.
 func (p *pageWriter) writeMacro(name string, args ...string) {
@@ -83,7 +79,7 @@ func (p *pageWriter) writeFlags(c, parent *cobra.Command) {
 		}
 		p.writeMacro("TP")
 		p.writeLine(flagHeading(f))
-		p.writeLine(escapeRoff(p.flagUsage(f)))
+		p.writeLine(escapeRoff(flagUsage(f)))
 	})
 }
 
@@ -100,12 +96,12 @@ func flagHeading(f *pflag.Flag) string {
 	return name
 }
 
-func (p *pageWriter) flagUsage(f *pflag.Flag) string {
+func flagUsage(f *pflag.Flag) string {
 	usage := f.Usage
 	if f.DefValue != "" && !strings.Contains(usage, "(default") {
 		usage += " (default " + f.DefValue + ")"
 	}
-	if env := f.Annotations[p.envAnnotation]; len(env) > 0 && env[0] != "" {
+	if env := f.Annotations[config.EnvAnnotation]; len(env) > 0 && env[0] != "" {
 		usage += ". Variable: " + env[0]
 	}
 	return usage
