@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -42,43 +43,73 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 		sources = append(slices.Clip(sources), repository)
 	}
 	for _, s := range sources {
+		var found []localDefinition
 		for name, versions := range s.Manifests(ctx, len(lookups) > 0) {
-			warnings = append(warnings, e.checkManifest(ctx, filepath.Join(s.Dir, name), versions, runs, lookups)...)
+			found = append(found, e.definitionsIn(filepath.Join(s.Dir, name), versions)...)
+		}
+		for _, d := range e.followMoves(found, lookups) {
+			if !s.IsRepository { // without git, every definition would be new
+				d.version = cmp.Or(d.version, d.latest)
+			}
+			warnings = append(warnings, e.checkDefinition(ctx, d, runs, lookups)...)
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(warnings)))
 }
 
-// checkManifest checks the objects in each version of a file, newest first. The user may have deleted or renamed one since an earlier version.
-func (e *execution) checkManifest(ctx context.Context, file string, versions []string, runs []runspec.Run, lookups []lookup) (warnings []string) {
-	latest, wasRead := map[string]*lint.Object{}, slices.ContainsFunc(e.plan.Files, func(read string) bool { return worktree.SameFile(read, file) })
-	for i, text := range versions {
-		in, err := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return wasRead }})
-		if err != nil {
-			return []string{fmt.Sprintf("cannot tell what %s defines: %v", file, err)}
-		}
-		for _, o := range in.Objects {
-			if i == 0 {
-				latest[definitions.Describe(o)] = o
-			}
-			d := localDefinition{file: file, version: o, latest: latest[definitions.Describe(o)], wasRead: wasRead, changed: len(versions) > 1}
-			warnings = append(warnings, e.checkDefinition(ctx, d, runs, lookups)...)
-		}
-	}
-	return warnings
-}
-
 // A localDefinition is one version of an object in the user's files.
 type localDefinition struct {
 	file             string
-	version, latest  *lint.Object // latest is nil if the file no longer has the object
-	wasRead, changed bool         // whether the command has read the file, and whether it has unpushed changes
+	version, latest  *lint.Object // version is nil if the file did not have the object yet, and latest is nil if it no longer has it
+	wasRead, changed bool         // whether the command has read the file, and whether this version of it differs from the latest
+}
+
+// definitionsIn returns the objects in each version of a file, newest first.
+func (e *execution) definitionsIn(file string, versions []string) (found []localDefinition) {
+	latest, wasRead := map[string]*lint.Object{}, slices.ContainsFunc(e.plan.Files, func(read string) bool { return worktree.SameFile(read, file) })
+	config := lint.Config{KeepUnparsed: true, IsPlaceholder: func(string) bool { return wasRead }}
+	for i, text := range versions {
+		in, _ := lint.Load([]string{"-"}, strings.NewReader(text), config) // only a path can cause an error
+		added := maps.Clone(latest)
+		for _, o := range in.Objects {
+			if delete(added, definitions.Describe(o)); i == 0 {
+				latest[definitions.Describe(o)] = o
+			}
+			found = append(found, localDefinition{file, o, latest[definitions.Describe(o)], wasRead, text != versions[0]})
+		}
+		for _, o := range added {
+			found = append(found, localDefinition{file, nil, o, wasRead, true})
+		}
+	}
+	return found
+}
+
+// followMoves makes each object that a file has lost an earlier version of the same object in another file, if it is new there.
+// It leaves those that the run may have fetched, because a URL names the file.
+func (e *execution) followMoves(all []localDefinition, lookups []lookup) []localDefinition {
+	moved := map[*lint.Object]bool{}
+	for _, lost := range all {
+		o := lost.version
+		if lost.latest != nil || slices.ContainsFunc(lookups, func(l lookup) bool { return l.inCluster.Name == "" && l.mayMean(o, e.client.Namespace) }) {
+			continue
+		}
+		for _, d := range all {
+			if d.version == nil && d.latest.Namespace == o.Namespace && definitions.Describe(d.latest) == definitions.Describe(o) {
+				all = append(all, localDefinition{d.file, o, d.latest, d.wasRead, !pure.Same(o.Typed, d.latest.Typed)})
+				moved[o], moved[d.latest] = true, true
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(d localDefinition) bool {
+		return d.version == nil && moved[d.latest] || d.latest == nil && moved[d.version]
+	})
 }
 
 func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs []runspec.Run, lookups []lookup) (warnings []string) {
 	const mayUseCopy = "but the run may have used a copy from the cluster or a resolver"
-	name := definitions.Describe(d.version)
-	matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(d.version, e.client.Namespace) })
+	version := cmp.Or(d.version, d.latest)
+	name := definitions.Describe(version)
+	matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(version, e.client.Namespace) })
 	// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
 	likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && d.wasRead })
 	switch {
@@ -95,7 +126,7 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", d.file, edit))
 	}
 	for _, l := range matching {
-		if err := e.compare(ctx, d.file, d.version, d.latest, l.inCluster.Namespace); call.UnlessGone(err) != nil {
+		if err := e.compare(ctx, d.file, version, d.latest, l.inCluster.Namespace); call.UnlessGone(err) != nil {
 			warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", name, d.file, err))
 		}
 	}

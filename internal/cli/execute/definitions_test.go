@@ -21,8 +21,10 @@ import (
 
 func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 	n := newNamespace(t, "t.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
-		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}")
+		"a.yaml={apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}}",
+		"run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: other}}}")
 	shell(t, ".", "git init -q; git add .; "+commit+" -m first; rm a.yaml; w t.yaml '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: renamed}}'")
+	r := n.createFromFile("run.yaml")
 	for run, want := range map[string]string{
 		`{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: http}}}`:   "a.yaml t.yaml",
 		`{metadata: {labels: {tekton.dev/task: other}}, spec: {taskRef: {resolver: hub}}}`:   "",
@@ -30,7 +32,7 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
 		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
 	} {
-		warnings := (&execution{plan: &plan.Plan{}, client: n.client()}).checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
+		warnings := r.checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
 		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
 }
@@ -55,6 +57,8 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		"cluster resolver":         {stored: older, namespace: "shared", want: differ + "shared"},
 		"an old file matches":      {stored: older, then: "git show HEAD:ci/unit.yaml > ci/v1.yaml; " + push, want: differ + "ci"},
 		"deleted from the cluster": {then: push},
+		"moved and applied":        {stored: applied, then: "git mv ci old; " + push + "; git mv old ci"},
+		"moved and not applied":    {stored: older, then: "git mv ci old; " + push + "; git mv old ci", want: differ + "ci"},
 		"forbidden":                {stored: applied, want: instead + "forbidden (get tasks unit)"},
 		"pushed and broken": {
 			stored: older, then: "sed -i.old 's/spec:/spec: [/' ci/unit.yaml; " + push, want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
@@ -151,6 +155,57 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 	}
 }
 
+func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
+	const (
+		head     = "={apiVersion: tekton.dev/v1, kind: "
+		pipeline = `Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
+  {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
+  {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: old-test}]}},
+  {name: deploy, when: [{cel: "false"}], taskRef: {name: deploy}, description: old-task}]}}`
+		push   = "git add .; " + commit + " -m first; git update-ref refs/remotes/origin/main HEAD; "
+		unused = ", which this run does not use"
+	)
+	later := func(file string) string {
+		return "echo " + file + " > .git/info/exclude; " + push + "rm .git/info/exclude"
+	}
+	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}]}}`)
+	for change, want := range map[string]string{
+		push + "mv deploy.yaml b.yaml":                                  "",
+		push + "git mv ci.yaml b.yaml; " + commit + " -m move":          "",
+		push + "cat deploy.yaml >> clone.yaml; rm deploy.yaml":          "",
+		push + "sed s/old-test/new/ ci.yaml > b.yaml; rm ci.yaml":       "",
+		push + "sed s/old/new/ deploy.yaml > b.yaml; rm deploy.yaml":    `b.yaml has your changes to Task "deploy"` + unused,
+		push + "sed s/old-task/new/ ci.yaml > b.yaml; rm ci.yaml":       `b.yaml has your changes to task "deploy"` + unused,
+		push + "sed 's/name: deploy/name: other/' deploy.yaml > b.yaml": "",
+		later("clone.yaml"):  "",
+		later("deploy.yaml"): `deploy.yaml has your changes to Task "deploy"` + unused,
+		later("deploy.yaml") + "; git add .; " + commit + " -m not-pushed": `deploy.yaml has your changes to Task "deploy"` + unused,
+		later("ci.yaml"): `ci.yaml has your changes to task "deploy"` + unused,
+		"rm -rf .git":    "",
+	} {
+		n := newNamespace(t, "ci.yaml"+head+pipeline, "deploy.yaml=---\n"+head[1:]+"Task, metadata: {name: deploy}, spec: {steps: [{image: old}]}}\n",
+			"clone.yaml"+head+"Task, metadata: {name: git-clone}, spec: {workspaces: [{name: output}], steps: [{image: git}]}}\n")
+		shell(t, ".", "git init -q; mkdir -p .git/info; "+change)
+		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"."}})
+		must(t, err)
+		tree, err := worktree.ParseSource("", ".")
+		p, err := plan.New(plan.Input{Definitions: set, WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())}})
+		must(t, err)
+		if got := strings.Join((&execution{plan: p, client: n.client()}).checkDefinitions(t.Context(), []runspec.Run{completed}), "\n"); got != want {
+			t.Errorf("after %s\n got: %s\nwant: %s", change, got, want)
+		}
+	}
+}
+
+func TestMovedDefinitionThatTheRunMayHaveFetchedIsNamed(t *testing.T) {
+	n := newNamespace(t, "old.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: unit}}",
+		"run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: other}}}")
+	shell(t, ".", "git init -q; git add .; "+commit+" -m first; mv old.yaml new.yaml")
+	run := decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: hub}}}`)
+	warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run})
+	require.Equal(t, pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), []string{"new.yaml", "old.yaml"})
+}
+
 // The command has read ci.yaml, but only the controller resolves the references of a Task that is not local.
 func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
@@ -197,6 +252,7 @@ func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
 	}{
 		"unchanged":    {edit: ":"},
 		"skipped edit": {edit: "sed -i.old s/old/new/ ci.yaml", want: "millrace: warning: step \"t/s\" was skipped, so it did not test your files\n"},
+		"moved":        {edit: "git mv ci.yaml old.yaml; " + commit + " -m old; git update-ref refs/remotes/origin/main HEAD; mv old.yaml ci.yaml"},
 		"saved":        {edit: ":", readBefore: time.Hour, want: saved},
 	} {
 		t.Run(name, func(t *testing.T) {

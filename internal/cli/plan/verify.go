@@ -58,25 +58,31 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 }
 
-// UnusedEdits takes two versions of an object in a file. It names the object, or those of its tasks, that the user has edited and that the
-// completed runs have left out or skipped. lookedUp is true if the controller has resolved the object, so that it need not be embedded.
+// UnusedEdits takes two versions of an object in a file; before is nil if the object is new. It names the object, or those of its tasks, that the
+// user has edited and that the completed runs have left out or skipped. lookedUp is true if the controller has resolved the object.
 func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, before, after *lint.Object, lookedUp bool) []string {
-	if pure.Same(before.Typed, after.Typed) {
+	isUsed := func(args Arguments) bool {
+		used := slices.Collect(maps.Keys(usedObjects(p.inputs.Inputs, p.inputs.Target, args)))
+		for _, referenced := range p.inputs.InRepository {
+			used = append(used, referenced.Objects...)
+		}
+		return lookedUp || slices.ContainsFunc(used, func(o *lint.Object) bool { // the command may have read the file through a pipe or a symlink
+			return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || pure.Same(o.Typed, after.Typed))
+		})
+	}
+	if before == nil && !isUsed(Arguments{}) || before != nil && pure.Same(before.Typed, after.Typed) {
 		return nil
 	}
 	args := p.args
+	if before == nil { // a new pipeline needs its clone, although the working tree replaces it
+		before, args.substitution = &lint.Object{}, nil
+	}
 	for _, run := range runs {
 		if run, ok := run.(*crds.PipelineRun); ok && !run.IsFailed() {
 			args.skipped = append(args.skipped, pure.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name })...)
 		}
 	}
-	used := slices.Collect(maps.Keys(usedObjects(p.inputs.Inputs, p.inputs.Target, args)))
-	for _, referenced := range p.inputs.InRepository {
-		used = append(used, referenced.Objects...)
-	}
-	if !lookedUp && !slices.ContainsFunc(used, func(o *lint.Object) bool { // the command may have read the file through a pipe or a symlink
-		return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || pure.Same(o.Typed, after.Typed))
-	}) {
+	if !isUsed(args) {
 		return []string{definitions.Describe(after)}
 	}
 	return omittedEdits(jsonOf(definitions.PipelineSpecOf(before)), definitions.PipelineSpecOf(after), args)

@@ -180,5 +180,5 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 
 // unpushedLog returns the arguments of git log for the latest unpushed commits. A path must follow.
 func unpushedLog(flags ...string) []string {
-	return slices.Concat([]string{"log", "-20", "--no-show-signature"}, flags, []string{"HEAD", "--not", "--remotes", "--"})
+	return slices.Concat([]string{"log", "-20", "--no-show-signature", "--no-renames"}, flags, []string{"HEAD", "--not", "--remotes", "--"})
 }
