@@ -24,9 +24,17 @@ func (c *Client) RunRequest(request *rest.Request, kind string) *rest.Request {
 	return request.AbsPath("/apis", crds.APIVersion).NamespaceIfScoped(c.Namespace, c.Namespace != "").Resource(strings.ToLower(kind) + "s")
 }
 
-// TopLevel returns a request for the runs of a kind that are not part of a PipelineRun.
-func (c *Client) TopLevel(kind string) *rest.Request {
-	return c.RunRequest(c.API.Get(), kind).Param("labelSelector", "!"+runspec.LabelPipelineTask)
+// EachTopLevel visits the runs of the given kinds that are not part of a PipelineRun.
+func EachTopLevel[T any](ctx context.Context, c *Client, kinds []string, visit func(kind string, run *T)) error {
+	for _, kind := range kinds {
+		request := func() *rest.Request {
+			return c.RunRequest(c.API.Get(), kind).Param("labelSelector", "!"+runspec.LabelPipelineTask)
+		}
+		if err := Each(ctx, request, func(run *T) { visit(kind, run) }); err != nil {
+			return fmt.Errorf("list %ss: %w", kind, err)
+		}
+	}
+	return nil
 }
 
 func (c *Client) sendRun(ctx context.Context, request *rest.Request, kind string) (runspec.Run, error) {

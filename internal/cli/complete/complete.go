@@ -32,19 +32,14 @@ func Namespaces(ctx context.Context, c *cluster.Client, prefix string) []string 
 	return names
 }
 
-// A Scope narrows the completions of a run. Empty fields do not narrow them.
-type Scope struct {
-	Namespace string // the value of --namespace
-	Kind      string // the only kind of run that the command accepts
-}
-
 // Runs returns the completions of word, which starts NAME, NAMESPACE/NAME or KIND/NAME. A run is
 // followed by "\tKIND". whole is false if some completions are only "KIND/" or "NAMESPACE/".
-func Runs(ctx context.Context, c *cluster.Client, scope Scope, word string) (words []string, whole bool) {
+// namespaceFlag and onlyKind narrow the completions, unless they are empty.
+func Runs(ctx context.Context, c *cluster.Client, namespaceFlag, onlyKind, word string) (words []string, whole bool) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	kinds := RunKinds(scope.Kind)
-	namespace := cmp.Or(scope.Namespace, c.Namespace)
+	kinds := RunKinds(onlyKind)
+	namespace := cmp.Or(namespaceFlag, c.Namespace)
 	if first, prefix, hasSlash := strings.Cut(word, "/"); hasSlash {
 		if kind := RunKind(first); kind != "" {
 			kinds = slices.DeleteFunc(kinds, func(k string) bool { return k != kind })
@@ -60,7 +55,7 @@ func Runs(ctx context.Context, c *cluster.Client, scope Scope, word string) (wor
 			words = append(words, name+"/")
 		}
 	}
-	if scope.Namespace == "" {
+	if namespaceFlag == "" {
 		for _, name := range Namespaces(ctx, c, word) {
 			words = append(words, name+"/")
 		}

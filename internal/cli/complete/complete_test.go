@@ -48,7 +48,7 @@ func TestShellCompletionFiltersNamesByPrefix(t *testing.T) {
 		"ci/x":    nil,
 		"nowhere": nil,
 	} {
-		got, whole := complete.Runs(t.Context(), c, complete.Scope{}, word)
+		got, whole := complete.Runs(t.Context(), c, "", "", word)
 		if !slices.Equal(got, want) || whole != (word != "" && word != "ci") {
 			t.Errorf("%q becomes %q, %v; want %q", word, got, whole, want)
 		}
@@ -63,7 +63,7 @@ func TestCompletionOffersKubeconfigNamespaceIfListingNamespacesIsForbidden(t *te
 	c, server := newCluster(t, "team-a")
 	server.Forbid("")
 	for word, want := range map[string][]string{"": {"taskrun/", "pipelinerun/", "team-a/"}, "te": {"team-a/"}, "x": nil} {
-		if got, _ := complete.Runs(t.Context(), c, complete.Scope{}, word); !slices.Equal(got, want) {
+		if got, _ := complete.Runs(t.Context(), c, "", "", word); !slices.Equal(got, want) {
 			t.Errorf("%q becomes %q, want %q", word, got, want)
 		}
 	}
@@ -72,7 +72,7 @@ func TestCompletionOffersKubeconfigNamespaceIfListingNamespacesIsForbidden(t *te
 func TestErrorsYieldNoCompletions(t *testing.T) {
 	c, server := newCluster(t, "team-a")
 	server.Forbid("")
-	if got, _ := complete.Runs(t.Context(), c, complete.Scope{}, "team-a/"); got != nil {
+	if got, _ := complete.Runs(t.Context(), c, "", "", "team-a/"); got != nil {
 		t.Errorf("without permission: got %q, want no completions", got)
 	}
 }
@@ -83,7 +83,7 @@ func TestShellCompletionTimesOutOnASlowServer(t *testing.T) {
 		server.Handle("", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 		for _, word := range []string{"", "ci/b"} {
 			begun := time.Now()
-			complete.Runs(t.Context(), c, complete.Scope{}, word)
+			complete.Runs(t.Context(), c, "", "", word)
 			if took := time.Since(begun); took != complete.Patience {
 				t.Errorf("completing %q took %s, want %s", word, took, complete.Patience)
 			}

@@ -89,9 +89,9 @@ func Load(ctx context.Context, source Source) (*Set, error) {
 // no reference by name finds them.
 func (r *reader) readGitReferences(objects []*lint.Object) {
 	for _, o := range objects {
-		runspec.EachString(runspec.Tree(o.Typed), "", func(param map[string]any, _, field string) {
-			name, _ := param[field].(string)
-			if param["name"] != "pathInRepo" || field != "value" || r.set.InRepository[name] != nil {
+		runspec.EachObject(runspec.Tree(o.Typed), "", func(_ string, param map[string]any) {
+			name, _ := param["value"].(string)
+			if param["name"] != "pathInRepo" || r.set.InRepository[name] != nil {
 				return
 			}
 			if file := (AnnotatedDefinition{Location: "./" + name}).localFile(r.Root); file != "" {

@@ -11,7 +11,8 @@ import (
 	"io"
 	"runtime"
 	"slices"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"millrace/crds"
 	"millrace/crds/validation"
@@ -125,14 +126,10 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 
 // forEachFile calls do for several files at a time, and waits for all calls.
 func forEachFile(files []*file, do func(*file)) {
-	var group sync.WaitGroup
-	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
 	for _, f := range files {
-		slots <- struct{}{}
-		group.Go(func() {
-			do(f)
-			<-slots
-		})
+		group.Go(func() error { do(f); return nil })
 	}
-	group.Wait()
+	_ = group.Wait() // no call returns an error
 }

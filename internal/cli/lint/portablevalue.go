@@ -160,10 +160,7 @@ func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds
 // Tekton does not use that default in a binding.
 func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
 	for i, binding := range run.Workspaces {
-		raw, err := json.Marshal(binding)
-		if err != nil {
-			continue // unreachable: the binding was decoded from JSON
-		}
+		raw, _ := json.Marshal(binding) //nolint:errchkjson // the value was decoded from JSON
 		reference.Each(string(raw), func(name string) {
 			v, isParam := reference.Of("params", name)
 			if !isParam || runspec.HasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {

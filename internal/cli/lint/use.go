@@ -123,10 +123,7 @@ func (u *use) checkWorkspaceBinding(name string, optionalInPipeline bool, at *fi
 
 // checkMatrixLimits checks the task names in a PipelineRun's annotation against its Pipeline.
 func (u *use) checkMatrixLimits(annotations map[string]string) {
-	pipeline, ok := u.definition.Typed.(*crds.Pipeline)
-	if !ok {
-		return
-	}
+	pipeline, _ := u.definition.Typed.(*crds.Pipeline)
 	for _, err := range validation.MatrixLimits(annotations, &pipeline.Spec) {
 		u.errorf(ruleAnnotation, annotationPath(crds.AnnotationMatrixMaxParallel), "%s", err.ErrorBody())
 	}

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/crds/reference"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/reconcile/resolution"
@@ -108,7 +110,7 @@ func taskDeclarations(owner *lint.Object, spec *crds.TaskSpec) declarations {
 func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun, ownerIsPipeline bool) error {
 	if ownerIsPipeline {
 		eachReference(run.Spec.Params, func(name string) {
-			if isParam(name) {
+			if _, isParam := reference.Of("params", strings.TrimPrefix(name, "inputs.")); isParam {
 				e.warnf("a param value contains $(%s), which an embedded Pipeline does not expand; pass the value itself", name)
 			}
 		})

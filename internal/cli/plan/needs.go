@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"path"
 	"regexp"
@@ -36,8 +35,8 @@ type Need struct {
 	Key        string // of a Secret or ConfigMap, if known
 }
 
-// objectField matches the paths of the fields in a step, volume or workspace binding that name an object. Its group is the kind.
-var objectField = regexp.MustCompile(`\.(secret|configMap|persistentVolumeClaim)(?:KeyRef|Ref)?\.(?:name|secretName|claimName)$`)
+// objectField matches the paths of the fields in a step, volume or workspace binding that refer to an object. Its group is the kind.
+var objectField = regexp.MustCompile(`\.(secret|configMap|persistentVolumeClaim)(?:KeyRef|Ref)?$`)
 
 // Needs returns the objects that the run refers to by a known name. It also returns, for each task that starts first, those without which
 // the task certainly cannot start. Any other object may yet be created by a task.
@@ -93,10 +92,11 @@ func (p *Plan) needsOf(t *sourceTask) (needs []Need) {
 		}
 	}
 	scan := func(workspace string, parts ...any) {
-		runspec.EachString(runspec.Tree(parts), "", func(parent map[string]any, path, field string) {
-			if m := objectField.FindStringSubmatch(path); m != nil && parent["optional"] != true {
-				key, _ := parent["key"].(string)
-				add(Need{Kind: strings.ToUpper(m[1][:1]) + m[1][1:], Name: fmt.Sprint(parent[field]), Workspace: workspace, Key: values.Text(key)})
+		runspec.EachObject(runspec.Tree(parts), "", func(path string, ref map[string]any) {
+			if m := objectField.FindStringSubmatch(path); m != nil && ref["optional"] != true {
+				name, _ := cmp.Or(ref["name"], ref["secretName"], ref["claimName"]).(string)
+				key, _ := ref["key"].(string)
+				add(Need{Kind: strings.ToUpper(m[1][:1]) + m[1][1:], Name: name, Workspace: workspace, Key: values.Text(key)})
 			}
 		})
 	}

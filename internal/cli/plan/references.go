@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"millrace/crds"
+	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
@@ -147,8 +148,5 @@ func (e *embedder) checkPlaceholders() error {
 }
 
 func placeholderAdvice(name string) string {
-	if strings.ContainsAny(name, " []()'\"$`\\|&<>*?!;") {
-		return "pass --placeholder '" + strings.ReplaceAll(name, "'", `'\''`) + "=VALUE'"
-	}
-	return "pass --placeholder " + name + "=VALUE"
+	return "pass --placeholder " + command.ShellQuote(name+"=VALUE")
 }

@@ -84,11 +84,6 @@ func eachReference[T any](spec T, found func(name string)) {
 	})
 }
 
-func isParam(name string) bool {
-	_, ok := reference.Of("params", strings.TrimPrefix(name, "inputs."))
-	return ok
-}
-
 // referencedParam returns the param that a variable refers to, or nil. selector is the index or key
 // that follows the param's name, such as [*] or .url.
 func referencedParam(specs crds.ParamSpecs, variable string) (spec *crds.ParamSpec, selector string) {

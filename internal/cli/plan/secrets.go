@@ -52,8 +52,8 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) (problems error) {
 }
 
 var (
-	// secretNameField matches the paths of the fields that name a Secret in a step, volume, workspace binding or pod template.
-	secretNameField = regexp.MustCompile(`\.(secretKeyRef|secretRef|nodePublishSecretRef|imagePullSecrets|secret)\.(name|secretName)$`)
+	// secretField matches the paths of the fields that refer to a Secret in a step, volume, workspace binding or pod template.
+	secretField = regexp.MustCompile(`\.(secretKeyRef|secretRef|nodePublishSecretRef|imagePullSecrets|secret)$`)
 	// secretParam matches the names of params that probably name a Secret. It is needed for Tasks that are not in the local files.
 	secretParam = regexp.MustCompile(`(?i)(secret|token|auth|cred(ential)?s?)([-_]?(name|ref))?$`)
 )
@@ -65,19 +65,23 @@ func renameSecret(run metav1.Object, name string, secret *corev1.Secret) (found 
 
 	for count := -1; count != len(params); { // repeat until nothing is added, because one param can take its value from another
 		count = len(params)
-		runspec.EachString(object["spec"], "", func(parent map[string]any, path, field string) {
+		runspec.EachObject(object["spec"], "", func(path string, parent map[string]any) {
 			param, _ := parent["name"].(string)
-			isParam := strings.HasSuffix(path, ".params.value") || strings.HasSuffix(path, ".params.default")
-			if !secretNameField.MatchString(path) && (!isParam || !params[param] && !secretParam.MatchString(param)) {
+			fields := []string{"name", "secretName"}
+			if strings.HasSuffix(path, ".params") && (params[param] || secretParam.MatchString(param)) {
+				fields = []string{"value", "default"}
+			} else if !secretField.MatchString(path) {
 				return
 			}
-			value, _ := parent[field].(string)
-			if from := wholeParam(value); from != "" {
-				params[from] = true
-			} else if value == name {
-				parent[field], found = secret.Name, true
-				if key, _ := parent["key"].(string); key != "" && parent["optional"] != true && secret.Data[key] == nil && !strings.Contains(key, "$(") {
-					err = fmt.Errorf("a step also needs the key %q; add --secret %s/%[1]s=env:VARIABLE", key, name)
+			for _, field := range fields {
+				value, _ := parent[field].(string)
+				if from := wholeParam(value); from != "" {
+					params[from] = true
+				} else if value == name {
+					parent[field], found = secret.Name, true
+					if key, _ := parent["key"].(string); key != "" && parent["optional"] != true && secret.Data[key] == nil && !strings.Contains(key, "$(") {
+						err = fmt.Errorf("a step also needs the key %q; add --secret %s/%[1]s=env:VARIABLE", key, name)
+					}
 				}
 			}
 		})

@@ -16,6 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/remote/resolver/git"
 	"millrace/reconcile/resolution"
 )
@@ -130,8 +131,8 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 			"let urgent runs complete first; Millrace resumes the others")
 	}
 	// Walk the status too, because it holds the specs of remotely resolved Tasks and Pipelines.
-	walkJSON("", object.Object, func(key string, fields map[string]any) {
-		switch key {
+	runspec.EachObject(object.Object, "", func(path string, fields map[string]any) {
+		switch path[strings.LastIndex(path, ".")+1:] {
 		case "taskRef", "pipelineRef", "ref":
 			c.checkResolver(subject, fields)
 		case "spec", "taskSpec":
@@ -146,21 +147,6 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 	return subject
 }
 
-// walkJSON calls visit for each JSON object in value, with the name of the enclosing field.
-func walkJSON(key string, value any, visit func(key string, fields map[string]any)) {
-	switch v := value.(type) {
-	case map[string]any:
-		visit(key, v)
-		for key, inner := range v {
-			walkJSON(key, inner, visit)
-		}
-	case []any:
-		for _, item := range v {
-			walkJSON(key, item, visit)
-		}
-	}
-}
-
 func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 	resolver, _ := ref["resolver"].(string)
 	if resolver == "" || resolver == resolution.ClusterResolver || slices.Contains(c.Resolvers, resolver) {
@@ -172,7 +158,7 @@ func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 		return
 	}
 	params := map[string]string{}
-	walkJSON("", ref["params"], func(_ string, param map[string]any) {
+	runspec.EachObject(ref["params"], "", func(_ string, param map[string]any) {
 		name, _ := param["name"].(string)
 		params[name], _ = param["value"].(string)
 	})

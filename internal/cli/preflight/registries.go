@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"millrace/internal/cli/runspec"
 )
 
 // cloudRegistry matches the hosts of Google, Amazon and Azure registries. Tekton logs in to these with its controller's cloud identity.
@@ -78,7 +80,7 @@ func (c *checker) cloudRegistryOf(reference string) string {
 
 // withParamDefaults replaces the references to a spec's string params with their defaults.
 func withParamDefaults(text string, spec map[string]any) string {
-	walkJSON("", spec["params"], func(_ string, param map[string]any) {
+	runspec.EachObject(spec["params"], "", func(_ string, param map[string]any) {
 		name, _ := param["name"].(string)
 		if value, found, _ := unstructured.NestedString(param, "default"); found {
 			text = strings.ReplaceAll(text, "$(params."+name+")", value)

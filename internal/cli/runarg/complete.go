@@ -49,7 +49,7 @@ func CompleteKind(kind string) cobra.CompletionFunc {
 		if err != nil || len(args) > 0 || flagValue(c.Flags(), "last") == "true" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		words, isFullName := complete.Runs(c.Context(), client, complete.Scope{Namespace: flagValue(c.Flags(), "namespace"), Kind: kind}, word)
+		words, isFullName := complete.Runs(c.Context(), client, flagValue(c.Flags(), "namespace"), kind, word)
 		if !isFullName {
 			return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 		}

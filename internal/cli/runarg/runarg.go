@@ -160,8 +160,7 @@ func (f *Flags) runExists(ctx context.Context, key types.NamespacedName) bool {
 	})
 }
 
-// newestRun returns the top-level run that was created last. It sends one request per kind, for
-// metadata only, and the API server omits the children of PipelineRuns.
+// newestRun returns the top-level run that was created last. It lists only metadata, and the API server omits the children of PipelineRuns.
 //
 // Creation times are whole seconds. Within a second, a PipelineRun wins, and then the last name.
 func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
@@ -172,16 +171,13 @@ func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
 	var newest Ref
 	var created metav1.Time
 	kinds := complete.RunKinds(f.OnlyKind)
-	for _, kind := range kinds {
-		runs, err := cluster.List[metav1.PartialObjectMetadata](ctx, client.TopLevel(kind))
-		if err != nil {
-			return Ref{}, fmt.Errorf("--last: list %ss: %w", kind, err)
+	err = cluster.EachTopLevel(ctx, client, kinds, func(kind string, run *metav1.PartialObjectMetadata) {
+		if !run.CreationTimestamp.Before(&created) {
+			newest, created = Ref{kind, types.NamespacedName{Namespace: run.Namespace, Name: run.Name}}, run.CreationTimestamp
 		}
-		for _, run := range runs {
-			if !run.CreationTimestamp.Before(&created) {
-				newest, created = Ref{kind, types.NamespacedName{Namespace: run.Namespace, Name: run.Name}}, run.CreationTimestamp
-			}
-		}
+	})
+	if err != nil {
+		return Ref{}, fmt.Errorf("--last: %w", err)
 	}
 	if newest.Kind == "" {
 		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", client.Namespace, strings.Join(kinds, " or "))

@@ -108,20 +108,17 @@ func HasParam(params crds.Params, name string) bool {
 	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
 }
 
-// EachString calls visit for each string field below a decoded JSON value. The path has no list indexes.
-func EachString(value any, path string, visit func(parent map[string]any, path, field string)) {
+// EachObject calls visit for each object in a decoded JSON value. The path has a dot before each field, and no list indexes.
+func EachObject(value any, path string, visit func(path string, fields map[string]any)) {
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
-			EachString(item, path, visit)
+			EachObject(item, path, visit)
 		}
 	case map[string]any:
+		visit(path, value)
 		for field, inner := range value {
-			if _, ok := inner.(string); ok {
-				visit(value, path+"."+field, field)
-			} else {
-				EachString(inner, path+"."+field, visit)
-			}
+			EachObject(inner, path+"."+field, visit)
 		}
 	}
 }

@@ -87,14 +87,8 @@ func (v *Volumes) takeInventory(ctx context.Context) *inventory {
 
 // listRuns lists the runs that are not tasks of a pipeline.
 func (v *Volumes) listRuns(ctx context.Context) (runs []*claimUser, _ error) {
-	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
-		listed, err := cluster.List[claimUser](ctx, v.TopLevel(kind))
-		if err != nil {
-			return nil, err
-		}
-		runs = append(runs, listed...)
-	}
-	return runs, nil
+	err := cluster.EachTopLevel(ctx, v.Client, []string{crds.KindPipelineRun, crds.KindTaskRun}, func(_ string, run *claimUser) { runs = append(runs, run) })
+	return runs, err
 }
 
 // ownerOf returns the first owner of a PVC that still exists, or nil. A PVC has two owners while a run takes it over.

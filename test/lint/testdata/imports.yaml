@@ -282,12 +282,12 @@ internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/gr
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, crds/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
   internal/cli/terminal, reconcile/call, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/definitions, internal/cli/git,
-  internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency, reconcile/coschedule,
-  reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli/cluster, internal/cli/terminal, internal/controller/config,
-  internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git, reconcile/rerun, reconcile/resolution,
-  test/util/golden, test/util/require, test/util/testserver]
+internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/command, internal/cli/definitions,
+  internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency,
+  reconcile/coschedule, reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
+internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
+  internal/controller/config, internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git,
+  reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
 internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/base/pure, internal/cli/cluster, internal/cli/command,
   internal/cli/runspec, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,

@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
@@ -97,17 +96,15 @@ type listedRun struct {
 
 // listRuns returns the top-level runs, newest first.
 func listRuns(ctx context.Context, client *cluster.Client) (runs []listedRun, _ error) {
-	for _, kind := range []string{crds.KindPipelineRun, crds.KindTaskRun} {
-		err := cluster.Each(ctx, func() *rest.Request { return client.TopLevel(kind) }, func(run *listedRun) {
-			// A TaskRun that belongs to a run, but is not one of its tasks, copies that run's files.
-			owner := cmp.Or(run.Metadata.OwnerReferences...).Kind
-			if run.Kind, run.Metadata.OwnerReferences = kind, nil; kind == crds.KindPipelineRun || owner != crds.KindPipelineRun && owner != crds.KindTaskRun {
-				runs = append(runs, *run)
-			}
-		})
-		if err != nil {
-			return nil, fmt.Errorf("list %ss: %w", kind, err)
+	err := cluster.EachTopLevel(ctx, client, []string{crds.KindPipelineRun, crds.KindTaskRun}, func(kind string, run *listedRun) {
+		// A TaskRun that belongs to a run, but is not one of its tasks, copies that run's files.
+		owner := cmp.Or(run.Metadata.OwnerReferences...).Kind
+		if run.Kind, run.Metadata.OwnerReferences = kind, nil; kind == crds.KindPipelineRun || owner != crds.KindPipelineRun && owner != crds.KindTaskRun {
+			runs = append(runs, *run)
 		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	// Creation times are whole seconds. Break a tie as --last does.
 	slices.SortFunc(runs, func(a, b listedRun) int {

@@ -110,10 +110,9 @@ func pipelineOf(r *run) string {
 }
 
 // findRuns returns the top-level runs of a pipeline. name may also be that of a run.
-func findRuns(ctx context.Context, client *cluster.Client, name string) ([]*run, error) {
-	runs, err := cluster.List[run](ctx, client.TopLevel(crds.KindPipelineRun))
-	if err != nil {
-		return nil, fmt.Errorf("list PipelineRuns: %w", err)
+func findRuns(ctx context.Context, client *cluster.Client, name string) (runs []*run, _ error) {
+	if err := cluster.EachTopLevel(ctx, client, []string{crds.KindPipelineRun}, func(_ string, r *run) { runs = append(runs, r) }); err != nil {
+		return nil, err
 	}
 	if i := slices.IndexFunc(runs, func(r *run) bool { return r.Name == name }); i >= 0 {
 		name = pipelineOf(runs[i])
