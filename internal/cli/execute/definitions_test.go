@@ -161,14 +161,15 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 		pipeline = `Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
   {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
   {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: old-test}]}},
-  {name: deploy, when: [{cel: "false"}], taskRef: {name: deploy}, description: old-task}]}}`
+  {name: deploy, when: [{cel: "false"}], taskRef: {name: deploy}, description: old-task}],
+  finally: [{name: report, when: [{input: $(tasks.status), operator: in, values: [Failed]}], taskSpec: {steps: [{image: old-report}]}}]}}`
 		push   = "git add .; " + commit + " -m first; git update-ref refs/remotes/origin/main HEAD; "
 		unused = ", which this run does not use"
 	)
 	later := func(file string) string {
 		return "echo " + file + " > .git/info/exclude; " + push + "rm .git/info/exclude"
 	}
-	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}]}}`)
+	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}, {name: report}]}}`)
 	for change, want := range map[string]string{
 		push + "mv deploy.yaml b.yaml":                                  "",
 		push + "git mv ci.yaml b.yaml; " + commit + " -m move":          "",
@@ -177,6 +178,7 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 		push + "sed s/old/new/ deploy.yaml > b.yaml; rm deploy.yaml":    `b.yaml has your changes to Task "deploy"` + unused,
 		push + "sed s/old-task/new/ ci.yaml > b.yaml; rm ci.yaml":       `b.yaml has your changes to task "deploy"` + unused,
 		push + "sed 's/name: deploy/name: other/' deploy.yaml > b.yaml": "",
+		push + "sed s/old-report/new/ ci.yaml > b.yaml; rm ci.yaml":     `b.yaml has your changes to task "report"` + unused,
 		later("clone.yaml"):  "",
 		later("deploy.yaml"): `deploy.yaml has your changes to Task "deploy"` + unused,
 		later("deploy.yaml") + "; git add .; " + commit + " -m not-pushed": `deploy.yaml has your changes to Task "deploy"` + unused,

@@ -91,7 +91,8 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 // omittedEdits names the tasks of spec that args omits, and that an earlier spec lacks in that form.
 func omittedEdits(earlierJSON string, spec *crds.PipelineSpec, args Arguments) (names []string) {
 	for _, t := range runspec.Tasks(spec) {
-		if args.omits(t.Name) && !strings.Contains(earlierJSON, jsonOf(t)) {
+		expected := earlierJSON == "{}" && dependsOnOutcome(t) // a new pipeline cannot both succeed and report a failure
+		if args.omits(t.Name) && !expected && !strings.Contains(earlierJSON, jsonOf(t)) {
 			names = append(names, fmt.Sprintf("task %q", t.Name))
 		} else if t.PipelineSpec != nil {
 			names = append(names, omittedEdits(earlierJSON, t.PipelineSpec, Arguments{skipped: args.skipped})...)
