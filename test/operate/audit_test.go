@@ -117,17 +117,21 @@ func (w *auditRecorder) tektonsWritesAfterTakeover(ns, run string) []audit.Reque
 	})
 }
 
-// next finds the new leader, which is the first eligible pod to renew the Lease after the given time. It returns that renewal, the
-// pod's next write, and whether the audit log contains both yet.
+// next finds the new leader, which is the first eligible pod to renew the Lease and then write after the given time. It returns that
+// renewal and write, and whether the audit log contains both yet. A renewal is not enough, because a killed leader's last one may arrive late.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	renewal, held := first(w.renewals, after, eligible)
-	if !held {
-		return renewal, write, false
+	for _, write := range w.writes {
+		if !write.Received.After(after) || !eligible(write.Pod) {
+			continue
+		}
+		renewal, held := first(w.renewals, after, func(pod string) bool { return pod == write.Pod })
+		if held && renewal.Received.Before(write.Received) {
+			return renewal, write, true
+		}
 	}
-	write, both = first(w.writes, renewal.Received, func(pod string) bool { return pod == renewal.Pod })
-	return renewal, write, both
+	return renewal, write, false
 }
 
 func first(of []audit.Request, after time.Time, eligible func(pod string) bool) (found audit.Request, is bool) {
@@ -140,6 +144,26 @@ func first(of []audit.Request, after time.Time, eligible func(pod string) bool) 
 		}
 	}
 	return found, is
+}
+
+func TestLateRequestOfAKilledLeaderDoesNotHideTheNextLeader(t *testing.T) {
+	killed := time.Now()
+	by := func(pod string, after time.Duration) audit.Request {
+		return audit.Request{Pod: pod, Received: killed.Add(after)}
+	}
+	for name, w := range map[string]*auditRecorder{
+		"renewal": {renewals: []audit.Request{by("old", time.Second), by("new", 16*time.Second)}},
+		"write":   {renewals: []audit.Request{by("new", 16*time.Second)}, writes: []audit.Request{by("old", time.Second)}},
+	} {
+		anyPod := func(string) bool { return true }
+		if _, _, both := w.next(killed, anyPod); both {
+			t.Errorf("late %s: found a leader that has not written", name)
+		}
+		w.writes = append(w.writes, by("new", 21*time.Second))
+		if renewal, write, _ := w.next(killed, anyPod); renewal.Pod != "new" || write.Received.Sub(killed) != 21*time.Second {
+			t.Errorf("late %s: got the renewal %+v and the write %+v", name, renewal, write)
+		}
+	}
 }
 
 // checkOnlyLeaderWrote fails the test if a replica wrote to an object in a test namespace while another replica held the Lease.
