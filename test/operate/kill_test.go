@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -40,11 +39,9 @@ type failureMode struct {
 }
 
 var (
-	killed = failureMode{"killed, and started again", 20 * time.Second, true, kill, nil}
-	// Without a standby, the test sets no limit, because the kubelet decides when a replica starts again.
-	killedAlone = failureMode{"killed before the standby had started again", 0, true, kill, nil}
-	gone        = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete, nil}
-	terminated  = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate, deleteAfterExit}
+	killed     = failureMode{"killed, and started again", 20 * time.Second, true, kill, nil}
+	gone       = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete, nil}
+	terminated = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate, deleteAfterExit}
 	// The test sets no failover deadline for pod deletion, because the kubelet decides when to send SIGTERM.
 	deleted = failureMode{"its pod is deleted", 0, false, remove, nil}
 )
@@ -139,17 +136,6 @@ func (c *cluster) leader(t *testing.T, allReady bool) (leader *corev1.Pod) {
 	return leader
 }
 
-// hasStandby reports whether a replica other than the leader has a process. It need not be ready.
-func (c *cluster) hasStandby(t *testing.T, leader *corev1.Pod) bool {
-	t.Helper()
-	pods, err := c.CoreV1().Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
-	must(t, err)
-	return slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool {
-		pids, _ := cgroup.Find(string(pod.UID), "millrace") // a pod without a cgroup has no process
-		return pod.Name != leader.Name && len(pids) > 0
-	})
-}
-
 func isReady(pod corev1.Pod) bool {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == corev1.PodReady {
@@ -173,9 +159,6 @@ func createProbe(t *testing.T, c *cluster) {
 func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h failover, line string) {
 	t.Helper()
 	leader := c.leader(t, !how.back)
-	if how.back && !c.hasStandby(t, leader) {
-		how = killedAlone
-	}
 	pid := process(t, leader)
 	at := time.Now()
 	how.do(t, c, leader)
