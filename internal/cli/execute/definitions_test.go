@@ -169,6 +169,11 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 	later := func(file string) string {
 		return "echo " + file + " > .git/info/exclude; " + push + "rm .git/info/exclude"
 	}
+	// If the earlier version is not valid, any task may have changed.
+	repaired := "mv ci.yaml .git/; sed 's/finally: /finally: a, other: /' .git/ci.yaml > ci.yaml; " + push + "mv .git/ci.yaml ."
+	eachOmittedTask := pure.Map([]string{"deploy", "fetch", "report"}, func(task string) string {
+		return fmt.Sprintf("ci.yaml has your changes to task %q", task) + unused
+	})
 	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}, {name: report}]}}`)
 	for change, want := range map[string]string{
 		push + "mv deploy.yaml b.yaml":                                  "",
@@ -183,6 +188,7 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 		later("deploy.yaml"): `deploy.yaml has your changes to Task "deploy"` + unused,
 		later("deploy.yaml") + "; git add .; " + commit + " -m not-pushed": `deploy.yaml has your changes to Task "deploy"` + unused,
 		later("ci.yaml"): `ci.yaml has your changes to task "deploy"` + unused,
+		repaired:         strings.Join(eachOmittedTask, "\n"),
 		"rm -rf .git":    "",
 	} {
 		n := newNamespace(t, "ci.yaml"+head+pipeline, "deploy.yaml=---\n"+head[1:]+"Task, metadata: {name: deploy}, spec: {steps: [{image: old}]}}\n",

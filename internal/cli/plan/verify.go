@@ -73,8 +73,8 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 	if before == nil && !isUsed(Arguments{}) || before != nil && pure.Same(before.Typed, after.Typed) {
 		return nil
 	}
-	args := p.args
-	if before == nil { // a new pipeline needs its clone, although the working tree replaces it
+	args, isNew := p.args, before == nil
+	if isNew { // a new pipeline needs its clone, although the working tree replaces it
 		before, args.substitution = &lint.Object{}, nil
 	}
 	for _, run := range runs {
@@ -85,17 +85,17 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 	if !isUsed(args) {
 		return []string{definitions.Describe(after)}
 	}
-	return omittedEdits(jsonOf(definitions.PipelineSpecOf(before)), definitions.PipelineSpecOf(after), args)
+	return omittedEdits(jsonOf(definitions.PipelineSpecOf(before)), definitions.PipelineSpecOf(after), args, isNew)
 }
 
 // omittedEdits names the tasks of spec that args omits, and that an earlier spec lacks in that form.
-func omittedEdits(earlierJSON string, spec *crds.PipelineSpec, args Arguments) (names []string) {
+func omittedEdits(earlierJSON string, spec *crds.PipelineSpec, args Arguments, isNew bool) (names []string) {
 	for _, t := range runspec.Tasks(spec) {
-		expected := earlierJSON == "{}" && dependsOnOutcome(t) // a new pipeline cannot both succeed and report a failure
+		expected := isNew && dependsOnOutcome(t) // a new pipeline cannot both succeed and report a failure
 		if args.omits(t.Name) && !expected && !strings.Contains(earlierJSON, jsonOf(t)) {
 			names = append(names, fmt.Sprintf("task %q", t.Name))
 		} else if t.PipelineSpec != nil {
-			names = append(names, omittedEdits(earlierJSON, t.PipelineSpec, Arguments{skipped: args.skipped})...)
+			names = append(names, omittedEdits(earlierJSON, t.PipelineSpec, Arguments{skipped: args.skipped}, isNew)...)
 		}
 	}
 	return names
