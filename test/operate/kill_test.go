@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -136,6 +137,18 @@ func (c *cluster) leader(t *testing.T, allReady bool) (leader *corev1.Pod) {
 	return leader
 }
 
+// awaitStandby waits until two replicas have a process. Without a standby, a failover would measure how fast the kubelet restarts a container.
+func (c *cluster) awaitStandby(t *testing.T) {
+	t.Helper()
+	testcluster.Eventually(t, 3*time.Minute, "the kubelet to start the standby", func() bool {
+		pods, err := c.CoreV1().Pods(system).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/component=controller"})
+		return err == nil && len(slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool {
+			pids, _ := cgroup.Find(string(pod.UID), "millrace") // after an error, look again
+			return len(pids) == 0
+		})) >= 2
+	})
+}
+
 func isReady(pod corev1.Pod) bool {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == corev1.PodReady {
@@ -158,6 +171,7 @@ func createProbe(t *testing.T, c *cluster) {
 // endLeader stops the leader, and measures the time until the next leader's first write.
 func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h failover, line string) {
 	t.Helper()
+	c.awaitStandby(t)
 	leader := c.leader(t, !how.back)
 	pid := process(t, leader)
 	at := time.Now()
