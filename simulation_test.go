@@ -406,6 +406,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=87162982 workload="definitions" chaos=1`,
 		// After a wait for quota, the controller sees the pod late while the server's clock is ahead. The run must start when the pod was created.
 		`seed=580868529 workload="features" chaos=1`,
+		// A starting pod loses its labels, and another client keeps editing its run. The controller must not send a create for each edit.
+		`seed=789787589 workload="features" chaos=1`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.

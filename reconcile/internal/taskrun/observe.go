@@ -127,9 +127,7 @@ func (p *Pass) observePod(ctx context.Context, bypassCache bool) error {
 			p.Pod = &pod
 			return nil
 		}
-		// Trust a cache miss unless the steps are running. A running pod that lost its label is not
-		// cached, so it is read from the API server below.
-		if !ok && (!status.StepsStarted(p.Run.Status.Steps) || p.Run.IsDone()) {
+		if !ok && !p.mayHaveUncachedPod() {
 			return nil
 		}
 		// A cached pod without containers is corrupt: an object of another kind was decoded as a
@@ -148,6 +146,12 @@ func (p *Pass) observePod(ctx context.Context, bypassCache bool) error {
 		}
 	}
 	return p.readPod(ctx)
+}
+
+// mayHaveUncachedPod reports whether a miss in the pod cache needs a read from the API server. A pod that lost its
+// label is not cached. The run may have one if its steps are running, or if the last read found one.
+func (p *Pass) mayHaveUncachedPod() bool {
+	return !p.Run.IsDone() && (status.StepsStarted(p.Run.Status.Steps) || p.store.getActiveState(p.Key).uncachedAttempt == currentAttempt(p.Run))
 }
 
 // readPod reads the pod from the API server, and makes the next reconcile wait for the pod cache.

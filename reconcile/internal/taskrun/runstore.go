@@ -56,6 +56,7 @@ type activeRun struct {
 	// rejectedAttempt is the attempt whose pod was rejected. Creation is retried at retryCreateAt.
 	rejectedAttempt attemptID
 	retryCreateAt   time.Time
+	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
 	kept            notes.Set   // see Pass.Keep
@@ -181,10 +182,13 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 		m.freeActiveState(key, p.Run.UID)
 	default:
 		m.updateActiveState(key, func(a *activeRun) {
-			a.missingFromRunCache = false
+			a.missingFromRunCache, a.uncachedAttempt = false, attemptID{}
 			attempt := currentAttempt(p.Run)
 			if p.Pod != nil {
 				a.retryCreateAt, a.secrets = time.Time{}, cachedSecrets{}
+				if p.PodUncached {
+					a.uncachedAttempt = attempt
+				}
 				if runUIDOf(p.Pod) == attempt.runUID && status.PodStarted(p.Pod) {
 					a.markStarted(attempt)
 					a.lastEventCheck = plan.EventCheck{}
