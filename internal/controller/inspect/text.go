@@ -122,7 +122,7 @@ func (e Event) summary() string {
 	case stageWorker:
 		return e.describeReconcile()
 	case stagePredicate:
-		return fmt.Sprintf("%s: dropped by %s%s", e.Cause, e.Predicate, e.latencyText())
+		return fmt.Sprintf("%s: dropped: %s%s", e.Cause, e.Predicate, e.latencyText())
 	default:
 		return e.describeEnqueue()
 	}
