@@ -408,6 +408,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=580868529 workload="features" chaos=1`,
 		// A starting pod loses its labels, and another client keeps editing its run. The controller must not send a create for each edit.
 		`seed=789787589 workload="features" chaos=1`,
+		// A relist has an item without a readable name. That run must stay cached, or a newer run of its concurrency group starts first.
+		`seed=1046154888 workload="features" chaos=1`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.

@@ -7,7 +7,6 @@ import (
 	"iter"
 	"net/http"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -32,8 +31,6 @@ type source struct {
 	synced    chan struct{}
 
 	minResyncPeriod time.Duration // fixed when the informer starts
-	// sawUnnamed is true if the latest list had an object whose name was unreadable. The reflector then lists again.
-	sawUnnamed atomic.Bool
 
 	// Only the reflector uses the fields below.
 	unlisted map[types.NamespacedName]bool   // the stored keys that the current list has not returned; nil between lists
@@ -54,11 +51,6 @@ func (b *byteCache) newSource(i *informer, mapping *meta.RESTMapping, namespace 
 	httpClient := *b.opts.HTTPClient
 	if i.form == metadataForm {
 		watch.Kind, httpClient.Transport = "", metadataOnly{cmp.Or(httpClient.Transport, http.DefaultTransport)}
-	}
-	watch.Trace.Refused = func(r reflector.Refusal) {
-		if r.Key.Name == "" {
-			s.sawUnnamed.Store(true)
-		}
 	}
 	unlimited := rest.CopyConfig(b.rest)
 	unlimited.QPS, unlimited.RateLimiter = -1, nil
@@ -121,7 +113,6 @@ func (s *source) snapshot() iter.Seq[object] {
 // Begin implements reflector.Sink.
 func (s *source) Begin() {
 	s.unlisted, s.changed, s.rejected = map[types.NamespacedName]bool{}, map[types.NamespacedName]object{}, map[types.NamespacedName]bool{}
-	s.sawUnnamed.Store(false)
 	for o := range s.snapshot() {
 		s.unlisted[o.key()] = true
 	}
@@ -161,6 +152,9 @@ func (s *source) Item(o *wire.Object) error {
 // Keep implements reflector.Sink.
 func (s *source) Keep(key types.NamespacedName) {
 	delete(s.unlisted, key)
+	if key.Name == "" {
+		clear(s.unlisted) // the object may be any of them
+	}
 	s.rejected[key] = true
 }
 
@@ -172,7 +166,7 @@ func (s *source) Commit(string) {
 	defer i.mu.Unlock()
 	var events []event
 	for key := range s.unlisted {
-		if old := i.lookup(key); old.exists() && !s.sawUnnamed.Load() {
+		if old := i.lookup(key); old.exists() {
 			events = append(events, event{old: old, tombstone: true})
 			i.applyLocked(key, old, object{}, false)
 		}
@@ -272,7 +266,7 @@ func (s *source) prepare(o *wire.Object) (object, error) {
 // publishLocked queues events for the handlers. Before the source has synced, it drops them, because the handlers will get a snapshot.
 func (s *source) publishLocked(events ...iter.Seq[event]) {
 	if !isClosed(s.synced) {
-		if len(s.rejected) == 0 && !s.sawUnnamed.Load() {
+		if len(s.rejected) == 0 {
 			s.informer.markSyncedLocked(s)
 		}
 		return

@@ -50,6 +50,7 @@
 //  9. A resync queues a Sync delta for each cached object without a pending delta.
 //  10. After Close, Pop drains the queue before it returns ErrClosed.
 //  11. A list does not delete an object that it contains but that could not be parsed.
+//     If that object's name is unreadable, all deletions wait for the next list.
 //  12. Refetching a single object does not advance Entry.ResourceVersion.
 //  13. Incoming objects may be borrowed. Queued objects own their memory.
 //  14. A slow consumer never blocks a watch, and the queue holds one entry per key.

@@ -20,9 +20,13 @@ func (f *FIFO) Gone(key types.NamespacedName) {
 }
 
 // Keep records that the current list contains key, although its object could not be parsed. Commit
-// then does not delete the cached version. Keep has no effect between lists.
+// then does not delete the cached version. A key without a name may be any object, so Commit then
+// deletes nothing. Keep has no effect between lists.
 func (f *FIFO) Keep(key types.NamespacedName) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.markListedLocked(key)
+	if key.Name == "" {
+		clear(f.notYetListed)
+	}
 }

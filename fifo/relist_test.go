@@ -81,6 +81,15 @@ func TestRelistKeepsAnObjectBeingProcessedIfItsListItemIsUnparsable(t *testing.T
 	r.expect("Bookmark →2")
 }
 
+// Guarantee 11: an item without a readable name may be any of the objects that the list seems to lack.
+func TestRelistWithUnnamedItemDeletesNoUnlistedObject(t *testing.T) {
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"), obj(t, "d", "u4", "1"))
+	r.do("begin =a/u1@2 ? -d/u4@8 commit@9")
+	r.expect("a Updated u1@2 →1", "d Deleted u4@8 →9")
+	r.do("? begin =a/u1@2 =b/u2@1 commit@10")
+	r.expect("c Deleted u3 unseen →10")
+}
+
 // A streaming list can deliver live watch events before its final bookmark.
 func TestWatchEventsDuringStreamingListAreMergedIntoTheList(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))

@@ -27,7 +27,7 @@
 //
 //  1. No object is skipped silently. If an object cannot be parsed or the sink rejects
 //     it, its key is quarantined and refetched. If the key is unknown, a relist follows.
-//  2. An incomplete list deletes nothing. Neither does an unparsable item with a key.
+//  2. An incomplete list deletes nothing. Neither does an unparsable item.
 //  3. The first list is a consistent read. Later lists are never older than the sink's
 //     data, unless the server itself has gone backward.
 //  4. Lists are not buffered: each object goes to the sink as soon as it arrives.

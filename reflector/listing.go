@@ -77,9 +77,7 @@ func (l *listProgress) skipItem(err error) {
 	refusal := refusalFromParseError(err)
 	l.reflector.reportRejection(refusal)
 	l.needsRelist = !l.reflector.addToQuarantine(refusal) || l.needsRelist
-	if refusal.Key.Name != "" {
-		l.reflector.sink.Keep(refusal.Key)
-	}
+	l.reflector.sink.Keep(refusal.Key)
 }
 
 func (l *listProgress) commit(resourceVersion string, summary List) {

@@ -189,6 +189,7 @@ func TestUnparsableListItemDoesNotDeleteCachedObject(t *testing.T) {
 			1m0s refused odd
 			1m0s keep odd
 			1m0s refused
+			1m0s keep
 			1m0s item c@11
 			1m0s commit 20
 			1m0s relisted: expired

@@ -23,7 +23,8 @@ type Sink interface {
 	// Item delivers one object of the list.
 	Item(*wire.Object) error
 	// Keep reports a listed object that could not be parsed, so that Commit does not delete it. If
-	// even the key is unreadable, the object appears deleted until a later list returns it.
+	// even the name is unreadable, key.Name is empty. The object may then be any unlisted one, so
+	// Commit should delete none of them. The reflector lists again.
 	Keep(key types.NamespacedName)
 	// Commit ends a list that is complete as of resourceVersion. Unlisted objects no longer exist.
 	Commit(resourceVersion string)
