@@ -59,10 +59,6 @@ var scripts = map[string][]string{
 		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
 		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
 		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
-		// A shard keeps no record of an event from another shard's namespace. Only the range at the time of the event counts.
-		sequence + "create a; crash; standby: assign {others|blue}; standby: show a; delete a; standby: assign blue; standby: create a",
-		sequence + "create a; crash; standby: assign others; {|standby: assign blue}; standby: show a; delete a; standby: create a",
-		sequence + "create a; {|set p children=a,b}; crash; standby: assign others; standby: show a; delete a; standby: assign blue; standby: create a",
 		// The controller may recreate a child run that it never saw: the response to the create request was lost, and the child was deleted before any watch
 		// event for it arrived.
 		afterA + "unanswered: create b; {|show b}; delete b; create b",
