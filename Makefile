@@ -220,7 +220,7 @@ sim-random: ### sim random: SEEDS (100) runs with random faults, starting at see
 
 sim-features: ### sim features: random faults on concurrency groups, reruns and cleanup, with a leader and then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)
-	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,ShardsWriteOnly)
+	@WORKLOAD=features SHARDED=1 $(MAKE) sim FROM=$(FROM)
 
 sim-definitions: ### sim definitions: random faults on runs that share remote definitions, with pushes and cleanup
 	@WORKLOAD=definitions $(MAKE) sim FROM=$(FROM)

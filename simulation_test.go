@@ -47,6 +47,7 @@ import (
 //	WORKLOAD=trust            use the workload for the files that caches and reuse keys pass between runs
 //	WORKLOAD=definitions      use the workload for runs that share remote definitions
 //	REGISTRY=1                pass the workload's workspaces through a registry
+//	SHARDED=1                 run four shards instead of a leader
 //	REPLAYS=20 [SEEDS, FROM]  run each seed this many times and compare the hashes
 //	PLANS=all                 systematic plans: every crash, and a sample of the others chosen by FROM
 //	PLANS=every, PLANS=10     every systematic plan, or this many of each kind
@@ -110,9 +111,13 @@ func simulate(t *testing.T, p simulation.Plan) *simulation.Result {
 
 // installedFor returns the controller to simulate and its RBAC permissions. For the workloads that use cleanup, it enables pruning and
 // adds the permissions from manifests/components/pruning.
-func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
+func installedFor(t *testing.T, p simulation.Plan) (simulation.Program, []simulation.Grant) {
 	t.Helper()
+	var flags []string
 	grants := granted(t)
+	if p.Sharded {
+		flags, grants = append(flags, fmt.Sprint("--shards=", shards)), append(grants, readGrants(t, shardedRBAC)...)
+	}
 	if slices.Contains([]string{simulation.Features, simulation.Retests, simulation.Definitions, simulation.Prestart, simulation.Controls}, p.Workload) {
 		flags = append(flags, "--prune-interval=23s")
 		grants = append(grants, []simulation.Grant{
@@ -131,9 +136,11 @@ func simulateWith(t *testing.T, p simulation.Plan, program simulation.Program, g
 	silenceKlog(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // use one thread, as worker processes do, so that a failure from a worker reproduces here
 	rand.Seed(int64(p.Seed))                        //nolint:staticcheck // client-go draws its jitter from the global source
-	synctest.Test(t, func(*testing.T) {
-		r = simulation.Simulate(p, simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
-	})
+	c := simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}
+	if p.Sharded {
+		c.Replicas, c.Invariants, c.Stagger = shards, simulation.ShardedInvariants(), true
+	}
+	synctest.Test(t, func(*testing.T) { r = simulation.Simulate(p, c) })
 	return r
 }
 
@@ -189,7 +196,7 @@ func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simul
 
 func randomPlan(seed int) simulation.Plan {
 	p := simulation.RandomPlan(cmp.Or(os.Getenv("WORKLOAD"), simulation.Random), schedule.Seed(seed))
-	p.Registry = os.Getenv("REGISTRY") != ""
+	p.Registry, p.Sharded = os.Getenv("REGISTRY") != "", os.Getenv("SHARDED") != ""
 	return p
 }
 
@@ -410,6 +417,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=789787589 workload="features" chaos=1`,
 		// A relist has an item without a readable name. That run must stay cached, or a newer run of its concurrency group starts first.
 		`seed=1046154888 workload="features" chaos=1`,
+		// A started pod is deleted, and its namespace moves before the status shows the start. The new shard had dropped the pod's events (invariant I3).
+		`seed=708779078 workload="features" chaos=1 sharded=true`,
+		// The same happens to a child run that childReferences does not list yet.
+		`seed=200683440 workload="features" chaos=1 sharded=true`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.
@@ -619,22 +630,8 @@ func TestFaultScenariosBreakNoInvariant(t *testing.T) {
 	}
 }
 
-// simulateSharded runs a plan with four sharded replicas. The server does not filter watches by shard.
-func simulateSharded(t *testing.T, p simulation.Plan) (r *simulation.Result) {
-	t.Helper()
-	silenceKlog(t)
-	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter from the global source
-	program, grants := installedFor(t, p, "--shards=4")
-	synctest.Test(t, func(*testing.T) {
-		r = simulation.Simulate(p, simulation.Config{
-			Program:  program,
-			Grants:   append(grants, readGrants(t, shardedRBAC)...),
-			Replicas: 4, Invariants: simulation.ShardedInvariants(), Stagger: true,
-			RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
-		})
-	})
-	return r
-}
+// shards is the number of replicas in a sharded plan. The simulated server does not filter watches by shard.
+const shards = 4
 
 // shardedRBAC is the file with the RBAC permissions that the sharded Kustomize overlay adds.
 const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
@@ -643,7 +640,13 @@ const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
 const sharedEnv = "SHARED"
 
 // shardedPlans returns the plans for sharded simulations. They run sequentially, without worker processes.
-func shardedPlans() []simulation.Plan { return seeds(cmp.Or(fromEnvironment(sharedEnv, 0), fewSeeds)) }
+func shardedPlans() []simulation.Plan {
+	plans := seeds(cmp.Or(fromEnvironment(sharedEnv, 0), fewSeeds))
+	for i := range plans {
+		plans[i].Sharded = true
+	}
+	return plans
+}
 
 // Under random crashes, restarts and partitions, each write must come from the shard that owns the namespace at that
 // time. Every permission that the sharded overlay adds must be used.
@@ -651,11 +654,9 @@ func TestShardsWriteOnlyTheirNamespaces(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
 	for _, p := range shardedPlans() {
-		r := simulateSharded(t, p)
+		r := simulate(t, p)
 		if len(r.Violations) > 0 {
-			text, html := r.Report(revision())
-			t.Errorf("%v: %v\n  again: WORKLOAD=%s SHARED=1 FROM=%d go test -run %s .\n%s",
-				p, r.Violations, p.Workload, p.Seed, t.Name(), writeReports(t, fmt.Sprint("sharded-", p.Seed), text, html))
+			t.Error(shrinkAndExplain(t, r))
 		}
 		for g, n := range r.Facts.Used {
 			used[g] += n
@@ -671,7 +672,7 @@ func TestShardsWriteOnlyTheirNamespaces(t *testing.T) {
 // In this plan, a request outlasts the drain timeout while a shard's range changes.
 func TestShardKeepsRunningAfterAnInterruptedDrain(t *testing.T) {
 	onlyIf(t)
-	r := simulateSharded(t, simulation.RandomPlan(simulation.Features, 580868158))
+	r := simulate(t, simulation.Plan{Seed: 580868158, Workload: simulation.Features, Chaos: 1, Sharded: true})
 	if len(r.Violations) > 0 {
 		t.Error(r.Violations)
 	}
@@ -683,9 +684,9 @@ func TestShardKeepsRunningAfterAnInterruptedDrain(t *testing.T) {
 func TestShardedSimulationIsDeterministic(t *testing.T) {
 	onlyIf(t, replaysEnv)
 	for _, p := range shardedPlans() {
-		first := simulateSharded(t, p)
+		first := simulate(t, p)
 		for range fromEnvironment(replaysEnv, fewReplays) - 1 {
-			if diff := difference(first, simulateSharded(t, p)); diff != "" {
+			if diff := difference(first, simulate(t, p)); diff != "" {
 				t.Errorf("%s: %s", p, diff)
 				break
 			}

@@ -47,6 +47,7 @@ type Facts struct {
 	writer  string               // the replica that most recently wrote a run, pod or PVC
 	gone    map[string]bool      // the controller processes that were killed or have exited
 	renewed map[string]time.Time // when each controller process last wrote a Lease
+	ranges  map[string]string    // the namespace range in the shard Lease that each controller process last wrote
 	exits   []exit
 	leaks   string // stacks of leaked goroutines
 	logs    lockedBuffer
@@ -85,6 +86,7 @@ func newFacts(p Plan, c Config) *Facts {
 		config: c, start: time.Now(), faultless: p.Chaos == 0 && p.Crash == nil && p.StaleRestart == nil && p.MissedEvent == nil,
 		runs: map[types.UID]*Run{}, podsByUID: map[types.UID]*Pod{}, pvcExists: map[types.NamespacedName]bool{},
 		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, gone: map[string]bool{}, renewed: map[string]time.Time{},
+		ranges: map[string]string{},
 	}
 }
 
@@ -100,6 +102,9 @@ func (f *Facts) see(e apiserver.Exchange) {
 			f.Counts["leases_regained"]++
 		}
 		f.renewed[e.Actor] = e.At
+		if e.After != nil {
+			f.ranges[e.Actor] = e.After.GetAnnotations()["millrace/claim"]
+		}
 	}
 	if isController(e.Actor) && work(e.Request) {
 		if f.writer != "" && f.writer != replicaOf(e.Actor) {
@@ -127,6 +132,9 @@ func (f *Facts) see(e apiserver.Exchange) {
 
 // seeEvent records that a watch has delivered an object to a controller process.
 func (f *Facts) seeEvent(e apiserver.Event) {
+	if f.outsideShard(e.Watch.Actor, e.Object.GetNamespace()) {
+		return
+	}
 	if run := f.runs[e.Object.GetUID()]; run != nil {
 		run.deliveredTo(e.Watch.Actor)
 	}

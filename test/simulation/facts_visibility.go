@@ -114,6 +114,13 @@ func (r *Run) writtenBy(actor string) {
 	}
 }
 
+// outsideShard reports whether a controller process has a shard that excludes the namespace. Such a process drops the namespace's watch events, so it
+// knows nothing of them if it gets the namespace later.
+func (f *Facts) outsideShard(actor, namespace string) bool {
+	shard := assignment{text: f.ranges[actor]}
+	return shard.text != "" && !shard.holds(namespace)
+}
+
 // deliveredTo records that a controller process received a watch event for the run.
 func (r *Run) deliveredTo(actor string) {
 	r.metBy(actor)

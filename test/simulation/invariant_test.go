@@ -45,6 +45,10 @@ var scripts = map[string][]string{
 	"I3": {
 		withPod + "{|report a Running running; set a pod=a-pod running}; lose-pod a; pod a",
 		withPod + "report a Running running; show-pod a; lose-pod a; {slow:|} pod a",
+		// A shard keeps no record of an event from another shard's namespace. Only the range at the time of the event counts.
+		withPod + "report a Running running; standby: assign {others|blue}; standby: show-pod a; lose-pod a; standby: assign blue; standby: pod a",
+		withPod + "report a Running running; {|set a pod=a-pod running}; standby: assign others; standby: show-pod a; lose-pod a; " +
+			"standby: assign blue; standby: pod a",
 		"taskrun a; {" + retried + "pod a|pod a -retry1}",
 		"taskrun a; {pvc a one|}; pod-with-pvc a one",
 		// A PVC may be recreated as long as no step of any attempt has started.
@@ -59,6 +63,10 @@ var scripts = map[string][]string{
 		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
 		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
 		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
+		// As for pods, an event from another shard's namespace is no record.
+		sequence + "create a; crash; standby: assign {others|blue}; standby: show a; delete a; standby: assign blue; standby: create a",
+		sequence + "create a; crash; standby: assign others; {|standby: assign blue}; standby: show a; delete a; standby: create a",
+		sequence + "create a; {|set p children=a,b}; crash; standby: assign others; standby: show a; delete a; standby: assign blue; standby: create a",
 		// The controller may recreate a child run that it never saw: the response to the create request was lost, and the child was deleted before any watch
 		// event for it arrived.
 		afterA + "unanswered: create b; {|show b}; delete b; create b",

@@ -20,6 +20,8 @@ type Plan struct {
 	Chaos float64
 	// Registry makes the workload's runs pass their workspaces through a registry.
 	Registry bool
+	// Sharded runs four sharded replicas instead of a leader and its standby.
+	Sharded bool
 	// Only lists the faults and user actions that may happen. If it is nil, all of them may. The function Shrink uses it to minimize a plan.
 	Only map[string]bool
 

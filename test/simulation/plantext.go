@@ -32,6 +32,9 @@ func (p Plan) String() string {
 	if p.Registry {
 		words = append(words, "registry=true")
 	}
+	if p.Sharded {
+		words = append(words, "sharded=true")
+	}
 	for _, name := range slices.Sorted(maps.Keys(p.Only)) {
 		words = append(words, "only="+quoted(name))
 	}
@@ -114,6 +117,8 @@ func (p *Plan) set(name, value string) (err error) {
 		}
 	case "registry":
 		p.Registry, err = strconv.ParseBool(value)
+	case "sharded":
+		p.Sharded, err = strconv.ParseBool(value)
 	case "only":
 		if p.Only == nil {
 			p.Only = map[string]bool{}
@@ -128,7 +133,7 @@ func (p *Plan) set(name, value string) (err error) {
 	case "unseen":
 		p.MissedEvent, err = parseUnseen(value)
 	default:
-		return fmt.Errorf("unknown key; use seed, workload, chaos, registry, only, crash, stale or unseen")
+		return fmt.Errorf("unknown key; use seed, workload, chaos, registry, sharded, only, crash, stale or unseen")
 	}
 	return err
 }

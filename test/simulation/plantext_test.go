@@ -14,6 +14,7 @@ func somePlans() []Plan {
 	pod := types.NamespacedName{Namespace: "blue", Name: "a-pod"}
 	return []Plan{
 		{Seed: 7, Workload: Random, Chaos: 1},
+		{Seed: 7, Workload: Features, Chaos: 1, Registry: true, Sharded: true},
 		{Seed: 1<<64 - 1, Workload: Random, Chaos: 0.25, Only: map[string]bool{}},
 		{Workload: Random, Chaos: 1, Only: map[string]bool{"another webhook's No: millrace-0.1 create pods/blue/a #1": true, `user "run": blue/a`: true}},
 		{Seed: 3, Workload: "one step", Crash: &Crash{Write: 2, When: apiserver.BeforeResponse}},

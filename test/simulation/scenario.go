@@ -33,6 +33,7 @@ func Scenarios() []Workload {
 		{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: invalidSettingAtStartup, check: reportsInvalidSetting("soon", fixedAt)},
 		{Name: hangs, Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
 		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
+		{Name: "only a watch shows a child", Duration: 2 * time.Minute, Users: childSeenOnlyInWatch},
 		lostFiles(),
 		{Name: "the only replica loses its Lease", Duration: 5 * time.Minute, Users: onlyReplicaLosesLease, check: leaseIsRegained},
 		{Name: "a leader returns with a stale cache", Replicas: 2, Duration: 7 * time.Minute, Users: leaderReturnsStale, check: leaseIsRegained},
@@ -250,6 +251,24 @@ func lateChildIsStopped(c checker) {
 				c.reportf("%s was created after %s completed, and %s; want it stopped within a minute", run, run.parent, run.progress())
 			}
 		}
+	})
+}
+
+// childSeenOnlyInWatch loses the response to the request that creates a TaskRun, and deletes the TaskRun before any run can be updated.
+// Only watch events tell the controller that the TaskRun existed, and the task must not run again.
+func childSeenOnlyInWatch(w *World) {
+	w.submits(soon, "blue", "p", pipelineRun(pipelineTask("a", "sleep=1m")).expecting(Expect{Reason: "Failed", Runs: once("a")}))
+	createsChild := func(r apiserver.Request) bool {
+		return isController(r.Actor) && r.Verb == "create" && r.Resource == "taskruns"
+	}
+	accessesRun := func(r apiserver.Request) bool {
+		return isController(r.Actor) && isRunResource(r.Resource) && r.Verb != "watch"
+	}
+	over := w.forbid("connection breaks after the server acted", createsChild, apiserver.Verdict{Lose: apiserver.BeforeResponse})
+	w.afterNext(func(e apiserver.Exchange) bool { return createsChild(e.Request) }, 0, func(apiserver.Exchange) {
+		over()
+		w.rejects(0, 15*time.Second, "503", accessesRun, shuttingDown())
+		w.run("taskruns", "blue", "p-a").delete()
 	})
 }
 

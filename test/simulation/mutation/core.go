@@ -213,6 +213,22 @@ func Mutations() []Mutation {
 `,
 		},
 		{
+			Name: "shard-forgets-start", Description: "a shard keeps no record of a pod's start in its own namespace", CaughtBy: "I3",
+			Dir: "reconcile/internal/taskrun", Plans: []simulation.Plan{{Seed: seed, Workload: "pod goes while its run cannot be written", Sharded: true}},
+			Old: `	if !slices.Contains(a.startedAttempts, attempt) {
+`,
+			New: `	if !slices.Contains(a.startedAttempts, attempt) && !mutated("shard-forgets-start") {
+`,
+		},
+		{
+			Name: "shard-forgets-child", Description: "a shard keeps no record of a deleted child run in its own namespace", CaughtBy: "I3",
+			Dir: "reconcile/internal/pipelinerun", Plans: []simulation.Plan{{Seed: seed, Workload: "only a watch shows a child", Sharded: true}},
+			Old: `		if !c.createConfirmed || p.hasChild(c.ID()) {
+`,
+			New: `		if !c.createConfirmed || p.hasChild(c.ID()) || mutated("shard-forgets-child") {
+`,
+		},
+		{
 			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",
 			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("a claim that is lost"),
 			Old: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse

@@ -36,6 +36,9 @@ func summarizePlan(p simulation.Plan) string {
 	if p.StaleRestart != nil {
 		return fmt.Sprintf("%s, and a restart with stale %s", p.Workload, p.StaleRestart.Resource)
 	}
+	if p.Sharded {
+		return p.Workload + ", with shards"
+	}
 	return p.Workload
 }
 
