@@ -1,6 +1,7 @@
 package settings_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,10 +20,15 @@ func FuzzSettings(f *testing.F) {
 	} {
 		f.Add(key, value)
 	}
+	f.Add("default-task-run-workspace-binding", " tyDir: {}\n")
 	f.Fuzz(func(t *testing.T, key, value string) {
 		runs, pipelines, complaints := load(map[string]string{key: value}, map[string]string{key: value})
 		for _, c := range complaints {
-			if c.Key != key || c.Value != strings.TrimSpace(value) {
+			trimmed := strings.TrimSpace(value)
+			if slices.ContainsFunc(settings.Keys(), func(k settings.Key) bool { return k.ConfigMap == c.ConfigMap && k.Name == key && k.Type() == "YAML" }) {
+				trimmed = strings.TrimRight(value, " \t\r\n") // the first line's indentation is part of a YAML value
+			}
+			if c.Key != key || c.Value != trimmed {
 				t.Errorf("setting %s to %q gave the complaint %+v, want one about that key and value", key, value, c)
 			}
 			if c.Fault == settings.Invalid && c.Wants == "" {
