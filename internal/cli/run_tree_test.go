@@ -145,11 +145,15 @@ func TestRunListsTheSecretKeysThatAClusterTaskNeeds(t *testing.T) {
 	server.Apply("tasks/team/unit", "spec: {steps: [{image: i, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}")
 	p := treeProject(t, "taskRef: {name: unit}")
 	code, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
-	require.Contains(t, errOut, `Secret "api": pass --secret api/token=env:VARIABLE`)
+	require.Contains(t, errOut, `Secret "api": run kubectl create secret generic api -n team --kubeconfig `+kubeconfig+" --from-literal=token=VALUE\n")
 	server.Apply("secrets/team/api", "data: {other: eA==}")
 	again, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
-	require.Contains(t, errOut, `Secret "api": add the key token, or pass --secret api/token=env:VARIABLE`)
+	require.Contains(t, errOut, "Secret \"api\": add the key token\n") // --secret cannot change a Task in the cluster
 	require.Equal(t, []int{code, again, len(server.Objects("pipelineruns"))}, []int{exitFailed, exitFailed, 0})
+
+	p = treeProject(t, "taskSpec: {steps: [{image: i, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}")
+	_, _, errOut = runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
+	require.Contains(t, errOut, `Secret "api": add the key token, or pass --secret api/token=env:VARIABLE`)
 }
 
 func TestFaultySecretFlagIsTheOnlyError(t *testing.T) {

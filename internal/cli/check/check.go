@@ -51,7 +51,7 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 			var exists bool
 			if lacking[i], exists = unmet(ctx, client, byObject[object]); len(lacking[i]) > 0 && exists {
 				lines[i] = "\n  " + object + ": add the key " + pure.List(slices.Compact(pure.Map(lacking[i], func(n plan.Need) string { return n.Key })))
-				if lacking[i][0].Kind == plan.KindSecret {
+				if lacking[i][0].Kind == plan.KindSecret && !slices.ContainsFunc(lacking[i], isByCluster) {
 					lines[i] += ", or " + advice(byObject[object], *client)
 				}
 			} else if len(lacking[i]) > 0 {
@@ -133,10 +133,12 @@ func advice(needs []plan.Need, client cluster.Client) string {
 		}
 	case crds.KindTask:
 		fix = "pass --from-hub " + name + " if it is in Tekton's catalog, or " + fix
-	case plan.KindSecret:
-		fix = "pass" + cmp.Or(each(" --secret "+name+"/%s=env:VARIABLE", key), " --secret "+name+"/KEY=file:PATH")
-	case plan.KindConfigMap:
-		fix = fmt.Sprintf("run kubectl create configmap %s %s%s", name, scope, cmp.Or(each(" --from-literal=%s=VALUE", key), " --from-file=PATH"))
+	case plan.KindSecret, plan.KindConfigMap:
+		kind := map[string]string{plan.KindSecret: "secret generic", plan.KindConfigMap: "configmap"}[needs[0].Kind]
+		fix = fmt.Sprintf("run kubectl create %s %s %s%s", kind, name, scope, cmp.Or(each(" --from-literal=%s=VALUE", key), " --from-file=PATH"))
+		if needs[0].Kind == plan.KindSecret && !slices.ContainsFunc(needs, isByCluster) {
+			fix = "pass" + cmp.Or(each(" --secret "+name+"/%s=env:VARIABLE", key), " --secret "+name+"/KEY=file:PATH")
+		}
 	case plan.KindClaim:
 		fix = "create it with kubectl apply -f FILE " + scope
 		if flags := each(" -w %s=new-pvc:1Gi", workspace); flags != "" {
@@ -145,6 +147,8 @@ func advice(needs []plan.Need, client cluster.Client) string {
 	}
 	return fix
 }
+
+func isByCluster(n plan.Need) bool { return n.ByCluster }
 
 // missingStorageClasses returns a line for each new PVC that no StorageClass can provision. That never blocks a run, because such a PVC
 // can bind to an existing volume.

@@ -26,7 +26,7 @@ func TestLoadAppliesNoDefaultsAndFindsTasksByName(t *testing.T) {
 	if task, err := in.Resolve(referrer, crds.KindTask, "one"); err != nil || task.Position() != "<stdin>:3" {
 		t.Errorf("one: %v, %v", task, err)
 	}
-	const want = `Task "two" is defined in <stdin>:5 and again in <stdin>:7: pass only one of them`
+	const want = `Task "two" is defined in <stdin>:5 and again in <stdin>:7: rename one, or keep only one`
 	if _, err := in.Resolve(referrer, crds.KindTask, "two"); err == nil || err.Error() != want {
 		t.Errorf("two: %v", err)
 	}

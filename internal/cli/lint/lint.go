@@ -69,7 +69,7 @@ func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) 
 	case 1:
 		return found[0], nil
 	default:
-		return nil, fmt.Errorf("%s %q is defined in %s and again in %s: pass only one of them", kind, name, found[0].Position(), found[1].Position())
+		return nil, fmt.Errorf("%s %q is defined in %s and again in %s: rename one, or keep only one", kind, name, found[0].Position(), found[1].Position())
 	}
 }
 

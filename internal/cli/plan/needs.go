@@ -32,6 +32,7 @@ type Need struct {
 	Task       string // the top-level pipeline task that needs the object, if known
 	Workspace  string // the workspace that binds it, if any
 	PerTask    bool   // taskRunSpecs names the ServiceAccount, so --service-account does not replace it
+	ByCluster  bool   // a Task in the cluster names the object, so --secret does not replace it
 	Key        string // of a Secret or ConfigMap, if known
 }
 
@@ -85,7 +86,7 @@ func (p *Plan) needsOf(t *sourceTask) (needs []Need) {
 	task, _, _ := strings.Cut(path.Join(t.path...), "/")
 	values := valuesOf(t.inherited, variables.Values(cmp.Or(t.spec, &crds.TaskSpec{}).Params, nil), t.params)
 	add := func(n Need) {
-		n.Task = task
+		n.Task, n.ByCluster = task, t.ref.Name != "" && n.Workspace == ""
 		n.Name, _ = p.inputs.Unmask(values.Text(n.Name)) // a variable or a placeholder makes the name invalid
 		if len(content.IsDNS1123Subdomain(n.Name)) == 0 && !slices.ContainsFunc(p.Secrets, func(s corev1.Secret) bool { return s.Name == n.Name }) {
 			needs = append(needs, n)

@@ -167,7 +167,7 @@ func (p *planner) checkRemainingTasks() error {
 		if len(p.args.Skip) > 0 {
 			return errors.New("--skip leaves no task that could test your files; skip fewer")
 		}
-		return fmt.Errorf("the run only clones, so nothing would test your files; %s", orAsWritten)
+		return fmt.Errorf("the run only clones, so nothing would test your files; check whether when expressions skip the other tasks, or %s", orAsWritten)
 	}
 	for _, t := range slices.DeleteFunc(slices.Clone(p.tasks), func(t *sourceTask) bool { return !p.runs(t) }) {
 		task := path.Join(t.path...)

@@ -141,6 +141,10 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			want: replaced,
 		},
 		"only a clone": {files: pipelineOfTasks(catalog), want: "error: the run only clones"},
+		"when skips all but the clone": {
+			files: pipelineOfTasks(catalog, scripted("test", `when: [{input: a, operator: in, values: [b]}], `, `make`)),
+			want:  "error: the run only clones, so nothing would test your files; check whether when expressions skip the other tasks",
+		},
 		"cleanup": {
 			files: pipelineOfTasks(scripted("init", "", `D=$(workspaces.ws.path); rm -rf "${D:?}"/*`), after("init"), makeTask),
 			want:  `task "fetch", task "init"`,
