@@ -45,7 +45,10 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 	for _, s := range sources {
 		var found []localDefinition
 		for name, versions := range s.Manifests(ctx, len(lookups) > 0) {
-			found = append(found, e.definitionsIn(filepath.Join(s.Dir, name), versions)...)
+			file := filepath.Join(s.Dir, name)
+			if found = append(found, e.definitionsIn(file, versions)...); len(versions) > 1 {
+				warnings = append(warnings, e.checkConfigData(ctx, file, versions[0], runs)...)
+			}
 		}
 		for _, d := range e.followMoves(found, lookups) {
 			if !s.IsRepository { // without git, every definition would be new

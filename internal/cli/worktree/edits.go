@@ -82,7 +82,7 @@ func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 }
 
 // Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
-// With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton's API group.
+// With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton, a ConfigMap or a Secret.
 func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 	names := slices.DeleteFunc(s.Changed(ctx, s.Tree), func(name string) bool { return !IsManifest(name) })
 	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
@@ -101,7 +101,7 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 				versions = append(versions, text)
 			}
 		}
-		if strings.Contains(strings.Join(versions, ""), crds.Group) {
+		if text := strings.Join(versions, ""); strings.Contains(text, crds.Group) || strings.Contains(text, "ConfigMap") || strings.Contains(text, "Secret") {
 			manifests[name] = versions
 		}
 	}
@@ -165,6 +165,14 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 			changes = append(changes, change{name: name, kind: untracked})
 		default:
 			changes = append(changes, change{name: name, kind: uncommitted, deleted: strings.Contains(code, "D")})
+		}
+	}
+	index, _ := repository.Run(ctx, "ls-files", "-z", "-v", "--stage", "--full-name")
+	for line := range strings.FieldsFuncSeq(index, isEnd) { // git status hides the files that have --assume-unchanged (h, s) or --skip-worktree (S)
+		staged, listed, _ := strings.Cut(line, "\t")
+		isHidden, file := strings.ContainsAny(staged[:1], "hsS") && strings.HasPrefix(staged[2:], "100"), filepath.Join(root, nameOf(listed))
+		if isHidden && Exists(file) && !strings.Contains(staged, repository.Line(ctx, "hash-object", "--", file)) {
+			changes = append(changes, change{name: nameOf(listed), kind: uncommitted})
 		}
 	}
 	log := unpushedLog("-z", "--format=", "--name-only")

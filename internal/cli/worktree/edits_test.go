@@ -21,6 +21,9 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		{".", "w src/a new; w added x; rm b", "src/a b added"},
 		{".", "w src/a new; " + commit + "w notes x", "notes src/a"},
 		{".", "rm b; " + commit, "b"},
+		{".", "git update-index --assume-unchanged b src/a; w b new", "b"},
+		{"./src", "git update-index --skip-worktree b src/a; w b new; w src/a new", "a"},
+		{".", "git update-index --skip-worktree b; rm b; w src/a new", "src/a"}, // as in a sparse checkout
 		{".", "w lib/x new", "lib/x"},
 		{"./src", "w src/a new; w b new", "a"},
 		{"./dist", "w dist/app x", "app"},

@@ -1,0 +1,48 @@
+package execute
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"millrace/crds"
+	"millrace/internal/cli/runspec"
+	"millrace/test/util/require"
+)
+
+func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
+	const (
+		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: new}}"
+		secret    = "{apiVersion: v1, kind: Secret, metadata: {name: cfg}, stringData: {mode: new}}"
+		warning   = `cfg.yaml has your changes to KIND "cfg", but the run may have used the cluster's copy; run kubectl apply -f cfg.yaml -n ci`
+		push      = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
+	)
+	for name, tc := range map[string]struct{ local, object, stored, then, want string }{
+		"edited":              {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", want: "ConfigMap"},
+		"applied":             {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}"},
+		"removed key":         {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new, other: x}", want: "ConfigMap"},
+		"pushed":              {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", then: push},
+		"second document":     {local: "---\nkind: Other\ndata: 1\n---\n" + configMap, object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
+		"in a List":           {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
+		"another namespace's": {local: strings.Replace(configMap, "cfg", "cfg, namespace: prod", 1), object: "configmaps/ci/cfg", stored: "data: {}"},
+		"not named by a run":  {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
+		"not in the cluster":  {local: configMap, object: "configmaps/ci/other", stored: "data: {}"},
+		"forbidden":           {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}", want: "ConfigMap"},
+		"edited Secret":       {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: b2xk}", want: "Secret"},
+		"applied Secret":      {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}")
+			shell(t, ".", "git init -q; "+push+"; w cfg.yaml '"+tc.local+"'; "+tc.then)
+			n.Apply(tc.object, tc.stored)
+			if name == "forbidden" {
+				n.Handle("GET .*/configmaps/cfg", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
+			}
+			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg}}, {secretRef: {name: cfg}}]}]}}")
+			if tc.want != "" {
+				tc.want = strings.Replace(warning, "KIND", tc.want, 1)
+			}
+			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
+		})
+	}
+}
