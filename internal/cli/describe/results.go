@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/terminal"
 )
 
@@ -48,18 +49,13 @@ func resultLines(value crds.ParamValue) (lines []string, block bool) {
 		if len(value.ArrayVal) == 0 {
 			return []string{"[]"}, false
 		}
-		for _, element := range value.ArrayVal {
-			lines = append(lines, "- "+oneLine(element))
-		}
-		return lines, true
+		return pure.Map(value.ArrayVal, func(element string) string { return "- " + oneLine(element) }), true
 	case crds.ParamTypeObject:
 		if len(value.ObjectVal) == 0 {
 			return []string{"{}"}, false
 		}
-		for _, key := range slices.Sorted(maps.Keys(value.ObjectVal)) {
-			lines = append(lines, oneLine(key)+": "+oneLine(value.ObjectVal[key]))
-		}
-		return lines, true
+		keys := slices.Sorted(maps.Keys(value.ObjectVal))
+		return pure.Map(keys, func(key string) string { return oneLine(key) + ": " + oneLine(value.ObjectVal[key]) }), true
 	default:
 		text := strings.ReplaceAll(strings.TrimSuffix(value.StringVal, "\n"), "\t", "    ")
 		lines = strings.Split(cmp.Or(terminal.Plain(text, "\n"), `""`), "\n")

@@ -21,6 +21,7 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
 	"millrace/reconcile/call"
 )
 
@@ -50,11 +51,8 @@ type Volumes struct {
 
 // NewVolumes returns the Volumes for a plan.
 func NewVolumes(client *cluster.Client, p *plan.Plan) *Volumes {
-	v := &Volumes{Client: client, plan: p}
-	for _, s := range p.Uploads {
-		v.sources = append(v.sources, source{Source: s})
-	}
-	return v
+	sources := pure.Map(p.Uploads, func(s worktree.Source) source { return source{Source: s} })
+	return &Volumes{Client: client, plan: p, sources: sources}
 }
 
 // claimLabels returns the labels for the PVC that is created from a workspace's volumeClaimTemplate.
