@@ -119,15 +119,13 @@ func resolverKeyReports(found []*corev1.ConfigMap) (all []configMapKeyReport) {
 // configMapKeyReports returns a row for each supported ConfigMap key, then for each ignored key.
 func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) []configMapKeyReport {
 	s := settings.New(settings.Trace{})
-	given := map[string]map[string]string{}
 	for name, configMap := range found {
 		s.Take(name, configMap.UID, configMap.Data)
-		given[name] = configMap.Data
 	}
 	all := make([]configMapKeyReport, 0, len(settings.Keys()))
 	for i, k := range settings.Keys() {
 		r := configMapKeyReport{ConfigMap: k.ConfigMap, Key: k.Name, Value: s.InForce()[i], From: config.ByDefault}
-		if strings.TrimSpace(given[k.ConfigMap][k.Name]) != "" {
+		if given := found[k.ConfigMap]; given != nil && strings.TrimSpace(given.Data[k.Name]) != "" {
 			r.From = "ConfigMap " + namespace + "/" + k.ConfigMap
 		}
 		all = append(all, r)
@@ -159,10 +157,6 @@ func (r configReport) print(out io.Writer, format string) error {
 	for _, o := range r.Options {
 		options = append(options, o.Flag+"\t"+terminal.Cell(o.displayValue)+"\t"+o.From)
 	}
-	if r.NoCluster != "" {
-		return errors.Join(command.WriteColumns(out, options),
-			command.WriteColumns(out, []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}))
-	}
 	inCluster := []string{"", "SETTING\tVALUE\tFROM"}
 	for _, s := range r.Settings {
 		from := s.From
@@ -170,6 +164,9 @@ func (r configReport) print(out io.Writer, format string) error {
 			from += " (" + s.Problem + ")"
 		}
 		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+terminal.Cell(s.Value)+"\t"+from)
+	}
+	if r.NoCluster != "" {
+		inCluster = []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}
 	}
 	return errors.Join(command.WriteColumns(out, options), command.WriteColumns(out, inCluster))
 }
