@@ -88,22 +88,21 @@ func (f *Flags) UseProjectCluster(ctx context.Context, streams command.Streams, 
 // Resolve returns the run that args and the flags select. It does not check that the run exists.
 // It contacts the cluster only for --last, and for KIND/NAME if KIND could also be a namespace.
 func (f *Flags) Resolve(ctx context.Context, streams command.Streams, args []string) (Ref, error) {
-	if f.last && len(args) == 0 || !f.last && len(args) == 1 {
-		f.UseProjectCluster(ctx, streams, strings.Join(args, ""), true)
-	}
 	switch {
 	case len(args) > 1:
 		return Ref{}, command.Usagef("got %d arguments; name one run, such as build or pipelinerun/build", len(args))
 	case len(args) == 1 && f.last:
 		return Ref{}, command.Usagef("both %q and --last select a run; remove one", args[0])
-	case f.last:
+	case len(args) == 0 && !f.last:
+		return Ref{}, command.Usagef("no run was specified; pass its name, or --last for the newest")
+	}
+	f.UseProjectCluster(ctx, streams, strings.Join(args, ""), true)
+	if f.last {
 		ref, err := f.newestRun(ctx)
 		if err == nil {
 			streams.Printf("Using %s %s\n", ref.Kind, ref.Key)
 		}
 		return ref, err
-	case len(args) == 0:
-		return Ref{}, command.Usagef("no run was specified; pass its name, or --last for the newest")
 	}
 	ref, err := f.parse(ctx, args[0])
 	if err != nil {
