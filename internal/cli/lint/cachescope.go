@@ -156,8 +156,7 @@ func (s cacheScope) propagate(task *cacheTask) {
 	for name := range task.workspaces {
 		task.bind(name, s.bindings[name])
 	}
-	text, err := json.Marshal(task.spec)
-	task.partial = err != nil
+	text, _ := json.Marshal(task.spec) //nolint:errchkjson // the value was decoded from JSON
 	reference.Each(strings.ReplaceAll(string(text), `\"`, `"`), func(name string) {
 		if v, ok := reference.Of("params", strings.TrimPrefix(name, "inputs.")); ok {
 			inherit(v.Name)

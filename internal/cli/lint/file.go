@@ -2,6 +2,7 @@ package lint
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
@@ -43,7 +44,7 @@ func findFiles(paths, overrides []string) ([]*file, error) {
 	add := func(name string, explicit bool) *file {
 		absolute, err := filepath.Abs(name)
 		if err != nil || seen[absolute] == nil {
-			seen[absolute] = &file{name: name, namedByUser: explicit, directories: directoriesOf(name)}
+			seen[absolute] = &file{name: name, namedByUser: explicit, directories: directoriesOf(cmp.Or(absolute, name))}
 			files = append(files, seen[absolute])
 		}
 		return seen[absolute]

@@ -116,10 +116,7 @@ func collapseCopies(objects []*Object) []*Object {
 	return pure.Prefer(objects, func(o *Object) bool { return o == first || o.digest != first.digest })
 }
 
-// directoriesOf splits the absolute path of a file's directory.
+// directoriesOf splits the path of a file's directory.
 func directoriesOf(name string) []string {
-	if absolute, err := filepath.Abs(name); err == nil {
-		name = absolute
-	}
 	return strings.FieldsFunc(filepath.Dir(name), func(r rune) bool { return r == filepath.Separator })
 }

@@ -83,7 +83,7 @@ func (c portabilityChecker) checkPipelineResults(spec *crds.PipelineSpec, at *fi
 		return
 	}
 	arrays := map[string]bool{}
-	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+	for _, t := range runspec.Tasks(spec) {
 		if task := c.knownTask(t); task != nil {
 			for _, result := range task.Results {
 				if result.Type == crds.ParamTypeArray {
@@ -91,7 +91,7 @@ func (c portabilityChecker) checkPipelineResults(spec *crds.PipelineSpec, at *fi
 				}
 			}
 		}
-	})
+	}
 	for i, result := range spec.Results {
 		reference.EachOf(result.Value, func(name string) {
 			if arrays[name] {
@@ -166,18 +166,17 @@ func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec
 			if !isParam || runspec.HasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {
 				return
 			}
-			reported := false
-			eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+			for _, t := range runspec.Tasks(spec) {
 				binds := slices.ContainsFunc(t.Workspaces,
 					func(w crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(w.Workspace, w.Name) == binding.Name })
-				if reported || !binds || runspec.HasParam(slices.Concat(runspec.ParamLists(t)...), v.Name) {
-					return
+				if !binds || runspec.HasParam(slices.Concat(runspec.ParamLists(t)...), v.Name) {
+					continue
 				}
 				if task := c.knownTask(t); task != nil && !hasDefault(task.Params, v.Name) {
-					reported = true
 					c.warnf(at.Index(i), "Tekton does not use the Pipeline's default for $(%.80s) here: pass the param to the run, or to task %q", name, t.Name)
+					return
 				}
-			})
+			}
 		})
 	}
 }

@@ -3,9 +3,8 @@ package lint
 import (
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
-
 	"millrace/crds"
+	"millrace/internal/cli/runspec"
 )
 
 // A signature is what a Task, Pipeline or StepAction declares, indexed so that checking a reference
@@ -38,8 +37,7 @@ func newSignature(o *Object) *signature {
 		for _, w := range v.Spec.Workspaces {
 			s.addWorkspace(w.Name, w.Optional)
 		}
-		s.tasks = map[string]bool{}
-		eachTask(&v.Spec, nil, func(t *crds.PipelineTask, _ *field.Path) { s.tasks[t.Name] = true })
+		s.tasks = namesOf(runspec.Tasks(&v.Spec), func(t *crds.PipelineTask) string { return t.Name })
 	default:
 		return nil
 	}
