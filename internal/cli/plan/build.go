@@ -74,7 +74,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		return err
 	}
 	if run.Spec.PipelineSpec != nil {
-		if err := e.embedInRun(owner, run, local != nil); err != nil {
+		if err := e.embedInRun(owner, run); err != nil {
 			return err
 		}
 	}
@@ -107,8 +107,8 @@ func taskDeclarations(owner *lint.Object, spec *crds.TaskSpec) declarations {
 }
 
 // embedInRun embeds the definitions that a run's pipelineSpec refers to. The argument owner is the local object that the spec came from.
-func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun, ownerIsPipeline bool) error {
-	if ownerIsPipeline {
+func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun) error {
+	if owner.Kind == crds.KindPipeline {
 		eachReference(run.Spec.Params, func(name string) {
 			if _, isParam := reference.Of("params", strings.TrimPrefix(name, "inputs.")); isParam {
 				e.warnf("a param value contains $(%s), which an embedded Pipeline does not expand; pass the value itself", name)
@@ -122,7 +122,6 @@ func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun, ownerIs
 	for _, binding := range run.Spec.Workspaces {
 		outer.bound[binding.Name] = true
 	}
-	outer.annotations = run.Annotations
 	return e.embedInPipeline(owner, run.Spec.PipelineSpec, outer)
 }
 

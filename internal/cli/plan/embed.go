@@ -45,11 +45,10 @@ type nameRef struct{ kind, name string }
 
 // A scope holds what a pipeline propagates into the specs that it embeds.
 type scope struct {
-	params       crds.ParamSpecs   // of this pipeline, and then of the enclosing ones
-	bound        map[string]bool   // whether each of the pipeline's workspaces has a binding
-	annotations  map[string]string // of the top-level run
-	enclosing    []*lint.Object    // the Pipelines that nest this one, outermost first
-	topLevelTask string            // the task of the top-level pipeline that nests this one, or ""
+	params       crds.ParamSpecs // of this pipeline, and then of the enclosing ones
+	bound        map[string]bool // whether each of the pipeline's workspaces has a binding
+	enclosing    []*lint.Object  // the Pipelines that nest this one, outermost first
+	topLevelTask string          // the task of the top-level pipeline that nests this one, or ""
 }
 
 // enter returns the scope of a pipeline that gets the passed params. No workspace is bound yet.
@@ -324,7 +323,7 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 			return fmt.Errorf("%s refers to itself recursively; remove the reference", definitions.Describe(local))
 		}
 		pipeline := definition[crds.Pipeline](local)
-		if err := cmp.Or(checkPassedParams(local, pipeline.Spec.Params, t), e.checkNestedMetadata(local, s)); err != nil {
+		if err := cmp.Or(checkPassedParams(local, pipeline.Spec.Params, t), e.checkNestedMetadata(local)); err != nil {
 			return err
 		}
 		rewrite(&pipeline.Spec, constants{varPipelineName: local.Name}.replace)
@@ -338,11 +337,11 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 
 // checkNestedMetadata reports the labels and annotations that a nested Pipeline loses, because
 // pipelineSpec has no metadata. Losing one that controls the run is an error.
-func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
+func (e *embedder) checkNestedMetadata(local *lint.Object) error {
 	labels, annotations := resolution.Inherited(local.Typed, &metav1.ObjectMeta{})
 	lost := slices.Sorted(maps.Keys(labels))
 	for _, name := range slices.Sorted(maps.Keys(annotations)) {
-		switch _, onRun := s.annotations[name]; {
+		switch _, onRun := e.plan.Run.GetAnnotations()[name]; {
 		case onRun && crds.AppliesToNestedRuns(name):
 		case strings.HasPrefix(name, crds.KeyPrefix):
 			return fmt.Errorf("nested %s would lose its annotation %s when embedded; apply that Pipeline to the cluster and leave its file out",

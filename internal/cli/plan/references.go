@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -127,7 +126,7 @@ func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 }
 
 // checkPlaceholders returns an error for each {{ NAME }} placeholder that is still unfilled after the run is built.
-func (e *embedder) checkPlaceholders() error {
+func (e *embedder) checkPlaceholders() (err error) {
 	if run, ok := e.plan.Run.(*crds.PipelineRun); ok && e.Definitions.PipelinesAsCode {
 		for _, p := range run.Spec.Params {
 			if custom := wholePlaceholder.FindStringSubmatch(p.Value.StringVal); custom != nil {
@@ -135,8 +134,7 @@ func (e *embedder) checkPlaceholders() error {
 			}
 		}
 	}
-	raw, err := json.Marshal(e.plan.Run)
-	_, missing := e.Definitions.Unmask(string(raw))
+	_, missing := e.Definitions.Unmask(jsonOf(e.plan.Run))
 	for _, name := range missing {
 		advice := placeholderAdvice(name)
 		if s := e.plan.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && e.Definitions.PipelinesAsCode {

@@ -167,8 +167,6 @@ func trustRepositories(run metav1.Object) {
 		template = &run.Spec.TaskRunTemplate.PodTemplate
 	case *crds.TaskRun:
 		template = &run.Spec.PodTemplate
-	default:
-		return
 	}
 	own := *cmp.Or(*template, &crds.PodTemplate{})
 	trust := corev1.EnvVar{Name: "GIT_CONFIG_PARAMETERS", Value: "'safe.directory=*'"}
