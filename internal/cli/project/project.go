@@ -80,8 +80,8 @@ func (p *Project) relative(path string) string {
 // directory and in each parent up to the root, then the current directory, and then the root.
 func (p *Project) Definitions(ctx context.Context) ([]string, error) {
 	var dirs []string
-	for dir := p.current; ; dir = filepath.Dir(dir) {
-		if dirs = append(dirs, filepath.Join(dir, ".tekton"), filepath.Join(dir, "tekton")); dir == p.root || dir == filepath.Dir(dir) {
+	for dir := range worktree.Ancestors(p.current) {
+		if dirs = append(dirs, filepath.Join(dir, ".tekton"), filepath.Join(dir, "tekton")); dir == p.root {
 			break
 		}
 	}

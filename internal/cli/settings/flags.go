@@ -78,20 +78,18 @@ func (v clientAsTrue) Set(text string) error {
 
 // check rejects the combinations of flags that cannot work.
 func (f *Flags) check(parsed *pflag.FlagSet) error {
-	var problem string
 	switch {
 	case parsed.Changed("output") && !f.DryRun:
-		problem = "--output applies only to --dry-run; add that flag, or use --out to download files"
+		return command.Usagef("--output applies only to --dry-run; add that flag, or use --out to download files")
 	case f.Watch && f.DryRun:
-		problem = "--dry-run starts no run to repeat; remove --watch"
+		return command.Usagef("--dry-run starts no run to repeat; remove --watch")
 	case f.Watch && slices.Contains(f.Files, "-"):
-		problem = "--watch cannot read standard input again; pass a file to -f"
+		return command.Usagef("--watch cannot read standard input again; pass a file to -f")
 	case f.Watch && f.Debug:
-		problem = "--watch would close the shell of --debug whenever you save a file; remove one of them"
+		return command.Usagef("--watch would close the shell of --debug whenever you save a file; remove one of them")
 	case len(f.Tasks) > 0 && f.Debug:
-		problem = "--debug needs the logs of all tasks to find a paused step; remove --task"
+		return command.Usagef("--debug needs the logs of all tasks to find a paused step; remove --task")
 	default:
 		return nil
 	}
-	return command.Usagef("%s", problem)
 }
