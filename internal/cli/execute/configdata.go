@@ -3,57 +3,58 @@ package execute
 import (
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"strconv"
+	"slices"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/yaml"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/plan"
+	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/call"
 )
 
-// configData is a ConfigMap or a Secret.
-type configData struct {
-	metav1.PartialObjectMetadata
-
-	Data, BinaryData, StringData map[string]string
-	Items                        []json.RawMessage // if it is a List
-}
-
-func (c *configData) values() map[string]string {
-	return pure.Merged(pure.Merged(c.Data, c.BinaryData), c.StringData)
-}
-
-// checkConfigData warns about each ConfigMap and Secret in a changed file that the runs name, if the cluster has other data. Pods get the cluster's copy.
+// checkConfigData warns about each ConfigMap and Secret in a changed file that the runs name, unless the cluster's copy has the same data.
 func (e *execution) checkConfigData(ctx context.Context, file, text string, runs []runspec.Run) (warnings []string) {
-	used, _ := json.Marshal(runs)
-	documents := yaml.NewYAMLOrJSONDecoder(strings.NewReader(text), len(text))
-	for raw := json.RawMessage(nil); documents.Decode(&raw) == nil; {
-		var local configData
-		_ = json.Unmarshal(raw, &local) // a value of the wrong type becomes a difference
-		for _, item := range local.Items {
-			warnings = append(warnings, e.checkConfigData(ctx, file, string(item), runs)...)
-		}
-		if local.Kind != plan.KindConfigMap && local.Kind != plan.KindSecret || !strings.Contains(string(used), strconv.Quote(local.Name)) ||
-			local.Name == "" || local.Namespace != "" && local.Namespace != e.client.Namespace {
+	in, _ := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{}) // only a path can cause an error
+	for _, local := range in.ConfigData {
+		named, optional := referencesTo(local.GetName(), runs)
+		if !named {
 			continue
 		}
-		for key, value := range local.StringData {
-			local.StringData[key] = base64.StdEncoding.EncodeToString([]byte(value))
+		stored, err := cluster.Read[map[string]any](ctx, e.client.Object(local.GetKind(), "", local.GetName()))
+		if err == nil && maps.Equal(dataOf(local.Object), dataOf(*stored)) || apierrors.IsNotFound(err) && !optional {
+			continue
 		}
-		stored, err := cluster.Read[configData](ctx, e.client.Object(local.Kind, "", local.Name))
-		if call.UnlessGone(err) != nil || err == nil && !maps.Equal(local.values(), stored.values()) {
-			warnings = append(warnings, fmt.Sprintf("%s has your changes to %s %q, but the run may have used the cluster's copy; run kubectl apply -f %s %s",
-				file, local.Kind, local.Name, command.ShellQuote(file), e.client.ScopeFlags()))
-		}
+		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s %q, which the cluster may lack; run kubectl apply -f %s %s",
+			file, local.GetKind(), local.GetName(), command.ShellQuote(file), e.client.ScopeFlags()))
 	}
 	return warnings
+}
+
+// referencesTo reports whether a field of the runs holds name, and whether a pod can start without the object of that name.
+func referencesTo(name string, runs []runspec.Run) (named, optional bool) {
+	runspec.EachObject(runspec.Tree(runs), "", func(_ string, fields map[string]any) {
+		if name != "" && slices.Contains(slices.Collect(maps.Values(fields)), any(name)) {
+			named, optional = true, optional || fields["optional"] == true
+		}
+	})
+	return named, optional
+}
+
+// dataOf returns the values of a ConfigMap or Secret, as the API server stores them.
+func dataOf(object map[string]any) map[string]string {
+	data := map[string]string{}
+	for _, field := range []string{"data", "binaryData", "stringData"} {
+		values, _ := object[field].(map[string]any)
+		for key, value := range values {
+			data[key] = fmt.Sprint(value)
+			if field == "stringData" {
+				data[key] = base64.StdEncoding.EncodeToString([]byte(data[key]))
+			}
+		}
+	}
+	return data
 }

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -14,22 +15,25 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: new}}"
 		secret    = "{apiVersion: v1, kind: Secret, metadata: {name: cfg}, stringData: {mode: new}}"
-		warning   = `cfg.yaml has your changes to KIND "cfg", but the run may have used the cluster's copy; run kubectl apply -f cfg.yaml -n ci`
+		warning   = `cfg.yaml has your changes to KIND "cfg", which the cluster may lack; run kubectl apply -f cfg.yaml -n ci`
 		push      = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 	)
 	for name, tc := range map[string]struct{ local, object, stored, then, want string }{
-		"edited":              {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", want: "ConfigMap"},
-		"applied":             {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}"},
-		"removed key":         {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new, other: x}", want: "ConfigMap"},
-		"pushed":              {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", then: push},
-		"second document":     {local: "---\nkind: Other\ndata: 1\n---\n" + configMap, object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
-		"in a List":           {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
-		"another namespace's": {local: strings.Replace(configMap, "cfg", "cfg, namespace: prod", 1), object: "configmaps/ci/cfg", stored: "data: {}"},
-		"not named by a run":  {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
-		"not in the cluster":  {local: configMap, object: "configmaps/ci/other", stored: "data: {}"},
-		"forbidden":           {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}", want: "ConfigMap"},
-		"edited Secret":       {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: b2xk}", want: "Secret"},
-		"applied Secret":      {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3}"},
+		"edited":          {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", want: "ConfigMap"},
+		"applied":         {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}"},
+		"removed key":     {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new, other: x}", want: "ConfigMap"},
+		"pushed":          {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", then: push},
+		"second document": {local: "---\nkind: Other\ndata: 1\n---\n" + configMap, object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
+		"in a List":       {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
+		"with a namespace": {
+			local: strings.Replace(configMap, "cfg", "cfg, namespace: a", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
+		},
+		"missing and optional": {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
+		"not named by a run":   {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
+		"not in the cluster":   {local: configMap, object: "configmaps/ci/other", stored: "data: {}"},
+		"forbidden":            {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}", want: "ConfigMap"},
+		"edited Secret":        {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: b2xk}", want: "Secret"},
+		"applied Secret":       {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}")
@@ -38,7 +42,8 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			if name == "forbidden" {
 				n.Handle("GET .*/configmaps/cfg", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
 			}
-			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg}}, {secretRef: {name: cfg}}]}]}}")
+			ref := fmt.Sprintf("{name: cfg, optional: %t}", name == "missing and optional")
+			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: "+ref+"}, {secretRef: "+ref+"}]}]}}")
 			if tc.want != "" {
 				tc.want = strings.Replace(warning, "KIND", tc.want, 1)
 			}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds"
@@ -177,6 +178,8 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 			in.render(o, fields)
 		}
 		o.admit(apiVersion, fields, cfg)
+	case (kind == "ConfigMap" || kind == "Secret") && apiVersion == "v1" && in == nil:
+		d.file.configData = append(d.file.configData, unstructured.Unstructured{Object: fields})
 	case group == triggersGroup && in == nil:
 		d.addResourceTemplates(fields, pathPrefix, cfg)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"millrace/crds"
 	"millrace/internal/base/yamlread"
@@ -35,6 +36,7 @@ type file struct {
 	objects      []*Object
 	findings     []Finding
 	unidentified []Unidentified
+	configData   []unstructured.Unstructured
 }
 
 // findFiles expands directories and lists each file once.

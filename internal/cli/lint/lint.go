@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"millrace/crds"
 	"millrace/crds/validation"
@@ -55,6 +56,8 @@ type Inputs struct {
 	Report  Report
 	// Unidentified is complete only with Config.KeepUnparsed.
 	Unidentified []Unidentified
+	// ConfigData holds the ConfigMaps and Secrets of the files that the caller names. They are not checked.
+	ConfigData []unstructured.Unstructured
 
 	index *objectIndex
 }
@@ -115,6 +118,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	for _, f := range files {
 		in.Report.Findings = append(in.Report.Findings, f.findings...)
 		in.Unidentified = append(in.Unidentified, f.unidentified...)
+		in.ConfigData = append(in.ConfigData, f.configData...)
 	}
 	for _, f := range in.Report.Findings {
 		if f.Severity == Error {

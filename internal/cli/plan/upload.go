@@ -38,7 +38,8 @@ func (p *planner) upload(f fetch) error {
 	switch flag := slices.IndexFunc(p.Workspaces, func(flag string) bool { return strings.HasPrefix(flag, f.workspace+"=") }); {
 	case i >= 0:
 	case flag >= 0:
-		return fmt.Errorf("-w %s: this workspace receives your files in place of %s; remove the flag, name a ./DIRECTORY, or %s", p.Workspaces[flag], f, orAsWritten)
+		return fmt.Errorf("-w %s: this workspace receives your files in place of %s; remove the flag, name a ./DIRECTORY, or %s",
+			p.Workspaces[flag], f, orAsWritten)
 	case p.WorkingTree.Err != nil:
 		return fmt.Errorf("-w %s=%s: %w", f.workspace, tree.Dir, p.WorkingTree.Err)
 	default:

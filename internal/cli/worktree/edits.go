@@ -31,6 +31,7 @@ type change struct {
 	name    string // relative to the source, in Unicode NFC
 	kind    int
 	deleted bool
+	absent  bool           // it is committed, but outside a sparse checkout or in a submodule that is not initialized
 	entry   *uploads.Entry // has only a name if the file is deleted
 }
 
@@ -79,6 +80,13 @@ func (s Source) IsDefinition(name string) bool {
 // Changed returns the names of the user's changes in tree.
 func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
+}
+
+// NotCheckedOut returns the names of the files that unpushed commits have changed, and that the directory lacks although they are not deleted.
+func (s Source) NotCheckedOut(ctx context.Context) []string {
+	listed, _ := listChanges(ctx, s.Root, ".")
+	names := pure.Map(slices.DeleteFunc(listed, func(c change) bool { return !c.absent }), func(c change) string { return c.name })
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
 // Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
@@ -168,11 +176,17 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		}
 	}
 	index, _ := repository.Run(ctx, "ls-files", "-z", "-v", "--stage", "--full-name")
-	for line := range strings.FieldsFuncSeq(index, isEnd) { // git status hides the files that have --assume-unchanged (h, s) or --skip-worktree (S)
-		staged, listed, _ := strings.Cut(line, "\t")
-		isHidden, file := strings.ContainsAny(staged[:1], "hsS") && strings.HasPrefix(staged[2:], "100"), filepath.Join(root, nameOf(listed))
-		if isHidden && Exists(file) && !strings.Contains(staged, repository.Line(ctx, "hash-object", "--", file)) {
-			changes = append(changes, change{name: nameOf(listed), kind: uncommitted})
+	absent := map[string]bool{}
+	for line := range strings.FieldsFuncSeq(index, isEnd) {
+		staged, listed, _ := strings.Cut(line, "\t") // staged is the tag, mode, hash and stage
+		switch tag, name := staged[:1], nameOf(listed); {
+		case strings.HasPrefix(staged[2:], "160000"): // a submodule
+			absent[name] = !Exists(filepath.Join(root, name, ".git"))
+		case !strings.ContainsAny(tag, "hsS"): // git status hides only the files with --assume-unchanged (h) or --skip-worktree (s, S)
+		case !Exists(filepath.Join(root, name)):
+			absent[name] = tag != "h"
+		case strings.HasPrefix(staged[2:], "100") && !strings.Contains(staged, repository.Line(ctx, "hash-object", "--", filepath.Join(root, name))):
+			changes = append(changes, change{name: name, kind: uncommitted})
 		}
 	}
 	log := unpushedLog("-z", "--format=", "--name-only")
@@ -181,7 +195,8 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 	}
 	names, _ := repository.Run(ctx, append(log, ".")...)
 	for name := range strings.FieldsFuncSeq(names, isEnd) { // there are none without a commit
-		changes = append(changes, change{name: nameOf(name), kind: unpushed, deleted: !Exists(filepath.Join(root, nameOf(name)))})
+		name = nameOf(name)
+		changes = append(changes, change{name: name, kind: unpushed, deleted: !absent[name] && !Exists(filepath.Join(root, name)), absent: absent[name]})
 	}
 	return changes, true
 }

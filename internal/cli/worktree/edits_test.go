@@ -36,3 +36,20 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		require.Equal(t, strings.Join(pure.Map(s.Edits(t.Context(), s.Tree), func(f edits.File) string { return f.Path }), " "), c.want)
 	}
 }
+
+func TestUnpushedChangesThatAreNotCheckedOutAreNamed(t *testing.T) {
+	const commit = "git add -A 2>&1; git -c user.name=n -c user.email=e commit -qm m; "
+	for script, want := range map[string]string{
+		"w src/a new; " + commit + "git sparse-checkout set doc": "src/a",
+		"w b new; " + commit + "git sparse-checkout set doc":     "",
+		"rm src/a; " + commit:                                                       "",
+		"cd lib; w x new; " + commit + "cd ..; " + commit:                           "",
+		"cd lib; w x new; " + commit + "cd ..; " + commit + "rm -rf lib/.git lib/x": "lib",
+	} {
+		filetest.InNewDir(t, "src/a=a", "b=b", "lib/x=x")
+		shell(t, ".", "cd lib; git init -q; "+commit+"cd ..; git init -q; "+commit+"git update-ref refs/remotes/origin/main HEAD; "+script)
+		s, err := ParseSource("w", ".")
+		must(t, err)
+		require.Equal(t, strings.Join(s.NotCheckedOut(t.Context()), " "), want)
+	}
+}
