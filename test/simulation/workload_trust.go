@@ -160,7 +160,9 @@ func (t *team) submits(at time.Duration, b *build) {
 func (t *team) prepares(at time.Duration, run string, b *build) manifest {
 	m, definition := t.setup.manifest(t.ns, b)
 	if definition != nil {
-		t.w.provides(at-time.Second, run, t.ns, strings.TrimSuffix(b.resource(), "runs")+"s", definition)
+		resource := strings.TrimSuffix(b.resource(), "runs") + "s"
+		t.w.provides(at-time.Second, run, t.ns, resource, definition)
+		t.w.provides(at-time.Millisecond, run, t.ns, resource, definition) // the CRD may have been missing a moment ago
 	}
 	return m
 }
