@@ -419,10 +419,14 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1046154888 workload="features" chaos=1`,
 		// A started pod is deleted, and its namespace moves before the status shows the start. The new shard had dropped the pod's events (invariant I3).
 		`seed=708779078 workload="features" chaos=1 sharded=true`,
+		// As before, but the new shard had released another range, whose filter still applied.
+		`seed=471169940 workload="features" chaos=1 sharded=true`,
 		// The same happens to a child run that childReferences does not list yet.
 		`seed=200683440 workload="features" chaos=1 sharded=true`,
 		// A started pod is deleted while the controller is still receiving a slow streaming list that includes the pod. The pod must not be recreated.
 		`seed=920012 workload="controls" chaos=1 registry=true`,
+		// The Task CRD returns just before a run is created. The simulated user must create the run's Task first.
+		`seed=303774161 workload="trust" chaos=1 only="CRD of Tasks removed: at about 2m30s" only="user run: blue/build-9"`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.
 		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,
 		// A conflict on the patch that stops sidecars must not count as success.

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 	"sync"
 	"time"
@@ -47,7 +48,7 @@ type Facts struct {
 	writer  string               // the replica that most recently wrote a run, pod or PVC
 	gone    map[string]bool      // the controller processes that were killed or have exited
 	renewed map[string]time.Time // when each controller process last wrote a Lease
-	ranges  map[string]string    // the namespace range in the shard Lease that each controller process last wrote
+	ranges  map[string]string    // the namespace range that each controller process last claimed in a shard Lease
 	exits   []exit
 	leaks   string // stacks of leaked goroutines
 	logs    lockedBuffer
@@ -102,8 +103,8 @@ func (f *Facts) see(e apiserver.Exchange) {
 			f.Counts["leases_regained"]++
 		}
 		f.renewed[e.Actor] = e.At
-		if e.After != nil {
-			f.ranges[e.Actor] = e.After.GetAnnotations()["millrace/claim"]
+		if e.After != nil { // a shard that has released its range keeps that range's caches
+			f.ranges[e.Actor] = cmp.Or(e.After.GetAnnotations()["millrace/claim"], f.ranges[e.Actor])
 		}
 	}
 	if isController(e.Actor) && work(e.Request) {

@@ -47,6 +47,8 @@ var scripts = map[string][]string{
 		withPod + "report a Running running; show-pod a; lose-pod a; {slow:|} pod a",
 		// A shard keeps no record of an event from another shard's namespace. Only the range at the time of the event counts.
 		withPod + "report a Running running; standby: assign {others|blue}; standby: show-pod a; lose-pod a; standby: assign blue; standby: pod a",
+		withPod + "report a Running running; standby: assign {others|blue}; standby: release; standby: show-pod a; lose-pod a; " +
+			"standby: assign blue; standby: pod a",
 		withPod + "report a Running running; {|set a pod=a-pod running}; standby: assign others; standby: show-pod a; lose-pod a; " +
 			"standby: assign blue; standby: pod a",
 		"taskrun a; {" + retried + "pod a|pod a -retry1}",

@@ -277,8 +277,9 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"over-quota": func() { s.request("create", subject, runKey("b"), 403, "") },
 		"grant":      func() { s.config.Grants = []Grant{{Verb: "create", Resource: subject}} },
 		"lease":      func() { s.lease(leaseName, "") },
-		// "assign" acquires a shard Lease. Only "assign blue" puts the namespace blue in that shard.
+		// "assign" acquires a shard Lease. Only "assign blue" puts the namespace blue in that shard. "release" gives up the range.
 		"assign":  func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
+		"release": func() { s.lease("millrace-shard-0", "") },
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
 		"crash":   func() { s.gone[s.actor()] = true },
 		"exit":    func() { s.exits = []exit{{actor: s.actor(), at: time.Now()}} },
