@@ -238,6 +238,7 @@ func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err
 		return true, p.RereadPod(ctx)
 	case call.IsAnswer(err), call.WebhookAway(err):
 		if readErr := p.RereadPod(ctx); readErr != nil {
+			p.store.extendCreateBackoff(p.Key)
 			return false, readErr
 		}
 		if p.Pod == nil && p.Waiting == nil {

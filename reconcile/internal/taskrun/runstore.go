@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
+	"millrace/internal/base/pure"
 	"millrace/reconcile"
 	"millrace/reconcile/internal/shell"
 	"millrace/reconcile/internal/taskrun/layout"
@@ -56,7 +57,8 @@ type activeRun struct {
 	// rejectedAttempt is the attempt whose pod was rejected. Creation is retried at retryCreateAt.
 	rejectedAttempt attemptID
 	retryCreateAt   time.Time
-	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
+	createBackoff   time.Duration // the latest wait for retryCreateAt
+	uncachedAttempt attemptID     // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
 	kept            notes.Set   // see Pass.Keep
@@ -208,8 +210,17 @@ func (m *runStore) recordCreateBackoff(key types.NamespacedName, p *Pass, result
 	if p.CreateErr != nil && result.RequeueAfter > 0 {
 		m.updateActiveState(key, func(a *activeRun) {
 			a.rejectedAttempt, a.retryCreateAt = currentAttempt(p.Run), time.Now().Add(result.RequeueAfter)
+			a.createBackoff = result.RequeueAfter
 		})
 	}
+}
+
+// extendCreateBackoff continues the backoff of an attempt whose pod was rejected again, in a reconcile that cannot plan the next wait.
+func (m *runStore) extendCreateBackoff(key types.NamespacedName) {
+	m.updateActiveState(key, func(a *activeRun) {
+		a.createBackoff = pure.Pause(2 * a.createBackoff)
+		a.retryCreateAt = time.Now().Add(a.createBackoff)
+	})
 }
 
 // cachedCredentials returns the credentials from a recent read of these Secrets for this attempt.

@@ -153,8 +153,8 @@ reconcile/internal/pipelinerun_test: [reconcile/internal/features]
 reconcile/internal/placement: [crds, crds/defaulting]
 reconcile/internal/rejection: []
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/notes, internal/network/imagelookup,
-  internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
+reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/notes, internal/base/pure,
+  internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
   reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
   reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
   reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture, test/util/golden,
