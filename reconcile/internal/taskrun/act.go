@@ -29,6 +29,9 @@ func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result rec
 	for _, action := range next.Actions {
 		replan, err = p.perform(ctx, action)
 		if err != nil {
+			if p.Pod == nil && p.Waiting == nil && p.rejected == currentAttempt(p.Run) {
+				p.store.extendCreateBackoff(p.Key, p.rejected)
+			}
 			result, err = p.r.runClient.ActionFailed(p.Key, p.Run, describeAction(action), err)
 			return false, result, err
 		}
@@ -237,8 +240,8 @@ func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err
 	case apierrors.IsAlreadyExists(err):
 		return true, p.RereadPod(ctx)
 	case call.IsAnswer(err), call.WebhookAway(err):
+		p.rejected = currentAttempt(p.Run)
 		if readErr := p.RereadPod(ctx); readErr != nil {
-			p.store.extendCreateBackoff(p.Key)
 			return false, readErr
 		}
 		if p.Pod == nil && p.Waiting == nil {

@@ -223,7 +223,7 @@ func (w *world) doMemory(transcript.Command) error {
 	add(record.finished != finishedRun{}, "the run needs no more work")
 	add(record.finished.missingPodName != "", "its pod was not in the cache")
 	add(record.deletion != nil, "the run is deleted but still cached")
-	add(!active.retryCreateAt.IsZero(), "pod creation is in backoff")
+	add(!active.backoff.until.IsZero(), "pod creation is in backoff")
 	add(len(active.secrets.secretNames) > 0, "its credentials are cached")
 	add(active.lastEventCheck != plan.EventCheck{}, "its pod's events were read")
 	add(w.Gate.InDoubt(key), "the caches are untrusted")

@@ -29,9 +29,8 @@ func (p *Pass) observe(ctx context.Context) error {
 	if err := p.observePod(ctx, bypassCache); err != nil {
 		return err
 	}
-	if state := p.store.getActiveState(p.Key); p.Pod == nil && !p.Run.IsDone() && state.rejectedAttempt == currentAttempt(p.Run) &&
-		state.retryCreateAt.After(time.Now()) {
-		p.NotBefore = state.retryCreateAt
+	if b := p.store.getActiveState(p.Key).backoff; p.Pod == nil && !p.Run.IsDone() && b.attempt == currentAttempt(p.Run) && b.until.After(time.Now()) {
+		p.NotBefore = b.until
 	}
 	switch {
 	case bypassCache:

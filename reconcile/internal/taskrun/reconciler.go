@@ -101,7 +101,8 @@ type Pass struct {
 	r              *Reconciler
 	store          *runStore
 	plannedAt      time.Time
-	imageVolumeErr error // the error with which the API server rejected a pod that had an image volume
+	rejected       attemptID // the attempt whose pod the API server has rejected in this pass
+	imageVolumeErr error     // the error with which the API server rejected a pod that had an image volume
 }
 
 func (r *Reconciler) newPass(key types.NamespacedName) *Pass {

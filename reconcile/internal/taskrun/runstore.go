@@ -54,15 +54,24 @@ type activeRun struct {
 	// twice if a pod is deleted before the run's status shows the start. It is a list because pod
 	// events for earlier attempts, or for earlier runs with this name, can arrive late.
 	startedAttempts []attemptID
-	// rejectedAttempt is the attempt whose pod was rejected. Creation is retried at retryCreateAt.
-	rejectedAttempt attemptID
-	retryCreateAt   time.Time
-	createBackoff   time.Duration // the latest wait for retryCreateAt
-	uncachedAttempt attemptID     // the attempt whose pod exists, but lacks a label that the pod cache selects
+	rejectedAttempt attemptID // the attempt whose pod was rejected, and was then found not to exist
+	backoff         createBackoff
+	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
 	lastEventCheck  plan.EventCheck
 	kept            notes.Set   // see Pass.Keep
 	deletedPod      *corev1.Pod // see plan.PodLookup; the pod may be gone before a reconcile reads its last report
+}
+
+// A createBackoff delays the next creation of an attempt's pod after a rejection.
+type createBackoff struct {
+	attempt attemptID
+	length  time.Duration
+	until   time.Time
+}
+
+func (a *activeRun) backOff(attempt attemptID, length time.Duration) {
+	a.backoff = createBackoff{attempt, length, time.Now().Add(length)}
 }
 
 func (a *activeRun) markStarted(attempt attemptID) {
@@ -187,7 +196,7 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 			a.missingFromRunCache, a.uncachedAttempt = false, attemptID{}
 			attempt := currentAttempt(p.Run)
 			if p.Pod != nil {
-				a.retryCreateAt, a.secrets = time.Time{}, cachedSecrets{}
+				a.backoff, a.secrets = createBackoff{}, cachedSecrets{}
 				if p.PodUncached {
 					a.uncachedAttempt = attempt
 				}
@@ -209,18 +218,15 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 func (m *runStore) recordCreateBackoff(key types.NamespacedName, p *Pass, result reconcile.Result) {
 	if p.CreateErr != nil && result.RequeueAfter > 0 {
 		m.updateActiveState(key, func(a *activeRun) {
-			a.rejectedAttempt, a.retryCreateAt = currentAttempt(p.Run), time.Now().Add(result.RequeueAfter)
-			a.createBackoff = result.RequeueAfter
+			a.rejectedAttempt = currentAttempt(p.Run)
+			a.backOff(a.rejectedAttempt, result.RequeueAfter)
 		})
 	}
 }
 
-// extendCreateBackoff continues the backoff of an attempt whose pod was rejected again, in a reconcile that cannot plan the next wait.
-func (m *runStore) extendCreateBackoff(key types.NamespacedName) {
-	m.updateActiveState(key, func(a *activeRun) {
-		a.createBackoff = pure.Pause(2 * a.createBackoff)
-		a.retryCreateAt = time.Now().Add(a.createBackoff)
-	})
+// extendCreateBackoff starts or doubles the backoff, for a reconcile that fails after a rejection and so plans no wait.
+func (m *runStore) extendCreateBackoff(key types.NamespacedName, attempt attemptID) {
+	m.updateActiveState(key, func(a *activeRun) { a.backOff(attempt, pure.Pause(2*a.backoff.length)) })
 }
 
 // cachedCredentials returns the credentials from a recent read of these Secrets for this attempt.

@@ -59,7 +59,7 @@ func waitOutCreateBackoff(w *world) {
 	settle := handler.Run
 	handler.Run = func(command transcript.Command) error {
 		err := settle(command)
-		if wait := time.Until(w.reconciler().store.getActiveState(runKey(w.run())).retryCreateAt); err == nil && wait > 0 {
+		if wait := time.Until(w.reconciler().store.getActiveState(runKey(w.run())).backoff.until); err == nil && wait > 0 {
 			time.Sleep(wait)
 			return settle(command)
 		}
