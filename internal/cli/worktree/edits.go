@@ -183,8 +183,10 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		case strings.HasPrefix(staged[2:], "160000"): // a submodule
 			absent[name] = !Exists(filepath.Join(root, name, ".git"))
 		case !strings.ContainsAny(tag, "hsS"): // git status hides only the files with --assume-unchanged (h) or --skip-worktree (s, S)
+		case !Exists(filepath.Join(root, name)) && tag == "h":
+			changes = append(changes, change{name: name, kind: uncommitted, deleted: true})
 		case !Exists(filepath.Join(root, name)):
-			absent[name] = tag != "h"
+			absent[name] = true
 		case strings.HasPrefix(staged[2:], "100") && !strings.Contains(staged, repository.Line(ctx, "hash-object", "--", filepath.Join(root, name))):
 			changes = append(changes, change{name: name, kind: uncommitted})
 		}

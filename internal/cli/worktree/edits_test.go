@@ -23,6 +23,7 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		{".", "rm b; " + commit, "b"},
 		{".", "git update-index --assume-unchanged b src/a; w b new", "b"},
 		{"./src", "git update-index --skip-worktree b src/a; w b new; w src/a new", "a"},
+		{".", "git update-index --assume-unchanged b; rm b; w src/a new", "src/a b"},
 		{".", "git update-index --skip-worktree b; rm b; w src/a new", "src/a"}, // as in a sparse checkout
 		{".", "w lib/x new", "lib/x"},
 		{"./src", "w src/a new; w b new", "a"},
