@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/lint"
@@ -25,13 +27,28 @@ func (e *execution) checkConfigData(ctx context.Context, file, text string, runs
 			continue
 		}
 		stored, err := cluster.Read[map[string]any](ctx, e.client.Object(local.GetKind(), "", local.GetName()))
-		if err == nil && maps.Equal(dataOf(local.Object), dataOf(*stored)) || apierrors.IsNotFound(err) && !optional {
+		wanted, found := dataOf(local.Object), dataOf(*cmp.Or(stored, new(map[string]any)))
+		if err == nil && maps.Equal(wanted, found) || apierrors.IsNotFound(err) && !optional {
 			continue
 		}
-		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s %q, which the cluster may lack; run kubectl apply -f %s %s",
-			file, local.GetKind(), local.GetName(), command.ShellQuote(file), e.client.ScopeFlags()))
+		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s %q, which the cluster may lack; %s",
+			file, local.GetKind(), local.GetName(), e.updateAdvice(file, local.GetNamespace(), wanted, found)))
 	}
 	return warnings
+}
+
+// updateAdvice says how to get the wanted data from a file to the run. namespace is the object's own, or "".
+func (e *execution) updateAdvice(file, namespace string, wanted, found map[string]string) string {
+	flags := command.ShellQuote(file) + " " + e.client.ScopeFlags()
+	extra := slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(key string) bool { _, ok := wanted[key]; return ok })
+	switch {
+	case namespace != "" && namespace != e.client.Namespace:
+		return fmt.Sprintf("the file names the namespace %q and the run is in %q, so change one of them", namespace, e.client.Namespace)
+	case len(extra) > 0: // kubectl apply does not always remove a key
+		return fmt.Sprintf("run kubectl replace -f %s, which removes %s", flags, pure.List(extra))
+	default:
+		return "run kubectl apply -f " + flags
+	}
 }
 
 // referencesTo reports whether a field of the runs holds name, and whether a pod can start without the object of that name.

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -15,18 +16,25 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: new}}"
 		secret    = "{apiVersion: v1, kind: Secret, metadata: {name: cfg}, stringData: {mode: new}}"
-		warning   = `cfg.yaml has your changes to KIND "cfg", which the cluster may lack; run kubectl apply -f cfg.yaml -n ci`
+		warning   = `cfg.yaml has your changes to KIND "cfg", which the cluster may lack; `
 		push      = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 	)
-	for name, tc := range map[string]struct{ local, object, stored, then, want string }{
+	for name, tc := range map[string]struct{ local, object, stored, then, want, advice string }{
 		"edited":          {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", want: "ConfigMap"},
 		"applied":         {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}"},
-		"removed key":     {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new, other: x}", want: "ConfigMap"},
 		"pushed":          {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: old}", then: push},
 		"second document": {local: "---\nkind: Other\ndata: 1\n---\n" + configMap, object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
 		"in a List":       {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
-		"with a namespace": {
+		"removed key": {
+			local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3, other: eA==}", want: "Secret",
+			advice: "run kubectl replace -f cfg.yaml -n ci, which removes other",
+		},
+		"with the run's namespace": {
+			local: strings.Replace(configMap, "cfg", "cfg, namespace: ci", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
+		},
+		"with another namespace": {
 			local: strings.Replace(configMap, "cfg", "cfg, namespace: a", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
+			advice: `the file names the namespace "a" and the run is in "ci", so change one of them`,
 		},
 		"missing and optional": {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
 		"not named by a run":   {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
@@ -45,7 +53,7 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			ref := fmt.Sprintf("{name: cfg, optional: %t}", name == "missing and optional")
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: "+ref+"}, {secretRef: "+ref+"}]}]}}")
 			if tc.want != "" {
-				tc.want = strings.Replace(warning, "KIND", tc.want, 1)
+				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, "run kubectl apply -f cfg.yaml -n ci")
 			}
 			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
 		})
