@@ -43,43 +43,69 @@ func isDir(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// readCounters returns a function that finds a line "KEY NUMBER" in a file. With the key "", it reads a file that holds one number.
-func readCounters(dir, file string) func(key string) int64 {
+// counters is the content of a cgroup's file.
+type counters []byte
+
+func readCounters(dir, file string) counters {
 	content, _ := os.ReadFile(filepath.Join(dir, file))
-	return func(key string) int64 {
-		for line := range bytes.Lines(content) {
-			if rest, ok := bytes.CutPrefix(line, []byte(key)); ok && (key == "" || bytes.HasPrefix(rest, []byte(" "))) {
-				n, _ := strconv.ParseInt(string(bytes.TrimSpace(rest)), 10, 64)
-				return n
-			}
-		}
-		return 0
-	}
+	return content
 }
 
-// memoryNow returns the bytes that the container needs, and those that the kernel could take back. Files in a tmpfs are needed.
-func (c cgroup) memoryNow() (needed, reclaimable int64) {
-	stat := readCounters(c.memory, "memory.stat")
-	if c.v2 {
-		return stat("anon") + stat("shmem"), stat("file") - stat("shmem") + stat("slab_reclaimable")
+// get finds a line "KEY NUMBER". With the key "", it reads a file that holds one number.
+func (c counters) get(key string) int64 {
+	for line := range bytes.Lines(c) {
+		if rest, ok := bytes.CutPrefix(line, []byte(key)); ok && (key == "" || bytes.HasPrefix(rest, []byte(" "))) {
+			n, _ := strconv.ParseInt(string(bytes.TrimSpace(rest)), 10, 64)
+			return n
+		}
 	}
-	return stat("total_rss") + stat("total_shmem"), stat("total_cache") - stat("total_shmem")
+	return 0
+}
+
+// A memorySampler keeps the highest figures that it has read from memory.stat.
+//
+// After the first sample it must not allocate, and so must not open a file either. A process that asks for memory in a full cgroup
+// invokes the OOM killer, which kills that process too if the command is still exiting. The Go runtime's own allocations remain a small risk.
+type memorySampler struct {
+	v2   bool
+	stat *os.File
+	buf  []byte
+
+	needed      int64 // includes the files in a tmpfs
+	reclaimable int64 // what the kernel could take back
+}
+
+func (c cgroup) newMemorySampler() (*memorySampler, error) {
+	stat, err := os.Open(filepath.Join(c.memory, "memory.stat"))
+	return &memorySampler{v2: c.v2, stat: stat, buf: make([]byte, 4096)}, err
+}
+
+func (m *memorySampler) sample() {
+	n, _ := m.stat.ReadAt(m.buf, 0)
+	stat := counters(m.buf[:n])
+	if m.v2 {
+		m.needed = max(m.needed, stat.get("anon")+stat.get("shmem"))
+		m.reclaimable = max(m.reclaimable, stat.get("file")-stat.get("shmem")+stat.get("slab_reclaimable"))
+		return
+	}
+	m.needed = max(m.needed, stat.get("total_rss")+stat.get("total_shmem"))
+	m.reclaimable = max(m.reclaimable, stat.get("total_cache")-stat.get("total_shmem"))
 }
 
 // memoryPeak returns the kernel's own maximum, which includes the page cache.
 func (c cgroup) memoryPeak() int64 {
 	if c.v2 {
-		return readCounters(c.memory, "memory.peak")("")
+		return readCounters(c.memory, "memory.peak").get("")
 	}
-	return readCounters(c.memory, "memory.max_usage_in_bytes")("") - readCounters(c.memory, "memory.kmem.max_usage_in_bytes")("")
+	return readCounters(c.memory, "memory.max_usage_in_bytes").get("") - readCounters(c.memory, "memory.kmem.max_usage_in_bytes").get("")
 }
 
 func (c cgroup) cpuTimes() (used, throttled time.Duration) {
 	stat := readCounters(c.cpu, "cpu.stat")
 	if c.v2 {
-		return time.Duration(stat("usage_usec")) * time.Microsecond, time.Duration(stat("throttled_usec")) * time.Microsecond
+		return time.Duration(stat.get("usage_usec")) * time.Microsecond, time.Duration(stat.get("throttled_usec")) * time.Microsecond
 	}
-	return time.Duration(readCounters(c.cpuacct, "cpuacct.usage")("")), time.Duration(stat("throttled_time"))
+	return time.Duration(readCounters(c.cpuacct, "cpuacct.usage").get("")), time.Duration(stat.get("throttled_time"))
 }
 
 // measureUsage measures the whole container until the returned function is called. That function returns the peak memory in bytes, and
@@ -88,32 +114,32 @@ func (c cgroup) cpuTimes() (used, throttled time.Duration) {
 // No counter has the peak without the page cache, so memory is sampled. A spike between two samples still shows in the kernel's maximum,
 // as far as it exceeds the largest page cache.
 func measureUsage(c cgroup) (stop func() string) {
+	memory, err := c.newMemorySampler()
+	if err != nil {
+		return func() string { return "" }
+	}
 	start, done, stopped := time.Now(), make(chan struct{}), make(chan struct{})
 	cpuBefore, throttledBefore := c.cpuTimes()
-	var mostNeeded, mostReclaimable int64
-	sample := func() {
-		needed, reclaimable := c.memoryNow()
-		mostNeeded, mostReclaimable = max(mostNeeded, needed), max(mostReclaimable, reclaimable)
-	}
 	go func() {
 		defer close(stopped)
 		for ticks := time.Tick(sampleInterval); ; {
+			memory.sample()
 			select {
 			case <-ticks:
-				sample()
 			case <-done:
 				return
 			}
 		}
 	}()
 	return func() string {
+		defer memory.stat.Close()
 		close(done)
 		<-stopped
-		if sample(); mostNeeded == 0 {
+		if memory.sample(); memory.needed == 0 {
 			return ""
 		}
 		cpu, throttled := c.cpuTimes()
-		return fmt.Sprint(max(mostNeeded, c.memoryPeak()-mostReclaimable),
+		return fmt.Sprint(max(memory.needed, c.memoryPeak()-memory.reclaimable),
 			time.Since(start).Milliseconds(), (cpu - cpuBefore).Milliseconds(), (throttled - throttledBefore).Milliseconds())
 	}
 }

@@ -60,8 +60,25 @@ func TestUsageIsReadFromTheContainersOwnCgroup(t *testing.T) {
 	root := t.TempDir()
 	cgroupFiles(t, root, true, 9000, 0, 0, 9000, 0, 0)
 	cgroupFiles(t, filepath.Join(root, "pod", "step"), true, 7, 0, 0, 7, 0, 0)
-	if got, _ := findCgroup(root, "0::/pod/step\n").memoryNow(); got != 7<<20 {
-		t.Errorf("the step needs %d bytes, want 7 MiB", got)
+	if got := measureUsage(findCgroup(root, "0::/pod/step\n"))(); !strings.HasPrefix(got, fmt.Sprint(7<<20, " ")) {
+		t.Errorf("the usage is %q, want a peak of 7 MiB", got)
+	}
+}
+
+// An entrypoint that allocates while its command runs out of memory can be killed too, and then cannot start the next step.
+func TestSamplingNeitherAllocatesNorOpensAFile(t *testing.T) {
+	for _, v2 := range []bool{false, true} {
+		root := t.TempDir()
+		cgroupFiles(t, root, v2, 1, 0, 0, 1, 0, 0)
+		memory, err := findCgroup(root, "0::/").newMemorySampler()
+		must(t, err)
+		defer memory.stat.Close()
+		cgroupFiles(t, root, v2, 40, 8, 300, 348, 0, 0)
+		must(t, os.RemoveAll(root))
+		if allocations := testing.AllocsPerRun(100, memory.sample); allocations != 0 || memory.needed != 48<<20 || memory.reclaimable != 300<<20 {
+			t.Errorf("v2=%v: a sample allocates %v times, and finds %d needed and %d reclaimable bytes; want 0, 48 MiB and 300 MiB",
+				v2, allocations, memory.needed, memory.reclaimable)
+		}
 	}
 }
 
