@@ -4,7 +4,6 @@ package parity
 
 import (
 	"flag"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -31,7 +30,6 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	var replayed, ordinary, alpha []*input
 	outdated := 0
 	for _, in := range selectedInputs(t) {
-		expectGroupKill(in)
 		recording := recordings[in.digest]
 		if recording != nil && recording.Entrypoint != entrypoint {
 			outdated++
@@ -70,10 +68,17 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	t.Run("default", runAll(selectedProfile(t), ordinary))
 }
 
-// expectGroupKill adjusts an outcome that was recorded on cgroup v1. On cgroup v2, an OOM kill also ends the entrypoint, which then
-// cannot report the code 255. A devcluster shares this machine's kernel.
-func expectGroupKill(in *input) {
-	if _, err := os.Stat("/sys/fs/cgroup/cgroup.controllers"); err == nil && in.name == "test/parity/outcome/step-out-of-memory.yaml" {
+// expectKilledEntrypoint adjusts the exit code of the step that runs out of memory, if the kernel has also killed its entrypoint before that
+// could write a termination message. This always happens on cgroup v2, and rarely on cgroup v1, where the outcome was recorded.
+func expectKilledEntrypoint(t *testing.T, e *execution, in *input, got map[string]any) {
+	t.Helper()
+	if in.name != "test/parity/outcome/step-out-of-memory.yaml" || got["run0/s exit"] == nil {
+		return
+	}
+	pod, err := e.client.CoreV1().Pods(e.namespace).Get(t.Context(), e.runs[0].Status.PodName, metav1.GetOptions{})
+	check(t, err)
+	if exit := pod.Status.ContainerStatuses[0].State.Terminated; exit.Reason == "OOMKilled" && exit.Message == "" {
+		t.Log("the kernel has also killed the entrypoint")
 		in.expected[in.name]["run0/s exit"] = 137.0
 	}
 }
@@ -93,6 +98,7 @@ func checkOutcome(t *testing.T, e *execution, in *input) map[string]any {
 		}
 	}
 	got := e.outcome(t, in.want())
+	expectKilledEntrypoint(t, e, in, got)
 	for _, problem := range in.problems(got) {
 		t.Error(problem)
 	}
