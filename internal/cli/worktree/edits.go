@@ -176,14 +176,14 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		}
 	}
 	index, _ := repository.Run(ctx, "ls-files", "-z", "-v", "--stage", "--full-name")
-	absent := map[string]bool{}
+	absent, isSparse := map[string]bool{}, repository.Line(ctx, "config", "--bool", "core.sparseCheckout") == "true"
 	for line := range strings.FieldsFuncSeq(index, isEnd) {
 		staged, listed, _ := strings.Cut(line, "\t") // staged is the tag, mode, hash and stage
 		switch tag, name := staged[:1], nameOf(listed); {
 		case strings.HasPrefix(staged[2:], "160000"): // a submodule
 			absent[name] = !Exists(filepath.Join(root, name, ".git"))
 		case !strings.ContainsAny(tag, "hsS"): // git status hides only the files with --assume-unchanged (h) or --skip-worktree (s, S)
-		case !Exists(filepath.Join(root, name)) && tag == "h":
+		case !Exists(filepath.Join(root, name)) && (tag == "h" || !isSparse):
 			changes = append(changes, change{name: name, kind: uncommitted, deleted: true})
 		case !Exists(filepath.Join(root, name)):
 			absent[name] = true

@@ -24,7 +24,8 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		{".", "git update-index --assume-unchanged b src/a; w b new", "b"},
 		{"./src", "git update-index --skip-worktree b src/a; w b new; w src/a new", "a"},
 		{".", "git update-index --assume-unchanged b; rm b; w src/a new", "src/a b"},
-		{".", "git update-index --skip-worktree b; rm b; w src/a new", "src/a"}, // as in a sparse checkout
+		{".", "git update-index --skip-worktree b; rm b; w src/a new", "src/a b"},
+		{".", "git sparse-checkout set doc; w b new", "b"},
 		{".", "w lib/x new", "lib/x"},
 		{"./src", "w src/a new; w b new", "a"},
 		{"./dist", "w dist/app x", "app"},
