@@ -27,14 +27,18 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 		"in a List":       {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
 		"removed key": {
 			local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3, other: eA==}", want: "Secret",
-			advice: "run kubectl replace -f cfg.yaml -n ci, which removes other",
+			advice: "run kubectl apply -f cfg.yaml -n ci; then remove other with kubectl edit secret cfg -n ci",
 		},
 		"with the run's namespace": {
 			local: strings.Replace(configMap, "cfg", "cfg, namespace: ci", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
 		},
 		"with another namespace": {
 			local: strings.Replace(configMap, "cfg", "cfg, namespace: a", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
-			advice: `the file names the namespace "a" and the run is in "ci", so change one of them`,
+			advice: `change the namespace "a" in the file to "ci", and run kubectl apply -f cfg.yaml -n ci`,
+		},
+		"beside another object": {
+			local: configMap + "\n---\n{apiVersion: v1, kind: ServiceAccount}", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
+			advice: "run kubectl apply -f cfg.yaml -n ci (this also applies the file's other objects)",
 		},
 		"missing and optional": {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
 		"not named by a run":   {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
@@ -55,6 +59,28 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			if tc.want != "" {
 				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, "run kubectl apply -f cfg.yaml -n ci")
 			}
+			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
+		})
+	}
+}
+
+func TestConfigMapThatAFileNoLongerDefinesIsNamed(t *testing.T) {
+	const warning = `cfg.yaml no longer defines ConfigMap "cfg", but the run may have used the cluster's copy`
+	for name, tc := range map[string]struct{ edit, inCluster, want string }{
+		"deleted":                {"rm cfg.yaml", "cfg", warning},
+		"renamed":                {"sed -i.old s/cfg/other/ cfg.yaml", "cfg", warning},
+		"misspelt kind":          {"sed -i.old s/ConfigMap/Configmap/ cfg.yaml", "cfg", warning},
+		"no apiVersion":          {"sed -i.old 's/apiVersion: v1, //' cfg.yaml", "cfg", warning},
+		"invalid YAML":           {"sed -i.old 's/data:/data: [/' cfg.yaml", "cfg", warning},
+		"moved":                  {"mv cfg.yaml a.yaml", "cfg", ""},
+		"also gone from cluster": {"rm cfg.yaml", "other", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}",
+				"cfg.yaml={apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: old}}")
+			shell(t, ".", "git init -q; git add .; "+commit+" -m first; "+tc.edit)
+			n.Apply("configmaps/ci/"+tc.inCluster, "data: {mode: old}")
+			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg, optional: true}}]}]}}")
 			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
 		})
 	}

@@ -44,12 +44,11 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 	}
 	for _, s := range sources {
 		var found []localDefinition
-		for name, versions := range s.Manifests(ctx, len(lookups) > 0) {
-			file := filepath.Join(s.Dir, name)
-			if found = append(found, e.definitionsIn(file, versions)...); len(versions) > 1 {
-				warnings = append(warnings, e.checkConfigData(ctx, file, versions[0], runs)...)
-			}
+		manifests := s.Manifests(ctx, len(lookups) > 0)
+		for name, versions := range manifests {
+			found = append(found, e.definitionsIn(filepath.Join(s.Dir, name), versions)...)
 		}
+		warnings = append(warnings, e.checkConfigData(ctx, s.Dir, manifests, runs)...)
 		for _, d := range e.followMoves(found, lookups) {
 			if !s.IsRepository { // without git, every definition would be new
 				d.version = cmp.Or(d.version, d.latest)
@@ -152,7 +151,7 @@ func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.O
 	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
 	case err == nil && (!pure.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
-		return fmt.Errorf("they differ; run kubectl apply -f %s %s", command.ShellQuote(file), client.ScopeFlags())
+		return errors.New("they differ; " + applyAdvice(&client, file, o.Namespace))
 	case slices.ContainsFunc(stored.GetManagedFields(), func(write metav1.ManagedFieldsEntry) bool {
 		return new(e.run.GetCreationTimestamp()).Before(write.Time)
 	}):

@@ -63,6 +63,10 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		"pushed and broken": {
 			stored: older, then: "sed -i.old 's/spec:/spec: [/' ci/unit.yaml; " + push, want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
 		},
+		"in another namespace": {
+			stored: older, then: "sed -i.old 's/name: unit/&, namespace: a/' ci/unit.yaml",
+			want: instead + `they differ; change the namespace "a" in the file to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
+		},
 		"unknown field": {
 			stored: applied, then: "sed -i.old 's/image:/arg: [x], &/' ci/unit.yaml", want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
 		},
@@ -219,7 +223,8 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}, spec: {image: %s}}"
 		push   = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
-		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; run kubectl apply -f ci.yaml -n ci`
+		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; run kubectl apply -f ci.yaml -n ci` +
+			" (this also applies the file's other objects)"
 		unused = `ci.yaml has your changes to StepAction "act", which this run does not use`
 	)
 	for name, tc := range map[string]struct{ task, step, stored, then, want string }{
