@@ -34,7 +34,8 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 				(strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
 				// Prepend "-", because Tekton and Millrace differ on two kinds of StepAction param value: one that starts with an artifact
 				// reference, and one that starts with a step result and has a second $(...) reference.
-				effective.content = "-" + text
+				// The newline keeps an artifact off the line of a later step result, as in scope.text.
+				effective.content = "-" + text + "\n"
 			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}

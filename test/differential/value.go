@@ -165,6 +165,9 @@ func (s scope) text(c chooser) value {
 	for _, part := range append(c.some(25, "prefix"), "main") {
 		if v, ok := s.strings().variableOfType(c.at(part), 65, stringType); ok {
 			text, literals = text+"$("+v.name+")", literals+v.literals
+			if part == "prefix" && isArtifact(v) {
+				text += "\n" // Tekton and Millrace differ if a step result follows an artifact on one line.
+			}
 		} else {
 			literal := pick(c.at(part), "literal", s.literals...)
 			text, literals = text+literal, literals+literal
