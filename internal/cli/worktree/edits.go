@@ -31,7 +31,7 @@ type change struct {
 	name    string // relative to the source, in Unicode NFC
 	kind    int
 	deleted bool
-	absent  bool           // it is committed, but outside a sparse checkout or in a submodule that is not initialized
+	absent  bool           // it is committed or staged, but outside a sparse checkout or in a submodule that is not initialized
 	entry   *uploads.Entry // has only a name if the file is deleted
 }
 
@@ -82,7 +82,7 @@ func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
 	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
 }
 
-// NotCheckedOut returns the names of the files that unpushed commits have changed, and that the directory lacks although they are not deleted.
+// NotCheckedOut returns the names of the files with staged or unpushed changes that the directory lacks although they are not deleted.
 func (s Source) NotCheckedOut(ctx context.Context) []string {
 	listed, _ := listChanges(ctx, s.Root, ".")
 	names := pure.Map(slices.DeleteFunc(listed, func(c change) bool { return !c.absent }), func(c change) string { return c.name })
@@ -190,6 +190,9 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		case strings.HasPrefix(staged[2:], "100") && !strings.Contains(staged, repository.Line(ctx, "hash-object", "--", filepath.Join(root, name))):
 			changes = append(changes, change{name: name, kind: uncommitted})
 		}
+	}
+	for i, c := range changes { // a staged change can be outside a sparse checkout
+		changes[i].absent = c.absent || absent[c.name] && !c.deleted
 	}
 	log := unpushedLog("-z", "--format=", "--name-only")
 	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") == "" { // nothing is pushed, so count the latest commit, unless it is the first

@@ -43,6 +43,7 @@ func TestUnpushedChangesThatAreNotCheckedOutAreNamed(t *testing.T) {
 	const commit = "git add -A 2>&1; git -c user.name=n -c user.email=e commit -qm m; "
 	for script, want := range map[string]string{
 		"w src/a new; " + commit + "git sparse-checkout set doc": "src/a",
+		"w src/a new; git add src; git sparse-checkout set doc":  "src/a",
 		"w b new; " + commit + "git sparse-checkout set doc":     "",
 		"rm src/a; " + commit:                                                       "",
 		"cd lib; w x new; " + commit + "cd ..; " + commit:                           "",
