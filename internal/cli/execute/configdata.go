@@ -2,8 +2,10 @@ package execute
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -11,9 +13,12 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	kjson "sigs.k8s.io/json"
 
+	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
@@ -21,44 +26,85 @@ import (
 	"millrace/internal/cli/runspec"
 )
 
-// checkConfigData warns about each ConfigMap and Secret that the runs name and that a changed file defines, unless the cluster's copy has the
-// same data. It also warns about those that the files no longer define. manifests is the result of Source.Manifests for dir.
+// checkConfigData warns about each ConfigMap and Secret that the user has edited or removed, if the runs may have used other data.
+// manifests is the result of Source.Manifests for dir.
 func (e *execution) checkConfigData(ctx context.Context, dir string, manifests map[string][]string, runs []runspec.Run) (warnings []string) {
-	defined, lost := map[string]bool{}, map[string][]string{}
+	var defined []unstructured.Unstructured
+	removed := map[string][]unstructured.Unstructured{} // by file
 	for name, versions := range manifests {
 		if len(versions) == 1 { // the file has not changed
 			continue
 		}
-		file := filepath.Join(dir, name)
-		for i, text := range versions {
-			in, _ := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{}) // only a path can cause an error
-			for _, local := range in.ConfigData {
-				object := fmt.Sprintf("%s %q", local.GetKind(), local.GetName())
-				named, optional := referencesTo(local.GetName(), runs)
-				if !named || i > 0 && defined[object] {
-					continue
-				}
-				stored, err := cluster.Read[map[string]any](ctx, e.client.Object(local.GetKind(), "", local.GetName()))
-				switch defined[object] = i == 0; {
-				case apierrors.IsNotFound(err) && (!optional || i > 0):
-				case i > 0:
-					lost[object] = append(lost[object], fmt.Sprintf("%s no longer defines %s, but the run may have used the cluster's copy", file, object))
-				case err != nil || !maps.Equal(dataOf(local.Object), dataOf(*stored)):
-					warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which the cluster may lack; %s%s",
-						file, object, applyAdvice(e.client, file, local.GetNamespace()), e.removalAdvice(local, *stored)))
-				}
+		file, all := filepath.Join(dir, name), pure.Map(versions, configDataIn)
+		defined, removed[file] = append(defined, all[0]...), slices.Concat(all[1:]...)
+		for _, local := range all[0] {
+			lacksIt := func(earlier []unstructured.Unstructured) bool {
+				return !slices.ContainsFunc(earlier, func(o unstructured.Unstructured) bool { return pure.Same(o.Object, local.Object) })
+			}
+			if slices.ContainsFunc(all[1:], lacksIt) {
+				warnings = append(warnings, e.checkEditedData(ctx, file, local, runs)...)
 			}
 		}
 	}
-	maps.DeleteFunc(lost, func(object string, _ []string) bool { return defined[object] }) // it has moved to another file
-	return slices.Concat(append(slices.Collect(maps.Values(lost)), warnings)...)
+	for file, objects := range removed {
+		for _, o := range objects {
+			isDefined := slices.ContainsFunc(defined, func(d unstructured.Unstructured) bool { return kindAndName(d) == kindAndName(o) })
+			if named, _ := e.referencesTo(ctx, o, runs); named && !isDefined &&
+				!apierrors.IsNotFound(e.client.Object(o.GetKind(), "", o.GetName()).Do(ctx).Error()) {
+				warnings = append(warnings, fmt.Sprintf("%s no longer defines %s, but the run may have used the cluster's copy", file, kindAndName(o)))
+			}
+		}
+	}
+	return warnings
+}
+
+func configDataIn(text string) []unstructured.Unstructured {
+	in, _ := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{}) // only a path can cause an error
+	return in.ConfigData
+}
+
+func kindAndName(o unstructured.Unstructured) string {
+	return fmt.Sprintf("%s %q", o.GetKind(), o.GetName())
+}
+
+// checkEditedData warns if the runs name local, unless the cluster has had its data since the run was created.
+func (e *execution) checkEditedData(ctx context.Context, file string, local unstructured.Unstructured, runs []runspec.Run) []string {
+	named, optional := e.referencesTo(ctx, local, runs)
+	if !named {
+		return nil
+	}
+	stored, err := cluster.Read[map[string]any](ctx, e.client.Object(local.GetKind(), "", local.GetName()))
+	warning := fmt.Sprintf("%s has your changes to %s, ", file, kindAndName(local))
+	switch invalid := decodeStrictly(local); {
+	case apierrors.IsNotFound(err) && !optional:
+		return nil
+	case invalid != nil:
+		return []string{warning + "which is not valid: " + invalid.Error()}
+	case err != nil || !maps.Equal(dataOf(local.Object), dataOf(*stored)):
+		return []string{warning + "which the cluster may lack; " + applyAdvice(e.client, file, local.GetNamespace()) + e.removalAdvice(local, *stored)}
+	case e.changedDuringRun(&unstructured.Unstructured{Object: *stored}):
+		return []string{warning + "but the cluster's copy changed during the run; run it again"}
+	default:
+		return nil
+	}
+}
+
+// decodeStrictly returns the first unknown field or wrong type in a ConfigMap or Secret.
+func decodeStrictly(o unstructured.Unstructured) error {
+	var typed any = &corev1.ConfigMap{}
+	if o.GetKind() == "Secret" {
+		typed = &corev1.Secret{}
+	}
+	raw, marshalErr := json.Marshal(o.Object)
+	unknown, err := kjson.UnmarshalStrict(raw, typed)
+	return cmp.Or(marshalErr, err, cmp.Or(unknown...))
 }
 
 // applyAdvice says how to get an object from a file into the client's namespace. namespace is the object's own, or "".
 func applyAdvice(client *cluster.Client, file, namespace string) string {
 	advice := "run kubectl apply -f " + command.ShellQuote(file) + " " + client.ScopeFlags()
 	if namespace != "" && namespace != client.Namespace {
-		advice = fmt.Sprintf("change the namespace %q in the file to %q, and %s", namespace, client.Namespace, advice)
+		advice = fmt.Sprintf("if the file is meant for this run, change its namespace %q to %q, and %s", namespace, client.Namespace, advice)
 	}
 	if text, _ := os.ReadFile(file); bytes.Count(text, []byte("apiVersion")) > 1 {
 		advice += " (this also applies the file's other objects)"
@@ -79,9 +125,17 @@ func (e *execution) removalAdvice(local unstructured.Unstructured, stored map[st
 		pure.List(slices.Sorted(maps.Keys(extra))), strings.ToLower(local.GetKind()), command.ShellQuote(local.GetName()), e.client.ScopeFlags())
 }
 
-// referencesTo reports whether a field of the runs holds name, and whether a pod can start without the object of that name.
-func referencesTo(name string, runs []runspec.Run) (named, optional bool) {
-	runspec.EachObject(runspec.Tree(runs), "", func(_ string, fields map[string]any) {
+// referencesTo reports whether a field of the runs, or the Secrets of their ServiceAccounts, name o. optional is true if a pod can start without o.
+func (e *execution) referencesTo(ctx context.Context, o unstructured.Unstructured, runs []runspec.Run) (named, optional bool) {
+	name, users, isRead := o.GetName(), []any{runs}, map[string]bool{"": true}
+	for _, run := range runs {
+		if run, ok := run.(*crds.TaskRun); ok && o.GetKind() == "Secret" && !isRead[run.Spec.ServiceAccountName] {
+			isRead[run.Spec.ServiceAccountName] = true
+			account, _ := cluster.Read[corev1.ServiceAccount](ctx, e.client.Object("ServiceAccount", "", run.Spec.ServiceAccountName)) // empty if forbidden
+			users = append(users, account.Secrets, account.ImagePullSecrets)
+		}
+	}
+	runspec.EachObject(runspec.Tree(users), "", func(_ string, fields map[string]any) {
 		if name != "" && slices.Contains(slices.Collect(maps.Values(fields)), any(name)) {
 			named, optional = true, optional || fields["optional"] == true
 		}

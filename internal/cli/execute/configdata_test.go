@@ -34,29 +34,33 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 		},
 		"with another namespace": {
 			local: strings.Replace(configMap, "cfg", "cfg, namespace: a", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
-			advice: `change the namespace "a" in the file to "ci", and run kubectl apply -f cfg.yaml -n ci`,
+			advice: `if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f cfg.yaml -n ci`,
 		},
 		"beside another object": {
 			local: configMap + "\n---\n{apiVersion: v1, kind: ServiceAccount}", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
 			advice: "run kubectl apply -f cfg.yaml -n ci (this also applies the file's other objects)",
 		},
-		"missing and optional": {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
-		"not named by a run":   {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
-		"not in the cluster":   {local: configMap, object: "configmaps/ci/other", stored: "data: {}"},
-		"forbidden":            {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}", want: "ConfigMap"},
-		"edited Secret":        {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: b2xk}", want: "Secret"},
-		"applied Secret":       {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3}"},
+		"missing and optional":  {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
+		"not named by a run":    {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
+		"of the ServiceAccount": {local: strings.Replace(secret, "cfg", "git", 1), object: "secrets/ci/git", stored: "data: {}", want: "Secret"},
+		"not in the cluster":    {local: configMap, object: "configmaps/ci/other", stored: "data: {}"},
+		"forbidden":             {local: configMap, object: "configmaps/ci/cfg", stored: "data: {mode: new}", want: "ConfigMap"},
+		"edited Secret":         {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: b2xk}", want: "Secret"},
+		"applied Secret":        {local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}")
 			shell(t, ".", "git init -q; "+push+"; w cfg.yaml '"+tc.local+"'; "+tc.then)
 			n.Apply(tc.object, tc.stored)
+			n.Apply("serviceaccounts/ci/bot", "secrets: [{name: git}]")
 			if name == "forbidden" {
 				n.Handle("GET .*/configmaps/cfg", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
 			}
 			ref := fmt.Sprintf("{name: cfg, optional: %t}", name == "missing and optional")
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: "+ref+"}, {secretRef: "+ref+"}]}]}}")
-			if tc.want != "" {
+			if run.Spec.ServiceAccountName = "bot"; name == "of the ServiceAccount" {
+				tc.want = strings.Replace(warning, `KIND "cfg"`, `Secret "git"`, 1) + "run kubectl apply -f cfg.yaml -n ci"
+			} else if tc.want != "" {
 				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, "run kubectl apply -f cfg.yaml -n ci")
 			}
 			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
@@ -64,24 +68,41 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 	}
 }
 
-func TestConfigMapThatAFileNoLongerDefinesIsNamed(t *testing.T) {
-	const warning = `cfg.yaml no longer defines ConfigMap "cfg", but the run may have used the cluster's copy`
-	for name, tc := range map[string]struct{ edit, inCluster, want string }{
-		"deleted":                {"rm cfg.yaml", "cfg", warning},
-		"renamed":                {"sed -i.old s/cfg/other/ cfg.yaml", "cfg", warning},
-		"misspelt kind":          {"sed -i.old s/ConfigMap/Configmap/ cfg.yaml", "cfg", warning},
-		"no apiVersion":          {"sed -i.old 's/apiVersion: v1, //' cfg.yaml", "cfg", warning},
-		"invalid YAML":           {"sed -i.old 's/data:/data: [/' cfg.yaml", "cfg", warning},
-		"moved":                  {"mv cfg.yaml a.yaml", "cfg", ""},
-		"also gone from cluster": {"rm cfg.yaml", "other", ""},
+func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
+	const (
+		removed = `cfg.yaml no longer defines ConfigMap "cfg", but the run may have used the cluster's copy`
+		edited  = `cfg.yaml has your changes to ConfigMap "cfg", `
+		old     = "data: {mode: old}"
+	)
+	for name, tc := range map[string]struct{ edit, stored, want string }{
+		"deleted":                {"rm k/cfg.yaml", old, removed},
+		"renamed":                {"sed -i.old s/cfg/other/ k/cfg.yaml", old, removed},
+		"misspelt kind":          {"sed -i.old s/ConfigMap/Configmap/ k/cfg.yaml", old, removed},
+		"no apiVersion":          {"sed -i.old 's/apiVersion: v1, //' k/cfg.yaml", old, removed},
+		"invalid YAML":           {"sed -i.old 's/data: {mode/data: [ {mode/' k/cfg.yaml", old, removed},
+		"moved":                  {"mv k/cfg.yaml a.yaml", old, ""},
+		"also gone from cluster": {"rm k/cfg.yaml", "", ""},
+		"only a comment":         {"printf '\\n# a\\n' >> k/cfg.yaml", "data: {mode: real}", ""},
+		"misspelt field":         {"sed -i.old 's/data: {mode/Data: {mode/' k/cfg.yaml", old, edited + `which is not valid: unknown field "Data"`},
+		"applied during the run": {
+			"sed -i.old s/old/new/ k/cfg.yaml", "{data: {mode: new}, metadata: {managedFields: [{time: '2999-01-01T00:00:00Z'}]}}",
+			edited + "but the cluster's copy changed during the run; run it again",
+		},
+		"outside the sparse checkout": {
+			"sed -i.old s/old/new/ k/cfg.yaml; git add k; git sparse-checkout set doc", old,
+			"the run did not get your changes to cfg.yaml, which git has not checked out in .",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}",
-				"cfg.yaml={apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: old}}")
+				"k/cfg.yaml={apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, "+old+"}")
 			shell(t, ".", "git init -q; git add .; "+commit+" -m first; "+tc.edit)
-			n.Apply("configmaps/ci/"+tc.inCluster, "data: {mode: old}")
+			if tc.stored != "" {
+				n.Apply("configmaps/ci/cfg", tc.stored)
+			}
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg, optional: true}}]}]}}")
-			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
+			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n")
+			require.Equal(t, got, strings.Replace(tc.want, "cfg.yaml", "k/cfg.yaml", 1))
 		})
 	}
 }

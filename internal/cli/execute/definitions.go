@@ -41,6 +41,7 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 			return []string{"cannot check the definitions in your repository: " + err.Error()}
 		}
 		sources = append(slices.Clip(sources), repository)
+		warnings = notCheckedOut(repository, slices.DeleteFunc(repository.NotCheckedOut(ctx), func(name string) bool { return !worktree.IsManifest(name) }))
 	}
 	for _, s := range sources {
 		var found []localDefinition
@@ -152,13 +153,17 @@ func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.O
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
 	case err == nil && (!pure.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
 		return errors.New("they differ; " + applyAdvice(&client, file, o.Namespace))
-	case slices.ContainsFunc(stored.GetManagedFields(), func(write metav1.ManagedFieldsEntry) bool {
-		return new(e.run.GetCreationTimestamp()).Before(write.Time)
-	}):
+	case e.changedDuringRun(stored):
 		return errors.New("the cluster's copy changed during the run; run it again")
 	default:
 		return err
 	}
+}
+
+func (e *execution) changedDuringRun(stored metav1.Object) bool {
+	return slices.ContainsFunc(stored.GetManagedFields(), func(write metav1.ManagedFieldsEntry) bool {
+		return new(e.run.GetCreationTimestamp()).Before(write.Time)
+	})
 }
 
 // hasMetadataOf reports whether stored agrees with local on each label and annotation that local or its earlier version has. Runs inherit

@@ -65,7 +65,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		},
 		"in another namespace": {
 			stored: older, then: "sed -i.old 's/name: unit/&, namespace: a/' ci/unit.yaml",
-			want: instead + `they differ; change the namespace "a" in the file to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
+			want: instead + `they differ; if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
 		},
 		"unknown field": {
 			stored: applied, then: "sed -i.old 's/image:/arg: [x], &/' ci/unit.yaml", want: instead + "the file is not valid; run millrace lint ci/unit.yaml",

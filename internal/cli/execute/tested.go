@@ -79,9 +79,7 @@ func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]s
 		if n := len(changed[s.Workspace]); n > worktree.MaxEdits {
 			warnings = append(warnings, fmt.Sprintf("the steps checked only %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
 		}
-		if names := s.NotCheckedOut(ctx); len(names) > 0 {
-			warnings = append(warnings, fmt.Sprintf("the run did not get your changes to %s, which git has not checked out in %s", pure.List(names), s.Dir))
-		}
+		warnings = append(warnings, notCheckedOut(s, s.NotCheckedOut(ctx))...)
 		saved, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
 		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
 			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
@@ -182,4 +180,12 @@ func unfinished(run, top runspec.Run) (warnings []string) {
 
 func taskName(run runspec.Run) string {
 	return cmp.Or(run.GetLabels()[runspec.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
+}
+
+// notCheckedOut returns the warning for changed files that s lacks, if there are any.
+func notCheckedOut(s worktree.Source, names []string) []string {
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the run did not get your changes to %s, which git has not checked out in %s", pure.List(names), s.Dir)}
 }
