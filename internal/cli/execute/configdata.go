@@ -48,9 +48,10 @@ func (e *execution) checkConfigData(ctx context.Context, dir string, manifests m
 	}
 	for file, objects := range removed {
 		for _, o := range objects {
-			isDefined := slices.ContainsFunc(defined, func(d unstructured.Unstructured) bool { return kindAndName(d) == kindAndName(o) })
-			if named, _ := e.referencesTo(ctx, o, runs); named && !isDefined &&
-				!apierrors.IsNotFound(e.client.Object(o.GetKind(), "", o.GetName()).Do(ctx).Error()) {
+			if slices.ContainsFunc(defined, func(d unstructured.Unstructured) bool { return kindAndName(d) == kindAndName(o) }) {
+				continue
+			}
+			if named, _ := e.referencesTo(ctx, o, runs); named && !apierrors.IsNotFound(e.client.Object(o.GetKind(), "", o.GetName()).Do(ctx).Error()) {
 				warnings = append(warnings, fmt.Sprintf("%s no longer defines %s, but the run may have used the cluster's copy", file, kindAndName(o)))
 			}
 		}
