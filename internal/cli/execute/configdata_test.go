@@ -106,3 +106,26 @@ func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
 		})
 	}
 }
+
+func TestEditedConfigMapIsFoundInAFileOfAnyName(t *testing.T) {
+	const object = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: cfg}\ndata: {mode: old}\n"
+	for name, tc := range map[string]struct{ file, before, setUp, edit, want string }{
+		"no extension":       {"cfg", "", "", "", "cfg"},
+		"after a comment":    {"cfg.txt", "# a\n\n---\n", "", "", "cfg.txt"},
+		"behind a symlink":   {"cfg.txt", "", "ln -s cfg.txt link.yaml;", "", "cfg.txt"},
+		"new":                {"cfg.txt", "", "", "cp cfg.txt added; git checkout -q cfg.txt", "added"},
+		"a backup":           {"cfg.yaml", "", "", "cp cfg.yaml cfg.yaml.orig; git checkout -q cfg.yaml", ""},
+		"example in a guide": {"README.md", "An example\n\n---\n", "", "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: unit}}}",
+				tc.file+"="+tc.before+object)
+			shell(t, ".", tc.setUp+"git init -q; git add .; "+commit+" -m first; sed -i.old s/old/new/ "+tc.file+"; "+tc.edit)
+			n.Apply("configmaps/ci/cfg", "data: {mode: old}")
+			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg}}]}]}}")
+			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n")
+			file, _, _ := strings.Cut(got, ` has your changes to ConfigMap "cfg", which the cluster may lack`)
+			require.Equal(t, file, tc.want)
+		})
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -92,7 +93,12 @@ func (s Source) NotCheckedOut(ctx context.Context) []string {
 // Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
 // With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton, a ConfigMap or a Secret.
 func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
-	names := slices.DeleteFunc(s.Changed(ctx, s.Tree), func(name string) bool { return !IsManifest(name) })
+	var names []string
+	for _, c := range s.changes(ctx, s.Tree) {
+		if IsManifest(c.name) || s.startsLikeManifest(c) {
+			names = append(names, c.entry.Name)
+		}
+	}
 	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
 	for _, e := range s.Tree.Entries {
 		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(names[:changed], e.Name) {
@@ -114,6 +120,18 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 		}
 	}
 	return manifests
+}
+
+var manifestStart = regexp.MustCompile(`^(\s*(#.*|---\s*)\n)*[\s{"]*(apiVersion|kind)"?:`)
+
+// startsLikeManifest recognizes a manifest by its text, because kubectl apply -f accepts any file name. It ignores an untracked file
+// with an extension, which is usually a backup such as task.yaml.orig.
+func (s Source) startsLikeManifest(c change) bool {
+	if c.deleted || !c.entry.Mode.IsRegular() || c.entry.Size > edits.SumBytes || c.kind == untracked && path.Ext(c.name) != "" {
+		return false
+	}
+	content, _ := os.ReadFile(filepath.Join(s.Root, c.entry.Name)) // the upload reports an unreadable file
+	return manifestStart.Match(content)
 }
 
 // Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself, and a file that shows
