@@ -368,7 +368,7 @@ func (r *renderer) failure(f *Failure) []string {
 	if f.Step != "" {
 		title += " in step " + plain(f.Step)
 	}
-	if f.ExitCode != nil {
+	if f.ExitCode != nil && *f.ExitCode != 0 { // a step fails with 0 if the kernel killed one of its other processes for lack of memory
 		title += fmt.Sprintf(" with exit code %d", *f.ExitCode)
 	}
 	if f.Ignored {

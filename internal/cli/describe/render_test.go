@@ -66,3 +66,10 @@ func TestLiveHeadingOfARunThatTheCommandWillStart(t *testing.T) {
 		}
 	}
 }
+
+func TestFailureNamesOnlyAnExitCodeThatMeansFailure(t *testing.T) {
+	for code, want := range map[int32]string{0: "build failed in step compile", 137: "build failed in step compile with exit code 137"} {
+		lines := newRenderer(&Summary{}, Options{}).failure(&Failure{Task: "build", Step: "compile", ExitCode: &code, Reason: "StepOOM"})
+		require.Equal(t, lines, []string{styleOf(Failed).icon + " " + want, "  StepOOM"})
+	}
+}
