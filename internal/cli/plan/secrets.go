@@ -34,8 +34,8 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) (problems error) {
 		case secret.Err != nil: // a faulty Secret still counts as supplied, so that Needs does not ask for it too
 			problems = errors.Join(problems, secret.Err)
 		case !found:
-			return fmt.Errorf("--secret %s: the run refers to no Secret of that name; "+
-				"correct the name, or bind a workspace with -w WORKSPACE=secret:%[1]s", name)
+			return fmt.Errorf("--secret %s: the run refers to no Secret of that name; correct the name, or bind a workspace with "+
+				"-w WORKSPACE=secret:%[1]s. If only a Task outside your files names the Secret, remove the flag and create it with kubectl", name)
 		case err != nil:
 			problems = errors.Join(problems, fmt.Errorf("--secret %s: %w", name, err))
 		}
