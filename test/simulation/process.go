@@ -59,8 +59,10 @@ func (w *World) start(pod string) {
 	w.notef("%s starts", actor)
 	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&w.facts.logs), textlogger.Verbosity(w.workload.verbosity))))
 	var transport http.RoundTripper = newReusedConnections(refusedReads{p.transport, w, actor}, w.Plan.Seed, actor)
-	if w.facts.config.Stagger {
-		ctx, transport = withCallers(ctx), staggered{transport, w.Plan.Seed}
+	if ctx = withCallers(ctx); w.facts.config.Stagger {
+		transport = staggered{transport, w.Plan.Seed}
+	} else {
+		transport = &sequenced{next: transport, agenda: w.Agenda}
 	}
 	w.processes.Go(func() {
 		err := w.facts.config.Program(ctx, Machine{

@@ -13,11 +13,7 @@ import (
 	"millrace/test/simulation/schedule"
 )
 
-// staggered is an http.RoundTripper that adds a tiny, reproducible delay to each request. The simulated server assigns latencies and faults by
-// order of arrival. Without the delay, that order would be random in two cases:
-//
-//   - A replica takes over a shard, and all its workers send similar requests at the same instant.
-//   - A request is cancelled at the instant it is sent, and may or may not arrive.
+// staggered is an http.RoundTripper that adds a tiny, reproducible delay to each request. It has the purpose of [sequenced].
 type staggered struct {
 	next http.RoundTripper
 	seed schedule.Seed
@@ -25,17 +21,14 @@ type staggered struct {
 
 // RoundTrip sends the request after its delay, unless it is cancelled first.
 func (s staggered) RoundTrip(req *http.Request) (*http.Response, error) {
-	ctx := req.Context()
-	caller, _ := klog.FromContext(ctx).GetSink().(callerSink)
-	select {
-	case <-time.After(s.seed.Between(time.Nanosecond, 100*time.Microsecond, "stagger", caller.values, req.Method, req.URL.String(), eventBody(req))):
-		return s.next.RoundTrip(req)
-	case <-ctx.Done():
-		if req.Body != nil {
-			_ = req.Body.Close()
-		}
-		return nil, context.Cause(ctx)
-	}
+	delay := s.seed.Between(time.Nanosecond, 100*time.Microsecond, append([]string{"stagger"}, identify(req)...)...)
+	return sendAfter(time.After(delay), s.next, req)
+}
+
+// identify returns what distinguishes a request from the others that a process sends at the same instant.
+func identify(req *http.Request) []string {
+	caller, _ := klog.FromContext(req.Context()).GetSink().(callerSink)
+	return []string{caller.values, req.Method, req.URL.String(), eventBody(req)}
 }
 
 // eventBody returns the body of a request that writes a Kubernetes Event. Two Events from one reconcile can differ only in their bodies, so the

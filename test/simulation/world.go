@@ -41,7 +41,7 @@ type Config struct {
 	Invariants []Invariant
 	// Replicas overrides the workload's number of controller replicas.
 	Replicas int
-	// Stagger orders the requests that a controller process sends at the same instant. Sharded simulations need it to be deterministic.
+	// Stagger spreads the requests that a controller process sends at the same instant over 100 µs. Otherwise they are sent in a fixed order.
 	Stagger bool
 }
 
