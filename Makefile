@@ -252,9 +252,10 @@ sim-few: ### sim few: a few simulations of each kind with fixed seeds, and the c
 sim-shards: ### sim shards: simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
 	$(GO) test -count=1 -timeout 0 -run 'ShardsWriteOnly|ShardedSimulationIs' .
 
-sim-replay: ### sim replay: check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20) times
+sim-replay: ### sim replay: check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20) times, and the gate's seeds also on four threads
 	@echo FROM=$(FROM); REPLAYS=$(REPLAYS) SEEDS=$(if $(filter file,$(origin SEEDS)),10,$(SEEDS)) FROM=$(FROM) \
 		$(call SIMULATION,TestSimulationIsDeterministic)
+	@PROCS=4 REPLAYS=$(REPLAYS) SEEDS= FROM=1 $(call SIMULATION,SimulationIsDeterministic)
 
 sim-planted: ### sim mutations: check that the simulation detects each mutation of the controller
 	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutationIsCaught ./test/simulation/mutation

@@ -49,6 +49,7 @@ import (
 //	REGISTRY=1                pass the workload's workspaces through a registry
 //	SHARDED=1                 run four shards instead of a leader
 //	REPLAYS=20 [SEEDS, FROM]  run each seed this many times and compare the hashes
+//	PROCS=4                   threads for each simulation, to show a dependence on Go's scheduler. Default: 1
 //	PLANS=all                 systematic plans: every crash, and a sample of the others chosen by FROM
 //	PLANS=every, PLANS=10     every systematic plan, or this many of each kind
 //	ONLY=pipeline             only systematic plans of workloads whose name contains this
@@ -56,7 +57,7 @@ import (
 //	TIMELINES=DIRECTORY       where timelines are written. Default: .build/simulation
 const (
 	seedEnv, planEnv, seedsEnv, fromEnv, replaysEnv, plansEnv = "SEED", "PLAN", "SEEDS", "FROM", "REPLAYS", "PLANS"
-	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
+	onlyEnv, shrinkEnv, timelinesEnv, procsEnv                = "ONLY", "SHRINK", "TIMELINES", "PROCS"
 )
 
 // These are the default test sizes. fewSeeds is the number of simulations with random faults. The determinism test runs fewReplayed
@@ -134,8 +135,8 @@ func installedFor(t *testing.T, p simulation.Plan) (simulation.Program, []simula
 func simulateWith(t *testing.T, p simulation.Plan, program simulation.Program, grants []simulation.Grant) (r *simulation.Result) {
 	t.Helper()
 	silenceKlog(t)
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // use one thread, as worker processes do, so that a failure from a worker reproduces here
-	rand.Seed(int64(p.Seed))                        //nolint:staticcheck // client-go draws its jitter from the global source
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(fromEnvironment(procsEnv, 1)))
+	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter from the global source
 	c := simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}
 	if p.Sharded {
 		c.Replicas, c.Invariants, c.Stagger = shards, simulation.ShardedInvariants(), true
@@ -488,9 +489,11 @@ func TestSimulationIsDeterministic(t *testing.T) {
 	fmt.Printf("seeds=%d replays=%d different=%d\n", len(some), replays, different)
 }
 
-// firstDifference replays a plan until two timelines differ, and describes the first difference.
+// firstDifference replays a plan until two timelines differ, and describes the first difference. It uses several threads, because a
+// difference that needs a preempted goroutine is rare with one.
 func firstDifference(t *testing.T, p simulation.Plan) string {
 	t.Helper()
+	t.Setenv(procsEnv, "4")
 	a := simulate(t, p)
 	for range 20 {
 		if diff := difference(a, simulate(t, p)); diff != "" {

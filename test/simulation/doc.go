@@ -19,7 +19,8 @@
 //
 // # Guarantees
 //
-//  1. With the same controller code, a plan always produces the same requests and faults at the same times.
+//  1. With the same controller code, a plan produces the same requests and faults at the same times, unless the
+//     controller's own goroutines compete at one instant, for a worker or a shared lookup.
 //  2. Excluding a fault with Plan.Only does not change the random numbers that decide other faults.
 //  3. Random faults are injected for 50 minutes. Each run must then complete within its expected
 //     duration plus two minutes. For ten minutes after that, the controller must not write.

@@ -11,7 +11,7 @@ import (
 	"millrace/test/simulation/schedule"
 )
 
-// A Plan fully determines one simulation, so it always replays identically. See Plan.String for its text form.
+// A Plan determines one simulation, so that it can be replayed. See Plan.String for its text form.
 type Plan struct {
 	Seed schedule.Seed
 	// Workload names the user actions to simulate. See Workloads.
