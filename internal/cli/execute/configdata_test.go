@@ -111,10 +111,13 @@ func TestEditedConfigMapIsFoundInAFileOfAnyName(t *testing.T) {
 	const object = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: cfg}\ndata: {mode: old}\n"
 	for name, tc := range map[string]struct{ file, before, setUp, edit, want string }{
 		"no extension":       {"cfg", "", "", "", "cfg"},
-		"after a comment":    {"cfg.txt", "# a\n\n---\n", "", "", "cfg.txt"},
+		"after a comment":    {"cfg.txt", "# a\n\n--- # b\r\n", "", "", "cfg.txt"},
+		"byte order mark":    {"cfg", "\ufeff", "", "", "cfg"},
 		"behind a symlink":   {"cfg.txt", "", "ln -s cfg.txt link.yaml;", "", "cfg.txt"},
-		"new":                {"cfg.txt", "", "", "cp cfg.txt added; git checkout -q cfg.txt", "added"},
-		"a backup":           {"cfg.yaml", "", "", "cp cfg.yaml cfg.yaml.orig; git checkout -q cfg.yaml", ""},
+		"a changed symlink":  {"cfg.bak", "", "ln -s run.yaml link;", "ln -sf cfg.bak link", "link"},
+		"new":                {"cfg.txt", "", "", "cp cfg.txt .added; git checkout -q cfg.txt", ".added"},
+		"UTF-16":             {"cfg.yaml", "", "", "iconv -f UTF-8 -t UTF-16 cfg.yaml > wide; mv wide cfg.yaml", "cfg.yaml"},
+		"backups":            {"cfg", "", "", "for copy in cfg~ cfg.orig a.yaml.in; do cp cfg $copy; done; git checkout -q cfg; git add .", ""},
 		"example in a guide": {"README.md", "An example\n\n---\n", "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
-	"millrace/crds"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/git"
 	"millrace/internal/files/edits"
@@ -88,50 +85,6 @@ func (s Source) NotCheckedOut(ctx context.Context) []string {
 	listed, _ := listChanges(ctx, s.Root, ".")
 	names := pure.Map(slices.DeleteFunc(listed, func(c change) bool { return !c.absent }), func(c change) string { return c.name })
 	return slices.Compact(slices.Sorted(slices.Values(names)))
-}
-
-// Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
-// With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton, a ConfigMap or a Secret.
-func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
-	var names []string
-	for _, c := range s.changes(ctx, s.Tree) {
-		if IsManifest(c.name) || s.startsLikeManifest(c) {
-			names = append(names, c.entry.Name)
-		}
-	}
-	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
-	for _, e := range s.Tree.Entries {
-		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(names[:changed], e.Name) {
-			names = append(names, e.Name)
-		}
-	}
-	for i, name := range names {
-		content, _ := os.ReadFile(filepath.Join(s.Root, name))
-		versions := []string{string(content)}
-		if i < changed {
-			parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
-			for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
-				text, _ := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name)
-				versions = append(versions, text)
-			}
-		}
-		if text := strings.Join(versions, ""); strings.Contains(text, crds.Group) || strings.Contains(text, "ConfigMap") || strings.Contains(text, "Secret") {
-			manifests[name] = versions
-		}
-	}
-	return manifests
-}
-
-var manifestStart = regexp.MustCompile(`^(\s*(#.*|---\s*)\n)*[\s{"]*(apiVersion|kind)"?:`)
-
-// startsLikeManifest recognizes a manifest by its text, because kubectl apply -f accepts any file name. It ignores an untracked file
-// with an extension, which is usually a backup such as task.yaml.orig.
-func (s Source) startsLikeManifest(c change) bool {
-	if c.deleted || !c.entry.Mode.IsRegular() || c.entry.Size > edits.SumBytes || c.kind == untracked && path.Ext(c.name) != "" {
-		return false
-	}
-	content, _ := os.ReadFile(filepath.Join(s.Root, c.entry.Name)) // the upload reports an unreadable file
-	return manifestStart.Match(content)
 }
 
 // Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself, and a file that shows
