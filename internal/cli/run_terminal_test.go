@@ -458,16 +458,22 @@ func TestInterruptDoesNotClaimThatAnUnreadableRunContinues(t *testing.T) {
 
 func TestRunSuggestsTheFlagForAMissingSecretOnce(t *testing.T) {
 	const missing = `status: {conditions: [{type: Succeeded, status: "%s", reason: %s, message: 'step "s": secret "api" not found'}]}`
-	const hint = `-- Create the Secret "api", or pass each of its keys to millrace run with --secret api/KEY=env:VARIABLE` + "\n"
-	for name, status := range map[string]string{"waiting": fmt.Sprintf(missing, "Unknown", "Pending"), "failed": fmt.Sprintf(missing, "False", "Failed")} {
+	const create, orFlag = `-- Create the Secret "api"`, ", or pass each of its keys to millrace run with --secret api/KEY=env:VARIABLE"
+	namesIt := strings.Replace(localTask, "image: i", "image: i, envFrom: [{secretRef: {name: api, optional: true}}]", 1)
+	waiting, failed := fmt.Sprintf(missing, "Unknown", "Pending"), fmt.Sprintf(missing, "False", "Failed")
+	for name, c := range map[string]struct{ task, status, hint string }{
+		"waiting":                  {namesIt, waiting, create + orFlag + "\n"},
+		"failed":                   {namesIt, failed, create + orFlag + "\n"},
+		"not named in local files": {localTask, failed, create + "\n"},
+	} {
 		t.Run(name, func(t *testing.T) {
-			s := newStage(t, localTask)
-			reconcileNewRuns(s.Server, "taskruns", status)
+			s := newStage(t, c.task)
+			reconcileNewRuns(s.Server, "taskruns", c.status)
 			term := s.run("", 200, 24)
-			term.Await(`secret "api" not found` + "\n" + hint)
-			s.Apply("taskruns/team/t-00001", fmt.Sprintf(missing, "False", "Failed"))
+			term.Await(`secret "api" not found` + "\n" + c.hint)
+			s.Apply("taskruns/team/t-00001", failed)
 			_, text := term.Wait()
-			expectCount(t, text, hint, 1)
+			expectCount(t, text, c.hint, 1)
 		})
 	}
 }

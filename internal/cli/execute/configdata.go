@@ -128,7 +128,7 @@ func (e *execution) removalAdvice(local unstructured.Unstructured, stored map[st
 
 // referencesTo reports whether a field of the runs, or the Secrets of their ServiceAccounts, name o. optional is true if a pod can start without o.
 func (e *execution) referencesTo(ctx context.Context, o unstructured.Unstructured, runs []runspec.Run) (named, optional bool) {
-	name, users, isRead := o.GetName(), []any{runs}, map[string]bool{"": true}
+	users, isRead := []any{runs}, map[string]bool{"": true}
 	for _, run := range runs {
 		if run, ok := run.(*crds.TaskRun); ok && o.GetKind() == "Secret" && !isRead[run.Spec.ServiceAccountName] {
 			isRead[run.Spec.ServiceAccountName] = true
@@ -136,6 +136,11 @@ func (e *execution) referencesTo(ctx context.Context, o unstructured.Unstructure
 			users = append(users, account.Secrets, account.ImagePullSecrets)
 		}
 	}
+	return findName(users, o.GetName())
+}
+
+// findName reports whether any field in users has the value name, and whether such a reference is optional.
+func findName(users any, name string) (named, optional bool) {
 	runspec.EachObject(runspec.Tree(users), "", func(_ string, fields map[string]any) {
 		if name != "" && slices.Contains(slices.Collect(maps.Values(fields)), any(name)) {
 			named, optional = true, optional || fields["optional"] == true

@@ -81,7 +81,10 @@ var missingSecret = regexp.MustCompile(`\bsecrets? "([a-z0-9.-]+)" not found`)
 func (e *execution) hint(message string) string {
 	var advice []string
 	if match := missingSecret.FindStringSubmatch(message); match != nil {
-		advice = append(advice, fmt.Sprintf("Create the Secret %q, or pass each of its keys to millrace run with --secret %[1]s/KEY=env:VARIABLE", match[1]))
+		advice = append(advice, fmt.Sprintf("Create the Secret %q", match[1]))
+		if named, _ := findName(e.plan.Run, match[1]); named { // --secret does not reach a Task in the cluster
+			advice[0] += ", or pass each of its keys to millrace run with --secret " + match[1] + "/KEY=env:VARIABLE"
+		}
 	}
 	if strings.Contains(message, "FailedMount") {
 		advice = append(advice, "The task waits for that volume until it times out; to give up, press Ctrl-C or run millrace cancel "+e.client.Argument(e.run))
