@@ -4,13 +4,13 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"millrace/test/simulation/schedule"
-	"millrace/test/util/require"
 )
 
 // recordingTransport records the path of each request.
@@ -41,7 +41,8 @@ func TestSimultaneousRequestsArriveInAFixedOrderUnlessCancelled(t *testing.T) {
 			})
 		}
 		callers.Wait()
-		require.Equal(t, next.paths, []string{"/a", "/b", "/c", "/d"})
-		require.Equal(t, time.Since(start), 0)
+		if want := []string{"/a", "/b", "/c", "/d"}; !slices.Equal(next.paths, want) || time.Since(start) != 0 {
+			t.Errorf("got %q after %v, want %q at once", next.paths, time.Since(start), want)
+		}
 	})
 }
