@@ -3,8 +3,10 @@ package worktree
 import (
 	"context"
 	"io"
+	"io/fs"
 	"math"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -28,13 +30,7 @@ var (
 // Manifests returns the text of each changed manifest, followed by its versions since the last push. A version that does not exist is empty.
 // With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton, a ConfigMap or a Secret.
 func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
-	const startBytes = 64 << 10
-	var names []string
-	for _, c := range s.changes(ctx, s.Tree) {
-		if IsManifest(c.name) || !backupName.MatchString(c.name) && manifestStart.MatchString(s.text(c.entry.Name, startBytes)) {
-			names = append(names, c.entry.Name)
-		}
-	}
+	names := s.changedManifests(ctx)
 	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
 	for _, e := range s.Tree.Entries {
 		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(names[:changed], e.Name) {
@@ -55,6 +51,31 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 		}
 	}
 	return manifests
+}
+
+// changedManifests returns the names of the changed files that the user may apply, directly or through a symlink.
+func (s Source) changedManifests(ctx context.Context) (names []string) {
+	const startBytes = 64 << 10
+	isLinked := map[string]bool{}
+	for _, e := range s.Tree.Entries {
+		if e.Mode&fs.ModeSymlink != 0 && IsManifest(e.Name) {
+			target, _ := filepath.EvalSymlinks(filepath.Join(s.Root, e.Name))
+			isLinked[target] = true
+		}
+	}
+	for _, name := range s.Changed(ctx, s.Tree) {
+		file := filepath.Join(s.Root, name)
+		if IsManifest(name) || isLinked[file] || !backupName.MatchString(name) && manifestStart.MatchString(s.text(name, startBytes)) {
+			names = append(names, name)
+		}
+		inside, _ := os.ReadDir(file) // a changed symlink may point to a directory
+		for _, e := range inside {
+			if IsManifest(e.Name()) {
+				names = append(names, path.Join(name, e.Name()))
+			}
+		}
+	}
+	return names
 }
 
 // text returns up to limit bytes of a file or of a symlink's target. It returns "" if that is not a regular file, or cannot be read.
