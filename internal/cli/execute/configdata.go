@@ -59,8 +59,17 @@ func (e *execution) checkConfigData(ctx context.Context, dir string, manifests m
 	return warnings
 }
 
+// unparsedText is the field that holds the file's text, for an object of which only the kind and name can be read.
+const unparsedText = "(unparsed)"
+
 func configDataIn(text string) []unstructured.Unstructured {
-	in, _ := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{}) // only a path can cause an error
+	in, _ := lint.Load([]string{"-"}, strings.NewReader(text), lint.Config{KeepUnparsed: true}) // only a path can cause an error
+	for _, o := range in.Objects {
+		if o.Kind == "ConfigMap" || o.Kind == "Secret" {
+			fields := map[string]any{"kind": o.Kind, "metadata": map[string]any{"name": o.Name}, unparsedText: text}
+			in.ConfigData = append(in.ConfigData, unstructured.Unstructured{Object: fields})
+		}
+	}
 	return in.ConfigData
 }
 
@@ -79,6 +88,8 @@ func (e *execution) checkEditedData(ctx context.Context, file string, local unst
 	switch invalid := decodeStrictly(local); {
 	case apierrors.IsNotFound(err) && !optional:
 		return nil
+	case local.Object[unparsedText] != nil:
+		return []string{warning + "which the cluster may lack; the file is a template or is not valid YAML, so it cannot be compared"}
 	case invalid != nil:
 		return []string{warning + "which is not valid: " + invalid.Error()}
 	case err != nil || !maps.Equal(dataOf(local.Object), dataOf(*stored)):
@@ -106,6 +117,8 @@ func applyAdvice(client *cluster.Client, file, namespace string) string {
 	advice := "run kubectl apply -f " + command.ShellQuote(file) + " " + client.ScopeFlags()
 	if namespace != "" && namespace != client.Namespace {
 		advice = fmt.Sprintf("if the file is meant for this run, change its namespace %q to %q, and %s", namespace, client.Namespace, advice)
+	} else { // it may be for another environment, or have placeholders
+		advice = "if the file is meant for this run as it is, " + advice
 	}
 	if text, _ := os.ReadFile(file); bytes.Count(text, []byte("apiVersion")) > 1 {
 		advice += " (this also applies the file's other objects)"
@@ -113,17 +126,20 @@ func applyAdvice(client *cluster.Client, file, namespace string) string {
 	return advice
 }
 
-// removalAdvice names the keys that only the cluster's copy has, because kubectl apply does not always remove them.
+// removalAdvice says what kubectl apply cannot do: replace an immutable object, or reliably remove the keys that only the cluster's copy has.
 func (e *execution) removalAdvice(local unstructured.Unstructured, stored map[string]any) string {
-	extra := dataOf(stored)
+	extra, object := dataOf(stored), strings.ToLower(local.GetKind())+" "+command.ShellQuote(local.GetName())+" "+e.client.ScopeFlags()
 	for key := range dataOf(local.Object) {
 		delete(extra, key)
 	}
-	if len(extra) == 0 {
+	switch {
+	case stored["immutable"] == true:
+		return "; the cluster's copy is immutable, so first run kubectl delete " + object
+	case len(extra) > 0:
+		return fmt.Sprintf("; then remove %s with kubectl edit %s", pure.List(slices.Sorted(maps.Keys(extra))), object)
+	default:
 		return ""
 	}
-	return fmt.Sprintf("; then remove %s with kubectl edit %s %s %s",
-		pure.List(slices.Sorted(maps.Keys(extra))), strings.ToLower(local.GetKind()), command.ShellQuote(local.GetName()), e.client.ScopeFlags())
 }
 
 // referencesTo reports whether a field of the runs, or the Secrets of their ServiceAccounts, name o. optional is true if a pod can start without o.

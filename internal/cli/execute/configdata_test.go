@@ -17,6 +17,7 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {mode: new}}"
 		secret    = "{apiVersion: v1, kind: Secret, metadata: {name: cfg}, stringData: {mode: new}}"
 		warning   = `cfg.yaml has your changes to KIND "cfg", which the cluster may lack; `
+		apply     = "if the file is meant for this run as it is, run kubectl apply -f cfg.yaml -n ci"
 		push      = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 	)
 	for name, tc := range map[string]struct{ local, object, stored, then, want, advice string }{
@@ -27,7 +28,16 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 		"in a List":       {local: "kind: List\nitems: [" + configMap + "]", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap"},
 		"removed key": {
 			local: secret, object: "secrets/ci/cfg", stored: "data: {mode: bmV3, other: eA==}", want: "Secret",
-			advice: "run kubectl apply -f cfg.yaml -n ci; then remove other with kubectl edit secret cfg -n ci",
+			advice: apply + "; then remove other with kubectl edit secret cfg -n ci",
+		},
+		"immutable": {
+			local: configMap, object: "configmaps/ci/cfg", stored: "{immutable: true, data: {mode: old}}", want: "ConfigMap",
+			advice: apply + "; the cluster's copy is immutable, so first run kubectl delete configmap cfg -n ci",
+		},
+		"a Helm template": {
+			local:  "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: cfg\ndata:\n  mode: {{ .Values.mode }}",
+			object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
+			advice: "the file is a template or is not valid YAML, so it cannot be compared",
 		},
 		"with the run's namespace": {
 			local: strings.Replace(configMap, "cfg", "cfg, namespace: ci", 1), object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
@@ -38,7 +48,7 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 		},
 		"beside another object": {
 			local: configMap + "\n---\n{apiVersion: v1, kind: ServiceAccount}", object: "configmaps/ci/cfg", stored: "data: {}", want: "ConfigMap",
-			advice: "run kubectl apply -f cfg.yaml -n ci (this also applies the file's other objects)",
+			advice: apply + " (this also applies the file's other objects)",
 		},
 		"missing and optional":  {local: secret, object: "secrets/ci/other", stored: "data: {}", want: "Secret"},
 		"not named by a run":    {local: strings.Replace(configMap, "cfg", "app", 1), object: "configmaps/ci/app", stored: "data: {mode: old}"},
@@ -59,9 +69,9 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			ref := fmt.Sprintf("{name: cfg, optional: %t}", name == "missing and optional")
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: "+ref+"}, {secretRef: "+ref+"}]}]}}")
 			if run.Spec.ServiceAccountName = "bot"; name == "of the ServiceAccount" {
-				tc.want = strings.Replace(warning, `KIND "cfg"`, `Secret "git"`, 1) + "run kubectl apply -f cfg.yaml -n ci"
+				tc.want = strings.Replace(warning, `KIND "cfg"`, `Secret "git"`, 1) + apply
 			} else if tc.want != "" {
-				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, "run kubectl apply -f cfg.yaml -n ci")
+				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, apply)
 			}
 			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
 		})
@@ -72,6 +82,7 @@ func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
 	const (
 		removed = `cfg.yaml no longer defines ConfigMap "cfg", but the run may have used the cluster's copy`
 		edited  = `cfg.yaml has your changes to ConfigMap "cfg", `
+		invalid = "which the cluster may lack; the file is a template or is not valid YAML, so it cannot be compared"
 		old     = "data: {mode: old}"
 	)
 	for name, tc := range map[string]struct{ edit, stored, want string }{
@@ -79,7 +90,7 @@ func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
 		"renamed":                {"sed -i.old s/cfg/other/ k/cfg.yaml", old, removed},
 		"misspelt kind":          {"sed -i.old s/ConfigMap/Configmap/ k/cfg.yaml", old, removed},
 		"no apiVersion":          {"sed -i.old 's/apiVersion: v1, //' k/cfg.yaml", old, removed},
-		"invalid YAML":           {"sed -i.old 's/data: {mode/data: [ {mode/' k/cfg.yaml", old, removed},
+		"invalid YAML":           {"sed -i.old 's/data: {mode/data: [ {mode/' k/cfg.yaml", old, edited + invalid},
 		"moved":                  {"mv k/cfg.yaml a.yaml", old, ""},
 		"also gone from cluster": {"rm k/cfg.yaml", "", ""},
 		"only a comment":         {"printf '\\n# a\\n' >> k/cfg.yaml", "data: {mode: real}", ""},
@@ -109,12 +120,15 @@ func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
 
 func TestEditedConfigMapIsFoundInAFileOfAnyName(t *testing.T) {
 	const object = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: cfg}\ndata: {mode: old}\n"
+	const push = "git add b; " + commit + " -m b; git update-ref refs/remotes/origin/main HEAD; "
 	for name, tc := range map[string]struct{ file, before, setUp, edit, want string }{
 		"no extension":       {"cfg", "", "", "", "cfg"},
 		"after a comment":    {"cfg.txt", "# a\n\n--- # b\r\n", "", "", "cfg.txt"},
 		"byte order mark":    {"cfg", "\ufeff", "", "", "cfg"},
 		"behind a symlink":   {"cfg.txt", "", "ln -s cfg.txt link.yaml;", "", "cfg.txt"},
 		"a changed symlink":  {"cfg.bak", "", "ln -s run.yaml link;", "ln -sf cfg.bak link", "link"},
+		"linked template":    {"cfg.tmpl", "", "ln -s cfg.tmpl link.yaml;", "", "cfg.tmpl"},
+		"linked directory":   {"b/cfg.yaml", "", "ln -s a current;", push + "ln -sfn b current", "current/cfg.yaml"},
 		"new":                {"cfg.txt", "", "", "cp cfg.txt .added; git checkout -q cfg.txt", ".added"},
 		"UTF-16":             {"cfg.yaml", "", "", "iconv -f UTF-8 -t UTF-16 cfg.yaml > wide; mv wide cfg.yaml", "cfg.yaml"},
 		"backups":            {"cfg", "", "", "for copy in cfg~ cfg.orig a.yaml.in; do cp cfg $copy; done; git checkout -q cfg; git add .", ""},

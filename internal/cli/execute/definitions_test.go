@@ -44,7 +44,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		push     = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 		annotate = "sed -i.old 's/name: unit/&, annotations: {a: b}/' ci/unit.yaml"
 		instead  = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
-		differ   = instead + "they differ; run kubectl apply -f ci/unit.yaml -n "
+		differ   = instead + "they differ; if the file is meant for this run as it is, run kubectl apply -f ci/unit.yaml -n "
 	)
 	older, applied := fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s"), fmt.Sprintf(task, "v1", ", type: string", "new", "1h0m0s")
 	for name, tc := range map[string]struct{ stored, then, namespace, upload, want string }{
@@ -223,7 +223,8 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}, spec: {image: %s}}"
 		push   = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
-		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; run kubectl apply -f ci.yaml -n ci` +
+		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; ` +
+			"if the file is meant for this run as it is, run kubectl apply -f ci.yaml -n ci" +
 			" (this also applies the file's other objects)"
 		unused = `ci.yaml has your changes to StepAction "act", which this run does not use`
 	)
