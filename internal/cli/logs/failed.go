@@ -139,7 +139,8 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 // did. Skipped steps also have a non-zero exit code, but never ran.
 func failedStepContainer(run *crds.TaskRun) string {
 	for _, step := range run.Status.Steps {
-		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (step.Terminated == nil || step.Terminated.ExitCode != 0) {
+		exit := step.Terminated
+		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (exit == nil || exit.ExitCode != 0 || exit.Reason == "OOMKilled") {
 			return step.Container
 		}
 	}

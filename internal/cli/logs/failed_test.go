@@ -62,6 +62,14 @@ func TestFilteringLogsByFailureIncludesAFailedStepThatDidNotStopTheTask(t *testi
 	wantLines(t, printed(t, s, Config{Failed: true}), "[a : continued] output", "-- TaskRun ci/build-a has failed: StepFailed: m")
 }
 
+func TestStepThatRanOutOfMemoryIsTheFailedStepEvenWithExitCode0(t *testing.T) {
+	s := newFakeCluster()
+	r := s.addFailedTask("build-a", crds.TaskRunReasonStepOOM)
+	r.Status.Steps[0].Terminated.Reason = "OOMKilled"
+	s.setPipeline(nil, corev1.ConditionUnknown, "a")
+	wantLines(t, printed(t, s, Config{Failed: true}), "[a : good] output", "-- TaskRun ci/build-a has failed: StepOOM: m")
+}
+
 func TestLogsOfFailedStepsAreFoundInNestedPipelines(t *testing.T) {
 	s := newFakeCluster()
 	s.addFailedTask("build-sibling", crds.TaskRunReasonCancelled)
