@@ -382,6 +382,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=853211321 workload="storm" chaos=1`,
 		// A TaskRun waits for quota and then gets a pod. The controller must keep the pod even if a stale cache shows an older TaskRun status.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
+		// The controller crashes at a pod that exceeds the quota, and restarts with a stale cache. Invariant I25 must give it time to recover.
+		`seed=902976870 workload="prestart: quota" stale=taskruns:11:12`,
 		// A stale cache shows a completed child run as running. The controller must not cancel the child run.
 		`seed=20787 workload="pipeline: restart in the middle" stale=taskruns:20:21`,
 		// A PipelineRun must continue without a resync if a child completes before childReferences lists it.

@@ -57,13 +57,16 @@ func (i *interference) requestFault(r apiserver.Request, name string) apiserver.
 	return apiserver.Verdict{}
 }
 
+// staleList names the fault of a list that Plan.StaleRestart answers with outdated objects.
+const staleList = "shown as of an older version"
+
 // planned returns the fault that Plan.Crash or Plan.StaleRestart specifies for this request.
 func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	// Never serve a stale list of the runs in a concurrency group. The controller requests that list as a consistent read and relies on it being current.
 	if i.shown != nil && r.Resource == i.w.Plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
-		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
+		return apiserver.Verdict{AsOf: i.asOf, Fault: staleList}, true
 	}
 	if !work(r) {
 		return v, false

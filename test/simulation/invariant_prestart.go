@@ -121,14 +121,19 @@ func noLeakedPod(c checker) {
 func waitingPodsGiveWay(c checker) {
 	const maxDelay = 20 * time.Second
 	blocked := map[string]apiserver.Exchange{} // by namespace: the API call that first showed a TaskRun's pod lacking quota or a node
+	var stale time.Time                        // Plan.StaleRestart can strike after the other faults have stopped, and needs the same time to recover
 	c.onExchange(func(e apiserver.Exchange) {
+		if e.Fault == staleList {
+			stale = e.At
+			clear(blocked)
+		}
 		for ns, first := range blocked {
 			if e.At.Sub(first.At) > maxDelay {
 				c.reportf("pod %s has been blocked for %s, although deleting a prestarted pod would make room", first.Key, maxDelay)
 				delete(blocked, ns)
 			}
 		}
-		if e.Resource != "pods" || c.faultsEnd.IsZero() || e.At.Sub(c.faultsEnd) < recoveryTime {
+		if e.Resource != "pods" || c.faultsEnd.IsZero() || e.At.Sub(c.faultsEnd) < recoveryTime || e.At.Sub(stale) < recoveryTime {
 			return
 		}
 		ns := e.Key.Namespace
