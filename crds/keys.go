@@ -198,7 +198,7 @@ const (
 	// AnnotationCacheBranch names the branch whose caches a run replaces. On a run of Pipelines-as-Code, it cannot
 	// name another branch than the event does.
 	//   - Value: a name without variables, such as `main`, or `pr-12` for a pull request. With an empty value, the run saves nothing.
-	//   - Default: the namespace's default, or else `main`. A run of Tekton Triggers has no default, and saves nothing.
+	//   - Default: the namespace's default. Without one, runs that name no branch share caches only with each other. A run of Tekton Triggers has no default, and saves nothing.
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheBranch = "millrace.dev/cache-branch"
@@ -305,6 +305,8 @@ const (
 	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
 	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" writes it, and package pipelinerun reads it.
 	AnnotationSkipFinally = "millrace.dev/skip-finally"
+	// AnnotationCopied marks a user's copy of a run of Tekton Triggers, which keeps that run's labels. Package origin writes and reads it.
+	AnnotationCopied = "millrace.dev/copied"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
 	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"

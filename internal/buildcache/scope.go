@@ -35,6 +35,8 @@ func ScopeOf(o origin.Origin) Scope {
 		return Scope{Project: o.Project, Kind: Unknown, Target: o.Target}
 	case o.Kind == origin.Tag:
 		return Scope{Project: o.Project, Kind: Branch, Name: origin.TagPrefix + o.Name}
+	case o.Kind == Branch && strings.HasPrefix(o.Name, origin.TagPrefix): // a branch must not get the scope of a tag
+		return Scope{Project: o.Project, Kind: Branch, Name: origin.BranchPrefix + o.Name}
 	case o.Kind == PullRequest && o.Project == "":
 		return Scope{Kind: Branch, Name: o.Name}
 	default:
@@ -43,6 +45,9 @@ func ScopeOf(o origin.Origin) Scope {
 }
 
 func (s Scope) String() string {
+	if s.Kind == origin.Unnamed {
+		return "runs without a branch"
+	}
 	if s.isTag() {
 		s.Kind, s.Name = origin.Tag, strings.TrimPrefix(s.Name, origin.TagPrefix)
 	}
@@ -74,7 +79,7 @@ func (s Scope) importance() int {
 	switch {
 	case s.isDefault():
 		return 2
-	case s.Kind == Branch && !s.isTag():
+	case s.Kind == Branch && !s.isTag(), s.Kind == origin.Unnamed:
 		return 1
 	default:
 		return 0

@@ -29,7 +29,8 @@ const (
 	Branch      Kind = "branch"
 	Tag         Kind = "tag"
 	PullRequest Kind = "pull request"
-	Local       Kind = "local" // files that "millrace run" uploaded
+	Local       Kind = "local"   // files that "millrace run" uploaded
+	Unnamed     Kind = "unnamed" // a user's run that names no branch, and so may be a copy of any run
 	Unknown     Kind = "unknown"
 )
 
@@ -91,6 +92,12 @@ func (o Origin) SameTrust(other Origin) bool {
 	return o.Source == other.Source && (o.Untrusted == "") == (other.Untrusted == "")
 }
 
+// MayContinue reports whether a run with the origin o may take the files of an earlier run: both build code from the same
+// source, and the earlier run has at least as much trust.
+func (o Origin) MayContinue(earlier Origin) bool {
+	return o.Source == earlier.Source && (o.Untrusted != "" || earlier.Untrusted == "")
+}
+
 // distrust returns o with a reason not to trust it. The first reason stays.
 func (o Origin) distrust(why string) Origin {
 	o.Untrusted = cmp.Or(o.Untrusted, why)
@@ -111,12 +118,14 @@ const (
 	copyOfPAC   = "the run is a copy of one for Pipelines-as-Code, which may build a pull request"
 )
 
-var (
-	// rerunName matches the name of a rerun, which keeps the labels of Tekton Triggers.
-	rerunName = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
-	// pullRequestName matches the values of crds.AnnotationCacheBranch that the manual gives for a pull request.
-	pullRequestName = regexp.MustCompile(`^(pr-)?\d+$`)
-)
+// pullRequestName matches the values of crds.AnnotationCacheBranch that the manual gives for a pull request.
+var pullRequestName = regexp.MustCompile(`^(pr-)?\d+$`)
+
+// isCopy reports whether a run says that a user copied it from another, whose labels of Tekton Triggers it keeps.
+func isCopy(run metav1.Object) bool {
+	annotations := run.GetAnnotations()
+	return annotations[crds.AnnotationCopied] != "" || annotations[crds.AnnotationRerunOf] != "" || run.GetLabels()[crds.LabelDashboardRerunOf] != ""
+}
 
 // fromMetadata returns the origin of a top-level run. unnamed is the origin of a user's run that names no branch.
 func fromMetadata(run metav1.Object, unnamed Origin) Origin {
@@ -124,7 +133,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	branch, named := run.GetAnnotations()[crds.AnnotationCacheBranch]
 	_, triggered := run.GetLabels()[labelEventListener]
 	creator := User
-	if triggered && !rerunName.MatchString(run.GetName()) {
+	if triggered && !isCopy(run) {
 		creator = Triggers
 	}
 	var o Origin
@@ -169,15 +178,30 @@ func fromBranchName(creator Creator, name string) Origin {
 	}
 }
 
-// TagPrefix starts the full name of a git tag.
-const TagPrefix = "refs/tags/"
+// These prefixes start the full names of git references.
+const (
+	BranchPrefix = "refs/heads/"
+	TagPrefix    = "refs/tags/"
+)
 
 // fromRef returns the branch or tag that a git reference names. A short name is a branch's.
 func fromRef(ref string) Source {
 	if tag, ok := strings.CutPrefix(ref, TagPrefix); ok {
 		return Source{Kind: Tag, Name: limited(tag)}
 	}
-	return Source{Kind: Branch, Name: limited(strings.TrimPrefix(ref, "refs/heads/"))}
+	return Source{Kind: Branch, Name: limited(strings.TrimPrefix(ref, BranchPrefix))}
+}
+
+// ref returns the value of crds.AnnotationCacheBranch that names s.
+func (s Source) ref() string {
+	switch {
+	case s.Kind == Tag:
+		return TagPrefix + s.Name
+	case fromBranchName(User, s.Name).Source != s: // such as a branch whose name is a number
+		return BranchPrefix + s.Name
+	default:
+		return s.Name
+	}
 }
 
 func limited(name string) string { return fmt.Sprintf("%.255s", name) }

@@ -31,7 +31,7 @@ func TestRunsOfUsersAndTriggers(t *testing.T) {
 		definition, defaults values
 		want                 string
 	}{
-		"plain":                        {run: runWith(nil, nil), want: "branch main"},
+		"plain":                        {run: runWith(nil, nil), want: "unnamed"},
 		"named":                        {run: runWith(nil, branch("refs/heads/next")), want: "branch next"},
 		"tag":                          {run: runWith(triggered, branch("refs/tags/v1")), want: "tag v1"},
 		"number":                       {run: runWith(triggered, branch("12")), want: "pull request 12"},
@@ -99,15 +99,48 @@ func TestCopiesAreNotTrusted(t *testing.T) {
 func TestCopyKeepsOnlyTheSameTrust(t *testing.T) {
 	for want, source := range map[string]*crds.PipelineRun{
 		"unknown":            pullRequest.run("gitea", branch("main")),
-		"branch main":        runWith(nil, nil),
+		"unnamed":            runWith(nil, nil),
 		"pull request pr-12": runWith(triggered, branch("pr-12")),
 	} {
 		copied := runWith(crds.CopyRunMetadata(source))
 		Of(source, nil).LimitCopy(&copied.ObjectMeta)
 		require.Equal(t, Of(copied, nil).String(), want)
 	}
+	pushed, retested := event{"push", "", team, "main", "main"}.run("github", nil), event{"retest-comment", "", team, "main", "main"}.run("github", nil)
+	require.Equal(t, Of(retested, nil).MayContinue(Of(pushed, nil)), true)
+	require.Equal(t, Of(pushed, nil).MayContinue(Of(retested, nil)), false)
 	plain := Of(runWith(nil, nil), nil)
 	require.Equal(t, plain.Continuing(plain), plain)
 	require.Equal(t, plain.Continuing(Of(pullRequest.run("gitea", nil), nil)).Untrusted,
 		"the run reuses the tasks of a run with the origin pull request 12 (main) of app")
+}
+
+func TestCopyKeepsTheNamespacesDefault(t *testing.T) {
+	for _, name := range []string{"develop", "main", "pr-12", "refs/tags/v1", "refs/heads/12", "refs/heads/refs/tags/v1", ""} {
+		original, copied := Decide(runWith(nil, nil), nil, nil, branch(name)), runWith(nil, nil)
+		original.LimitCopy(&copied.ObjectMeta)
+		if o := Decide(copied, nil, nil, branch(name)); !o.SameTrust(original) {
+			t.Errorf("with the default %q, a run has the origin %s and its copy %s", name, original, o)
+		}
+	}
+
+	// The default has changed since the original ran.
+	copied := runWith(nil, nil)
+	Decide(runWith(nil, nil), nil, nil, branch("develop")).LimitCopy(&copied.ObjectMeta)
+	require.Equal(t, Decide(copied, nil, nil, branch("main")).String(), "branch develop")
+}
+
+func TestOnlyACopyOfATriggeredRunIsAUsers(t *testing.T) {
+	original := runWith(triggered, branch("main"))
+	original.GenerateName, original.Name = "build-r-", "build-r-x7k2p"
+	require.Equal(t, Of(original, nil).Creator, Triggers)
+
+	newCopy := func() *crds.PipelineRun { return runWith(crds.CopyRunMetadata(original)) }
+	byMillrace, byDashboard, byHand := newCopy(), newCopy(), newCopy()
+	Of(original, nil).LimitCopy(&byMillrace.ObjectMeta)
+	byDashboard.Labels[crds.LabelDashboardRerunOf] = original.Name
+	byHand.Annotations[crds.AnnotationRerunOf] = original.Name
+	for _, copied := range []*crds.PipelineRun{byMillrace, byDashboard, byHand} {
+		require.Equal(t, Of(copied, nil), Origin{Source: Source{Kind: Branch, Name: "main"}, Creator: User})
+	}
 }

@@ -2,6 +2,7 @@ package origin
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -60,11 +61,11 @@ func eventsByServer() map[string][]eventCase {
 		{"tag", event{"push", "", team, tag, tag}, "tag main of app"},
 		{"tag of a merge", event{"push", "12", team, tag, tag}, "tag main of app"},
 		{"merge queue", event{"push", "", team, queue, queue}, "branch gh-readonly-queue/main/pr-12-abc of app"},
-		{"re-run of a push's check", event{"push", "", team, "main", "main"}, "branch main of app"},
-		{"comment on a merge", event{"retest-all-comment", "12", team, "main", "main"}, "branch main of app"},
-		{"comment on a commit", event{"test-comment", "", team, "next", "next"}, "branch next of app"},
-		{"custom comment on a commit", event{"on-comment", "", team, "main", "main"}, "branch main of app"},
-		{"comment on a tag", event{"test-comment", "12", team, tag, tag}, "tag main of app"},
+		{"re-run of a branch's or tag's check", event{"push", "", "", "main", "main"}, "branch main of app, untrusted"},
+		{"comment on a merge", event{"retest-all-comment", "12", team, "main", "main"}, "branch main of app, untrusted"},
+		{"comment on a commit", event{"test-comment", "", team, "next", "next"}, "branch next of app, untrusted"},
+		{"custom comment on a commit", event{"on-comment", "", team, "main", "main"}, "branch main of app, untrusted"},
+		{"comment on a tag", event{"test-comment", "12", team, tag, tag}, "tag main of app, untrusted"},
 	}...)
 	commit := team + "/commits/abc"
 	return map[string][]eventCase{
@@ -72,13 +73,14 @@ func eventsByServer() map[string][]eventCase {
 		"gitlab": append(pullRequests("", "Merge Request", "pull_request_labeled"), []eventCase{
 			{"push", event{"push", "", team, main, main}, "branch main of app"},
 			{"tag", event{"Tag Push", "", team, tag, tag}, "tag main of app"},
-			{"comment on a commit", event{"retest-all-comment", "", team, "main", "main"}, "branch main of app"},
-			{"comment on a tag", event{"test-comment", "", team, tag, tag}, "tag main of app"},
+			{"comment on a commit", event{"retest-all-comment", "", team, "main", "main"}, "branch main of app, untrusted"},
+			{"comment on a tag", event{"test-comment", "", team, tag, tag}, "tag main of app, untrusted"},
 		}...),
 		"gitea": append(pullRequests("", "pull_request", "pull_request_labeled"), []eventCase{
 			{"push", event{"push", "", team, main, main}, "branch main of app"},
 			{"tag", event{"push", "", team, tag, tag}, "tag main of app"},
 			{"branch named like a ref", event{"push", "", team, "refs/heads/" + main, "refs/heads/" + main}, "branch refs/heads/main of app"},
+			{"branch named like a tag", event{"push", "", team, "refs/heads/" + tag, "refs/heads/" + tag}, "branch refs/tags/main of app"},
 		}...),
 		"bitbucket-cloud": append(pullRequests("", "pull_request", "pull_request_closed"), []eventCase{
 			{"push", event{"push", "", commit, "main", "main"}, "branch main of app"},
@@ -86,6 +88,8 @@ func eventsByServer() map[string][]eventCase {
 			{"tag", event{"push", "", "", "", tag}, "tag main of app"},
 			{"moved tag", event{"push", "", commit, "main", tag}, "tag main of app"},
 			{"branch named like a ref", event{"push", "", commit, main, main}, "branch refs/heads/main of app"},
+			{"branch named like a ref, shortened", event{"push", "", commit, main, "main"}, "branch refs/heads/main of app"},
+			{"branch named like a tag", event{"push", "", commit, tag, tag}, "branch refs/tags/main of app"},
 		}...),
 		"bitbucket-datacenter": append(pullRequests("/browse", "pull_request"), []eventCase{
 			{"push", event{"push", "", team + "/browse", main, main}, "branch main of app"},
@@ -106,7 +110,7 @@ func TestEveryEventOfEveryGitServer(t *testing.T) {
 				o := Of(c.event.run(server, nil), nil)
 				require.Equal(t, o.String(), c.want)
 				require.Equal(t, o.Creator, PAC)
-				require.Equal(t, o.Untrusted != "", o.Kind == Unknown)
+				require.Equal(t, o.Untrusted != "", o.Kind == Unknown || strings.HasSuffix(c.want, "untrusted"))
 
 				// Guarantee 3: the YAML can lower the trust.
 				lowered := Of(c.event.run(server, map[string]string{crds.AnnotationCacheBranch: ""}), nil)
@@ -119,6 +123,29 @@ func TestEveryEventOfEveryGitServer(t *testing.T) {
 					require.Equal(t, forged, o)
 				}
 			})
+		}
+	}
+}
+
+// An on-cel-expression in any file can shorten either reference of a push, or both.
+func TestShortenedReferencesKeepTheOrigin(t *testing.T) {
+	for server, cases := range eventsByServer() {
+		for _, c := range cases {
+			short, isBranch := strings.CutPrefix(c.event.target, BranchPrefix)
+			if !isBranch || !isPush(c.event.eventType) || server == "bitbucket-cloud" {
+				continue
+			}
+			pairs := [][2]string{{short, c.event.target}, {c.event.source, short}}
+			if !strings.HasPrefix(short, "refs/") { // otherwise nothing is left of the true name
+				pairs = append(pairs, [2]string{short, short})
+			}
+			for _, refs := range pairs {
+				e := c.event
+				e.source, e.target = refs[0], refs[1]
+				if got := Of(e.run(server, nil), nil).String(); got != c.want {
+					t.Errorf("%s, %s, with the references %q: got the origin %q, want %q", server, c.name, refs, got, c.want)
+				}
+			}
 		}
 	}
 }

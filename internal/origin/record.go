@@ -37,13 +37,13 @@ func Decide(run metav1.Object, status, definition, defaults map[string]string) O
 		}
 		return o
 	}
-	unnamed := fromBranchName(User, "main")
+	unnamed := Origin{Source: Source{Kind: Unnamed}}
 	if branch, ok := defaults[crds.AnnotationCacheBranch]; ok {
 		if unnamed = fromBranchName(User, branch); unnamed.Untrusted != "" {
 			unnamed.Untrusted = "the namespace's default names no branch; " + setBranch
 		}
 	}
-	// The definition's value is ignored, but its author did not mean the run to replace the default branch's caches.
+	// The definition's value is ignored, but its author did not mean the run to replace the caches of other runs.
 	if _, ok := definition[crds.AnnotationCacheBranch]; ok {
 		unnamed = unknown(User, "a Pipeline or Task cannot name the branch; "+setBranch)
 	}
@@ -70,22 +70,34 @@ func Undecided(run metav1.Object, status map[string]string) bool {
 func Reads(key string) bool {
 	return isTrigger(key) || slices.Contains([]string{
 		labelEventListener, labelTrigger, labelParent, crds.AnnotationCacheBranch, crds.AnnotationLocalSource,
+		crds.AnnotationCopied, crds.LabelDashboardRerunOf,
 		pac.Repository, pac.PullRequest, pac.SourceBranch, pac.TargetBranch, pac.URL, pac.SourceURL, pac.EventType, pac.GitProvider,
 	}, key)
 }
 
 // Continuing returns the origin of a run that takes the pipeline and the files of an earlier run.
 func (o Origin) Continuing(earlier Origin) Origin {
-	if o.SameTrust(earlier) {
+	if o.MayContinue(earlier) {
 		return o
 	}
 	return o.distrust("the run reuses the tasks of a run with the origin " + earlier.String())
 }
 
-// LimitCopy edits the metadata of a new run that was copied from a run with the origin o, so that it gets no more trust.
-// A copy loses the keys of Pipelines-as-Code and the original's status.
+// LimitCopy edits the metadata of a new run that was copied from a run with the origin o, so that it keeps that origin
+// if it can, and gets no more trust. A copy loses the keys of Pipelines-as-Code and the original's status.
 func (o Origin) LimitCopy(copied *metav1.ObjectMeta) {
-	if own := Of(copied, nil); own.Untrusted == "" && !own.SameTrust(o) {
+	if _, triggered := copied.Labels[labelEventListener]; triggered {
+		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCopied, "true")
+	}
+	own := Of(copied, nil)
+	named := o.Kind == Branch || o.Kind == Tag || o.Kind == PullRequest
+	switch {
+	case own.Untrusted != "", own.SameTrust(o):
+	case own.Kind == Unnamed && o == fromBranchName(User, "main"):
+		// Release 0.7.0 stored this origin for every run that named no branch. If it is the namespace's default, the copy gets it too.
+	case own.Kind == Unnamed && named && o.Project == "" && o.Untrusted == "": // the original had the namespace's default
+		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCacheBranch, o.ref())
+	default:
 		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCacheBranch, "")
 	}
 }

@@ -91,9 +91,13 @@ func TestNewerLocalRunDoesNotSaveAnOutdatedCommit(t *testing.T) {
 func TestTaskOfARerunWaitsAndSaysWhy(t *testing.T) {
 	for creator, origins := range map[string]string{"Pipelines-as-Code": "PU", "Tekton Triggers": "TT"} {
 		withFixture(t, func(r *fixture) {
-			for i, parent := range []string{"ci-x7k2p", "ci-b4n9q-r-m2c8d"} {
+			for i, parent := range []string{"build-r-x7k2p", "ci-b4n9q-r-m2c8d"} {
 				r.createIn("", parent)
 				r.markOrigin(parent, origins[i])
+				if i == 1 {
+					r.runs[parent].Annotations = pure.Merged(r.runs[parent].Annotations, map[string]string{crds.AnnotationCopied: "true"})
+					r.store(r.runs[parent])
+				}
 				r.task(parent, "ab"[i:i+1], "g", crds.ConcurrencyCancel)
 			}
 			r.admit("ab", "a")
