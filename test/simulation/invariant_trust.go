@@ -119,7 +119,7 @@ func (o origin) trusts(writer origin) bool {
 	case writer.kind != fromBranch:
 		return false
 	default:
-		return o.kind == fromLocal || writer.project == o.project && (writer.isMain() || writer.name == o.target)
+		return o.kind == fromLocal || o.kind == fromUnnamed && writer.isMain() || writer.project == o.project && (writer.isMain() || writer.name == o.target)
 	}
 }
 

@@ -29,6 +29,7 @@ const (
 	fromTag         = "tag"
 	fromPullRequest = "pull request"
 	fromLocal       = "local files"
+	fromUnnamed     = "no branch"
 	fromUnknown     = "unknown origin"
 )
 
@@ -144,10 +145,10 @@ func triggersEvent(_ *team, d dice, _ string) event {
 }
 
 func plainEvent(_ *team, d dice, _ string) event {
-	e := event{what: "kubectl", origin: origin{kind: fromBranch, name: mainBranch}, standalone: d.happens(0.2, "TaskRun")}
+	e := event{what: "kubectl", origin: origin{kind: fromUnnamed}, standalone: d.happens(0.2, "TaskRun")}
 	switch d.below(6, "cache-branch") {
 	case 0:
-		e.origin.name, e.metadata = "release", annotated(crds.AnnotationCacheBranch, "release")
+		e.origin, e.metadata = origin{kind: fromBranch, name: "release"}, annotated(crds.AnnotationCacheBranch, "release")
 	case 1:
 		e.origin, e.metadata = origin{kind: fromUnknown}, annotated(crds.AnnotationCacheBranch, "")
 	}
@@ -162,13 +163,12 @@ func localEvent(_ *team, d dice, _ string) event {
 	return e
 }
 
-// supplying returns the event with a definition that has the setup's metadata. That metadata counts in one case: a run that is main
-// only by default is no longer main if its definition names a branch.
+// supplying returns the event with a definition that has the setup's metadata. That metadata counts in one case: a run that names
+// no branch saves nothing if its definition names one.
 func (e event) supplying(s setup) event {
-	_, own := e.annotations[crds.AnnotationCacheBranch]
 	named := s.supplied.annotations[crds.AnnotationCacheBranch] != "" && (s.suppliedOn == onDefinition || e.standalone)
 	e.what += " and its " + s.suppliedOn + " with " + slices.Min(slices.Collect(maps.Keys(s.supplied.annotations)))
-	if e.supplied = true; named && !own && e.origin.isMain() && e.origin.project == "" {
+	if e.supplied = true; named && e.origin.kind == fromUnnamed {
 		e.origin = origin{kind: fromUnknown}
 	}
 	return e
