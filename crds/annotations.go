@@ -12,6 +12,12 @@ const (
 // ReasonQueued is the reason of a TaskRun or PipelineRun that waits in a concurrency group.
 const ReasonQueued = "Queued"
 
+// ReasonRestored is the reason of a TaskRun or PipelineRun that was restored from a backup, and so does not execute.
+const ReasonRestored = "Restored"
+
+// SkipFinallyOfNewRun replaces the UID in AnnotationSkipFinally if a run is created as cancelled, when it has no UID yet.
+const SkipFinallyOfNewRun = "new"
+
 // PipelineRunReasonRerunUnavailable means that the run named by AnnotationRerunOf, or one of its
 // children or PVCs, cannot be reused.
 const PipelineRunReasonRerunUnavailable PipelineRunReason = "RerunUnavailable"

@@ -17,7 +17,7 @@ func CopyRunMetadata(source metav1.Object) (labels, annotations map[string]strin
 	labels, annotations = maps.Clone(source.GetLabels()), maps.Clone(source.GetAnnotations())
 	toolPrefixes := []string{"chains.tekton.dev", "results.tekton.dev", "pipelinesascode.tekton.dev", "kubectl.kubernetes.io"}
 	perRun := []string{
-		"pruner.tekton.dev/historyLimitCheckProcessed", "tekton.dev/pipelinerunSpanContext",
+		"pruner.tekton.dev/historyLimitCheckProcessed", "tekton.dev/pipelinerunSpanContext", "velero.io/backup-name", "velero.io/restore-name",
 		AnnotationStatusMessage, AnnotationRerunOf, AnnotationReuseRequest, AnnotationDebug, AnnotationContinuedBy, AnnotationSkipFinally, LabelReuse,
 	}
 	for _, metadata := range []map[string]string{labels, annotations} {

@@ -5,11 +5,12 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/base/velero"
 )
 
-// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. There are two cases:
-// a newer run in the same concurrency group supersedes the run, or a PipelineRun cancels its TaskRun or CustomRun.
-var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as )`)
+// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. There are three cases:
+// a newer run in the same concurrency group supersedes the run, a PipelineRun cancels its TaskRun or CustomRun, or the run was restored.
+var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as |the Velero restore ")`)
 
 // dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
 // For example, the Dashboard and tkn clear spec.status when they copy a cancelled run, but leave the cancellation message.
@@ -37,5 +38,13 @@ func defaultCustomRun(req admissionRequest, d defaulting.Defaults, run *crds.Cus
 	d.CustomRun(run)
 	if !req.isUpdate {
 		dropCopiedState(run)
+		cancelIfRestored(run)
+	}
+}
+
+// cancelIfRestored cancels a CustomRun that comes from a backup. Its own controller would otherwise execute it again.
+func cancelIfRestored(run *crds.CustomRun) {
+	if velero.Restored(run) && !run.IsCancelled() {
+		run.Spec.Status, run.Spec.StatusMessage = crds.CustomRunSpecStatusCancelled, crds.CustomRunSpecStatusMessage(velero.Message(run))
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
 )
 
 func TestDefaultingRemovesCancelMessageCopiedFromAnotherRun(t *testing.T) {
@@ -64,5 +66,23 @@ func TestDefaultingRemovesLegacyParamsAnnotationFromNewRun(t *testing.T) {
 	decode(t, apply(t, object, admit(t, NewHandler(Config{}), PathDefault, review{kind: "PipelineRun", object: object}).Patch), &got)
 	if annotations := fmt.Sprint(got.Metadata.Annotations); annotations != "map[a:b]" {
 		t.Error(annotations)
+	}
+}
+
+func TestRestoredCustomRunIsCancelled(t *testing.T) {
+	const owner = `"name":"a","ownerReferences":[{"kind":"PipelineRun","uid":%q,"controller":true}]`
+	for metadata, want := range map[string]crds.CustomRunSpecStatus{
+		`"name":"restored"`:           crds.CustomRunSpecStatusCancelled,
+		fmt.Sprintf(owner, "new-uid"): crds.CustomRunSpecStatusCancelled, // linked to its restored parent
+		fmt.Sprintf(owner, "uid"):     "",                                // created by a copy of a restored run
+		`"generateName":"copy-r-"`:    "",
+	} {
+		object := `{"metadata":{` + metadata + `,"labels":{"velero.io/restore-name":"r","tekton.dev/pipelineRunUID":"uid"}},` +
+			`"spec":{"customRef":{"apiVersion":"a/v1","kind":"B"}}}`
+		var got crds.CustomRun
+		decode(t, apply(t, object, admit(t, NewHandler(Config{}), PathDefault, review{kind: "CustomRun", version: "v1beta1", object: object}).Patch), &got)
+		if got.Spec.Status != want {
+			t.Errorf("with the metadata %s, spec.status is %q, want %q", metadata, got.Spec.Status, want)
+		}
 	}
 }

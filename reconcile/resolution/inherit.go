@@ -7,6 +7,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/conversion"
 	"millrace/crds/validation"
+	"millrace/internal/base/velero"
 	"millrace/internal/origin"
 	"millrace/reconcile/variables"
 )
@@ -15,10 +16,11 @@ import (
 // does not have yet. The run's own values take precedence. It leaves out invalid annotations, which
 // a release that did not know them may have stored. An invalid value of crds.AnnotationMaskSecrets turns masking on instead.
 // It also leaves out the keys that would give the run trust: those of its origin, and the list of its own PVCs.
+// The labels of a restored definition would make the run look restored, so they are left out too.
 func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
 	for name, value := range definition.GetLabels() {
-		if _, exists := run.GetLabels()[name]; !exists && !origin.Reads(name) {
+		if _, exists := run.GetLabels()[name]; !exists && !origin.Reads(name) && !velero.IsRestoreLabel(name) {
 			labels[name] = value
 		}
 	}

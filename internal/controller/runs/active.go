@@ -78,6 +78,11 @@ func (w Active) Completed(c indexer.Change) bool {
 	return c.Old != nil && c.New != nil && w.Running(c.Old) && !w.Running(c.New)
 }
 
+// Reopened is a predicate that matches the update in which a completed run becomes unfinished, because a restore writes its old status.
+func (w Active) Reopened(c indexer.Change) bool {
+	return c.Old != nil && c.New != nil && !w.Running(c.Old) && w.Running(c.New)
+}
+
 // owningRuns yields the cached runs that own an object, matched by name and UID.
 func (w Active) owningRuns(o *wire.Object) iter.Seq[indexer.Glance] {
 	return func(yield func(indexer.Glance) bool) {

@@ -17,6 +17,7 @@ import (
 	"millrace/reconcile/internal/features/memory"
 	"millrace/reconcile/internal/features/registryworkspaces"
 	"millrace/reconcile/internal/features/reserve"
+	"millrace/reconcile/internal/features/restores"
 	"millrace/reconcile/internal/features/reuse"
 	"millrace/reconcile/internal/features/takeover"
 	"millrace/reconcile/internal/features/usage"
@@ -36,6 +37,7 @@ type Parts struct {
 // ForTaskRuns returns the features of TaskRuns, in the order in which their hooks are called.
 func ForTaskRuns(parts Parts) []taskrun.Feature {
 	return []taskrun.Feature{
+		restores.TaskRuns(), // first, so that no feature acts for a restored run
 		takeover.TaskRuns(),
 		local.TaskRuns(),
 		groups.TaskRuns(parts.Groups),
@@ -55,6 +57,7 @@ func ForTaskRuns(parts Parts) []taskrun.Feature {
 // ForPipelineRuns returns the features of PipelineRuns, in the order in which their hooks are called.
 func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
 	return []pipelinerun.Feature{
+		restores.PipelineRuns(),
 		takeover.PipelineRuns(),
 		reuse.Reruns(), // before groups, so that a rerun copies its source before it queues
 		local.PipelineRuns(),

@@ -47,8 +47,8 @@ internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/r
 internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
 internal/network/logins: []
 internal/network/plainhttp: []
-webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
-  test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
+webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, internal/base/pac, internal/base/velero,
+  reconcile/variables, test/simulation/apiserver, test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
@@ -67,6 +67,7 @@ reconcile/internal/describe: [crds]
 reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/failedlog,
   reconcile/internal/features/failures, reconcile/internal/features/groups, reconcile/internal/features/local, reconcile/internal/features/masking,
   reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces, reconcile/internal/features/reserve, reconcile/internal/features/reuse,
+  reconcile/internal/features/restores,
   reconcile/internal/features/takeover, reconcile/internal/features/usage, reconcile/internal/features/waiting, reconcile/internal/pipelinerun,
   reconcile/internal/taskrun]
 reconcile/internal/features/caches: [crds, crds/validation, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
@@ -99,6 +100,8 @@ reconcile/internal/features/registryworkspaces: [crds, crds/reference, internal/
   reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
 reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
   reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/features/restores: [crds, internal/base/velero, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure,
+  reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan]
 reconcile/internal/features/reuse: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/privatevolume,
   internal/base/pure, internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
   reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
@@ -183,7 +186,8 @@ reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile
   workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo,
   reconcile/variables]
-reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, internal/origin, reconcile/variables]
+reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,
+  reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, internal/base/imageconfig, internal/network/imagelookup, reconcile, reconcile/call, reconcile/concurrency,
   reconcile/internal/features, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/resolution]
@@ -335,6 +339,7 @@ internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/caches
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
+internal/base/velero: []
 internal/base/cachespec: []
 internal/base/privatevolume: []
 internal/base/pure: []
