@@ -303,7 +303,7 @@ const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
 	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
-	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" writes it, and package pipelinerun reads it.
+	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" and the webhook write it, and package pipelinerun reads it.
 	AnnotationSkipFinally = "millrace.dev/skip-finally"
 	// AnnotationCopied marks a user's copy of a run of Tekton Triggers, which keeps that run's labels. Package origin writes and reads it.
 	AnnotationCopied = "millrace.dev/copied"

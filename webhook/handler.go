@@ -35,6 +35,7 @@ const (
 	pathChooseTekton   = "/engine/tekton"
 	pathGuard          = "/engine/guard"
 	pathKeepSpec       = "/engine/keep-spec"
+	pathCancel         = "/engine/cancel"
 )
 
 // Config configures NewHandler. The zero value is usable.
@@ -103,7 +104,9 @@ func NewHandler(cfg Config) http.Handler {
 	deciding := func(decide func(admissionRequest) admissionResult) func([]byte) (any, error) {
 		return func(body []byte) (any, error) { return handleAdmission(body, decide, false) }
 	}
-	add(PathDefault, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) }))
+	add(PathDefault, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
+		return withSafeCancellation(req, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
+	}))
 	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) }))
 	add(PathManagedFields, cfg.Limit, small, large, deciding(func(admissionRequest) admissionResult { return admissionResult{} }))
 	add(pathChooseMillrace, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
@@ -114,6 +117,7 @@ func NewHandler(cfg Config) http.Handler {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return guardDependent(req, cfg.GetRun) }, true)
 	})
 	add(pathKeepSpec, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return keepSpec(req, cfg.Options().Defaults) }))
+	add(pathCancel, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return admissionResult{patch: safeCancellation(req)} }))
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
 }

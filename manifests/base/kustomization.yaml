@@ -12,6 +12,7 @@ resources:
 - service.yaml
 - webhook.yaml
 - policy.yaml
+- safety.yaml
 - networkpolicy.yaml
 labels:
 - includeSelectors: false

@@ -23,7 +23,7 @@ func WaitChanged(c indexer.Change) bool {
 	return wasUploading != isUploading || wasQueued != isQueued
 }
 
-// SkipsFinally matches the update in which "millrace cancel" stops the finally tasks of a run. If the run was already being
+// SkipsFinally matches the update in which a cancellation stops the finally tasks of a run. If the run was already being
 // cancelled, its spec does not change.
 func SkipsFinally(c indexer.Change) bool {
 	if c.Old == nil || c.New == nil {

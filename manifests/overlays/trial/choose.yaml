@@ -63,3 +63,20 @@
     failurePolicy: Ignore
     timeoutSeconds: 5
     sideEffects: None
+  # Pipelines-as-Code could report the spec.status Cancelled as a success.
+  - name: cancel.engine.millrace.dev
+    clientConfig:
+      service: {name: millrace-webhook, namespace: tekton-pipelines, path: /engine/cancel, port: 443}
+    objectSelector:
+      matchExpressions: [{key: millrace.dev/engine, operator: Exists}, {key: pipelinesascode.tekton.dev/state, operator: Exists}]
+    matchConditions:
+    - name: cancelled
+      expression: object.?spec.?status.orValue('') == 'Cancelled'
+    - name: not-by-the-controller
+      expression: "!request.userInfo.username.matches('^system:serviceaccount:.*:millrace-controller$')"
+    rules:
+    - {apiGroups: [tekton.dev], apiVersions: [v1, v1beta1], resources: [pipelineruns], operations: [CREATE, UPDATE], scope: Namespaced}
+    admissionReviewVersions: [v1]
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    sideEffects: None

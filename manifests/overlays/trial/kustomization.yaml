@@ -34,6 +34,10 @@ patches:
         resources: [mutatingwebhookconfigurations]
         resourceNames: [zz-millrace-engine]
         verbs: [list, watch, patch]
+# These policies leave Tekton's runs alone.
+- target: {kind: ValidatingAdmissionPolicy, name: millrace-(cancellations|restores)}
+  patch: |
+    - {op: add, path: /spec/matchConstraints/objectSelector/matchExpressions/-, value: {key: millrace.dev/engine, operator: Exists}}
 # Tekton's webhook sets defaults and validates. Millrace's only divides the runs.
 - target: {kind: MutatingWebhookConfiguration, name: millrace-webhook}
   path: choose.yaml

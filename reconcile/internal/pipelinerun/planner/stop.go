@@ -23,9 +23,10 @@ const (
 	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
 )
 
-// skipsFinally reports whether "millrace cancel" has cancelled a run of Pipelines-as-Code; see crds.AnnotationSkipFinally.
+// skipsFinally reports whether a run of Pipelines-as-Code was cancelled without its finally tasks; see crds.AnnotationSkipFinally.
 func skipsFinally(run *crds.PipelineRun) bool {
-	return run.IsGracefullyCancelled() && run.Annotations[crds.AnnotationSkipFinally] == string(run.UID) && run.UID != ""
+	value := run.Annotations[crds.AnnotationSkipFinally]
+	return run.IsGracefullyCancelled() && value != "" && (value == string(run.UID) || value == crds.SkipFinallyOfNewRun && !run.HasStarted())
 }
 
 // stopChildActions plans to stop a child, unless it is done or already stopping. A nested run that
