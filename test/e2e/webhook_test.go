@@ -142,6 +142,16 @@ func TestControllerValidatesRunsDuringWebhookOutage(t *testing.T) {
 	s.create(validRun)
 	s.untilReason("wrong", "TaskRunValidationFailed")
 	s.untilReason("fine", "Succeeded")
+	s.create(`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: check, labels: {pipelinesascode.tekton.dev/state: queued}},
+  spec: {status: PipelineRunPending, pipelineRef: {name: p}}}`)
+	if out, err := s.try("", "patch", "pipelinerun", "check", "--type=merge", "-p", `{"spec": {"status": "Cancelled"}}`); err == nil ||
+		!strings.Contains(out, "millrace cancel") {
+		t.Errorf("an unsafe cancellation without a webhook: %v: %s", err, out)
+	}
+	if out, err := s.try(`{apiVersion: tekton.dev/v1beta1, kind: CustomRun, metadata: {name: old, labels: {velero.io/restore-name: r}},
+  spec: {customRef: {apiVersion: example.com/v1, kind: Deploy}}}`, "create", "-f", "-"); err == nil || !strings.Contains(out, "would execute again") {
+		t.Errorf("a restored CustomRun without a webhook: %v: %s", err, out)
+	}
 	if out, err := s.try("", "get", "tasks.v1beta1.tekton.dev"); err == nil && !strings.Contains(out, "No resources found") {
 		t.Errorf("v1beta1 without a webhook: %s", out)
 	}

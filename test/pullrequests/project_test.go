@@ -3,6 +3,7 @@
 package pullrequests
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -170,16 +171,24 @@ func (p *project) expectRuns(reasons ...string) (runs []run) {
 // push commits new files to the branch "topic" of the author's repository, and returns the commit.
 func (p *project) push(author user, files map[string]string) string {
 	p.t.Helper()
+	if len(p.commits) == 0 {
+		return p.commit(author, "main", "topic", files)
+	}
+	return p.commit(author, "topic", "", files)
+}
+
+// commit adds files, or else one with a random name, to a branch of the author's repository. With newBranch, it creates that branch.
+func (p *project) commit(author user, branch, newBranch string, files map[string]string) string {
+	p.t.Helper()
+	if files == nil {
+		files = map[string]string{rand.Text(): "change"}
+	}
 	var changes []object
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		changes = append(changes, object{"operation": "create", "path": name, "content": []byte(p.expand(files[name]))})
 	}
-	request := object{"files": changes, "branch": "topic"}
-	if len(p.commits) == 0 {
-		request["branch"], request["new_branch"] = "main", "topic"
-	}
 	var response struct{ Commit struct{ SHA string } }
-	author.call("POST", "/repos/"+author.name+"/"+p.name+"/contents", request, &response)
+	author.call("POST", "/repos/"+author.name+"/"+p.name+"/contents", object{"files": changes, "branch": branch, "new_branch": newBranch}, &response)
 	p.commits = append(p.commits, response.Commit.SHA)
 	return response.Commit.SHA
 }
@@ -188,20 +197,27 @@ func (p *project) expand(text string) string { return strings.ReplaceAll(text, "
 
 func (p *project) pushAgain() string {
 	p.t.Helper()
-	return p.push(p.owner, map[string]string{rand.Text(): "change"})
+	return p.push(p.owner, nil)
 }
 
 // propose opens a pull request for the author's branch "topic".
 func (p *project) propose(author user) {
 	p.t.Helper()
+	p.request(author, "topic", p.commits[0])
+}
+
+// request opens a pull request for a branch of the author's repository that has the commit.
+func (p *project) request(author user, branch, commit string) {
+	p.t.Helper()
 	// Gitea processes a push in the background. If the pull request exists by then, it sends two webhooks for one commit.
 	eventually(p.t, "Gitea to process the push", func() bool {
-		var feed []struct{ Content string }
+		var feed, forkFeed []struct{ Content string }
 		p.owner.call("GET", p.api+"/activities/feeds", nil, &feed)
-		return strings.Contains(fmt.Sprint(feed), p.commits[0])
+		author.call("GET", "/repos/"+author.name+"/"+p.name+"/activities/feeds", nil, &forkFeed)
+		return strings.Contains(fmt.Sprint(feed, forkFeed), commit)
 	})
 	var pull struct{ Number int }
-	author.call("POST", p.api+"/pulls", object{"title": "Change", "base": "main", "head": author.name + ":topic"}, &pull)
+	author.call("POST", p.api+"/pulls", object{"title": "Change", "base": "main", "head": author.name + ":" + branch}, &pull)
 	p.pull = pull.Number
 }
 
@@ -338,4 +354,10 @@ func (p *project) millrace(args ...string) (wait func() string) {
 		}
 		return out.String()
 	}
+}
+
+// tkn runs the program that the variable TKN names, or else the one on the PATH.
+func (p *project) tkn(args ...string) (string, error) {
+	out, err := exec.CommandContext(p.t.Context(), cmp.Or(os.Getenv("TKN"), "tkn"), append(args, "-n", p.name)...).CombinedOutput()
+	return string(out), err
 }

@@ -2,7 +2,7 @@
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
 # The devcluster NAME must run Millrace and Pipelines-as-Code. The approval tests also need manual-approval-gate.
 # The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets and the length of a quoted log. It undoes none of this.
-# MILLRACE names a command that is already built.
+# MILLRACE names a command that is already built. TKN names the program tkn, if it is not on the PATH.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh

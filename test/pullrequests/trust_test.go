@@ -91,13 +91,30 @@ func TestCancelWhileTheControllerIsDown(t *testing.T) {
 	system(append([]string{"wait", "--for=delete", "--timeout=50s"}, controller...)...)
 	p.millrace("cancel", name)()
 
-	// The status that tkn sets turns a check green, as the guide warns. By then, the watcher has also seen the first cancellation.
-	other.kubectl("patch", "pipelinerun", otherName, "--type=merge", "-p", `{"spec": {"status": "Cancelled"}}`)
-	other.expectCheck(otherCommit, "pending success")
-	other.commits = nil // the audit would report that
+	// Without the webhook, the status that tkn sets would turn the check green.
+	out, _ := other.tkn("pipelinerun", "cancel", otherName)
+	require.Contains(t, out, "millrace-cancellations", "CancelledRunFinally")
+	out, _ = other.tkn("pipelinerun", "cancel", otherName, "--grace=CancelledRunFinally")
+	require.Contains(t, out, "PipelineRun cancelled")
 	p.expectCheck(commit, "pending")
+	other.expectCheck(otherCommit, "pending")
 
 	system("scale", "deployment/millrace-controller", "--replicas=1")
 	p.expectCheck(commit, "pending cancelled")
 	p.expectField("taskruns", "{.items[*].metadata.name}", name+"-a")
+	other.expectCheck(otherCommit, "pending cancelled")
+}
+
+func TestTknCancelsARunThatPipelinesAsCodeHasQueued(t *testing.T) {
+	p := scenario(t, "a")
+	p.kubectl("patch", "repository", "app", "--type=merge", "-p", `{"spec": {"concurrency_limit": 1}}`)
+	first := p.open(pipelineRun("", task("a", "")) + "    finally: [" + task("final", "") + "]")
+	p.expectStarted("a")
+	second := p.pushAgain()
+	out, _ := p.tkn("pipelinerun", "cancel", p.expectRuns("Running", "PipelineRunPending")[1].Name)
+	require.Contains(t, out, "PipelineRun cancelled")
+	p.expectCheck(second, "pending cancelled")
+	p.script("a", "")
+	p.expectCheck(first, "pending success")
+	p.expectStarted("final")
 }

@@ -396,7 +396,7 @@ test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark,
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/testcluster, webhook]
 test/publish: []
-test/pullrequests: [test/util/require, test/util/testcluster, test/util/testimage]
+test/pullrequests: [test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [crds/validation, webhook]
