@@ -24,7 +24,7 @@ const matchByAnnotations = pac + `on-event: "[pull_request]", ` + pac + `on-targ
 // TestEachEventGivesTheRightColourAndCache plays one history under each way to match events. It also compares the metadata that
 // Pipelines-as-Code writes with the records that package origin is tested against. The flag -update rewrites those records.
 func TestEachEventGivesTheRightColourAndCache(t *testing.T) {
-	const annotations = pac + `on-event: "[pull_request, push]", ` + pac + `on-target-branch: "[main, refs/tags/*]", `
+	const annotations = pac + `on-event: "[pull_request, push]", ` + pac + `on-target-branch: "[main, v1, refs/tags/*]", `
 	cel := func(expression string) string { return fmt.Sprintf("%son-cel-expression: '%s', ", pac, expression) }
 	for way, match := range map[string]struct{ own, otherFile string }{
 		"annotations":           {own: annotations},
@@ -42,6 +42,10 @@ func TestEachEventGivesTheRightColourAndCache(t *testing.T) {
 				files[".tekton/other.yaml"] = strings.NewReplacer(matchByAnnotations, match.otherFile, "name: ci", "name: other").Replace(pipelineRun("", task("other", "")))
 			}
 			h.play(files)
+			if way == "cel-target" { // the shortened target is the tag's reference
+				h.restores("last push", "branch")
+				h.expect("branch named like a tag's reference", h.commit(h.owner, "main", "refs/tags/v1", nil), "pending success", "build", "test", "final")
+			}
 			recorded, err := json.MarshalIndent(h.records, "", "  ")
 			require.NoError(t, err)
 			golden.Compare(t, "../../internal/origin/testdata/pac/"+way+".json", string(recorded)+"\n")
@@ -101,6 +105,9 @@ func (h *history) play(files map[string]string) {
 	h.restores("merge", "tag")
 	h.owner.call("POST", h.api+"/tags", object{"tag_name": "v1", "target": "main"}, nil)
 	h.expect("tag", main.Commit.ID, green+" "+green, all...)
+
+	h.restores("merge", "branch")
+	h.expect("branch with a tag's name", h.commit(h.owner, "main", "v1", nil), green, all...)
 
 	h.script("build", hold)
 	cancelled := h.commit(h.owner, "main", "", nil)
