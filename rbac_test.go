@@ -138,15 +138,12 @@ func namespacedGrants(t *testing.T) []simulation.Grant {
 		t.Fatalf("%d roles: %v", len(kept), err)
 	}
 	for i := range grants {
-		switch {
-		case grants[i].Namespace != "":
-		case grants[i].Resource == "configmaps":
-			grants[i].Namespace = "tekton-pipelines"
-		default:
+		if grants[i].Namespace == "" {
 			grants[i].Namespace = watchedNamespace
 		}
 	}
-	return append(grants, simulation.Grant{Verb: "create", Resource: "events", Namespace: "tekton-pipelines"})
+	return append(grants, simulation.Grant{Verb: "get", Resource: "configmaps", Namespace: "tekton-pipelines"},
+		simulation.Grant{Verb: "create", Resource: "events", Namespace: "tekton-pipelines"})
 }
 
 // With --watch-namespace, runs in that namespace must also complete, and runs elsewhere must stay untouched.

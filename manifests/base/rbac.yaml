@@ -21,11 +21,9 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [taskruns/status, pipelineruns/status]
   verbs: [patch]
-# Settings of the built-in resolvers.
+# To read the settings of the built-in resolvers, and to notice that a ConfigMap has changed since a pod read it.
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [resolvers-feature-flags, resolver-cache-config, git-resolver-config, bundleresolver-config,
-    http-resolver-config, hubresolver-config, cluster-resolver-config]
   verbs: [get]
 # To pin the remote definitions of a PipelineRun, to call external resolvers, and to record build caches.
 - apiGroups: [resolution.tekton.dev]
@@ -59,7 +57,7 @@ rules:
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, create, delete]
-# To read a ServiceAccount's credentials and pull secrets.
+# To read a ServiceAccount's credentials and pull secrets, and to notice that a Secret has changed since a pod read it.
 - apiGroups: [""]
   resources: [serviceaccounts]
   verbs: [get, list, watch]

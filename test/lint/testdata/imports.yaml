@@ -53,6 +53,7 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 
 # The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
+internal/mounted: [reconcile/call, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 internal/stepusage: [crds]

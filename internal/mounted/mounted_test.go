@@ -1,0 +1,77 @@
+package mounted
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
+
+	"millrace/test/util/require"
+)
+
+func TestObjectsFindsEveryKindOfReference(t *testing.T) {
+	var pod corev1.PodSpec
+	require.NoError(t, yaml.UnmarshalStrict([]byte(`
+imagePullSecrets: [{name: pull}]
+volumes:
+- {name: a, configMap: {name: volume}}
+- {name: b, secret: {secretName: volume, optional: true}}
+- {name: c, projected: {sources: [{configMap: {name: projected}}, {secret: {name: projected}}, {downwardAPI: {}}]}}
+- {name: d, emptyDir: {}}
+initContainers:
+- name: sidecar
+  envFrom: [{configMapRef: {name: all}}, {secretRef: {name: all}}, {secretRef: {name: volume}}]
+containers:
+- name: step
+  env:
+  - {name: A, value: a}
+  - {name: B, valueFrom: {configMapKeyRef: {name: key, key: k}}}
+  - {name: C, valueFrom: {secretKeyRef: {name: key, key: k}}}
+`), &pod))
+	const want = "[ConfigMap/all ConfigMap/key ConfigMap/projected ConfigMap/volume Secret/all Secret/key Secret/projected Secret/volume]"
+	if got := fmt.Sprint(Objects(&pod)); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
+	bodies := map[string]string{
+		"original":  `"metadata":{"uid":"1","resourceVersion":"1"},"data":{"a":"x","b":"y"}`,
+		"labelled":  `"metadata":{"uid":"1","resourceVersion":"2","labels":{"l":"v"}},"data":{"b":"y","a":"x"}`,
+		"edited":    `"metadata":{"uid":"1","resourceVersion":"3"},"data":{"a":"x","b":"z"}`,
+		"binary":    `"metadata":{"uid":"1","resourceVersion":"4"},"data":{"a":"x","b":"y"},"binaryData":{"c":"AA=="}`,
+		"recreated": `"metadata":{"uid":"2","resourceVersion":"5"},"data":{"a":"x","b":"y"}`,
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/api/v1/namespaces/ci/secrets/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+	for name, body := range bodies {
+		mux.HandleFunc("/api/v1/namespaces/ci/configmaps/"+name, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"kind":"ConfigMap",%s}`, body) })
+	}
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: server.URL, QPS: -1}).RESTClient()
+	read := func(name string) State {
+		state, err := Read(t.Context(), client, "ci", Object{ConfigMap, name})
+		require.NoError(t, err)
+		return state
+	}
+	for name := range bodies {
+		if same, want := read(name).Digest == read("original").Digest, name == "original" || name == "labelled"; same != want {
+			t.Errorf("%s: has the original's digest: %t, want %t", name, same, want)
+		}
+	}
+	for _, name := range []string{"missing", "", "not/a/name"} {
+		if got := read(name); got != (State{}) {
+			t.Errorf("%q: got %v, want the zero value", name, got)
+		}
+	}
+	if _, err := Read(t.Context(), client, "ci", Object{Secret, "login"}); !apierrors.IsForbidden(err) {
+		t.Errorf("got %v, want Forbidden", err)
+	}
+}
