@@ -110,9 +110,18 @@ const (
 	AnnotationReuseKey = "millrace.dev/reuse-key"
 )
 
-// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
-// Package taskrun writes it, and package pipelinerun and "millrace rerun" read it.
-const AnnotationMountedBy = "millrace.dev/mounted-by"
+// Package features/reuse writes these keys, and package rerun decides from them whether tasks can be reused.
+const (
+	// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
+	AnnotationMountedBy = "millrace.dev/mounted-by"
+	// AnnotationLastRun is on such a PVC too. It holds NAME/UID of the latest run that took over the PVC with the tasks that it reused.
+	AnnotationLastRun = "millrace.dev/last-run"
+	// StatusReads holds the version of each ConfigMap, Secret, Task and StepAction that a child TaskRun has read, as JSON.
+	// On a PipelineRun, it holds the same for all reused tasks.
+	StatusReads = "millrace.dev/reads"
+	// StatusWrites reports whether an attempt of a child TaskRun has changed its pipeline's PVCs, with a line for each mount.
+	StatusWrites = "millrace.dev/writes"
+)
 
 // Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
 const (
@@ -120,7 +129,7 @@ const (
 	AnnotationContinuedBy = "millrace.dev/continued-by" // this run's UID, then "/NAME/UID" of the one run that may continue it
 	StatusReuseInputs     = "millrace.dev/reuse-inputs" // digests of the key, the definitions and the params, as JSON
 	StatusContinues       = "millrace.dev/continues"    // the name of the run whose tasks are reused
-	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs
+	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs; also on a rerun
 )
 
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.

@@ -67,6 +67,8 @@
 //     start, the command does not run. If it stops early, the step fails. The values of -mask are in
 //     no command line while the command runs.
 //  23. The container's peak memory, CPU time and throttled time are reported as Usage, if the message has room for them.
+//  24. With -check_writes, the last step reports as Writes whether anything in a directory has changed since the steps
+//     could start. It does so even if it is skipped, but only after every earlier step has finished.
 //
 // # Concurrency
 //

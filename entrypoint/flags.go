@@ -56,6 +56,8 @@ type stepRunner struct {
 	pauseBeforeStep  bool
 	pauseDir         string // if set, a failed step pauses for millrace run --debug
 
+	checkedDirs []string // NAME=DIRECTORY, for checkWrites
+
 	edits      []edits.File // the files of millrace run to check before and after the command
 	cgroupRoot string       // where the cgroups are mounted
 	maskArgs   []string     // the arguments of the log filter; nil turns masking off
@@ -121,6 +123,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		s.edits, err = edits.DecodeFlag(list)
 		return err
 	})
+	f.Func("check_writes", "for the last step: report whether any step has changed a directory, as `NAME=DIRECTORY`; may be repeated",
+		repeatedFlag(&s.checkedDirs))
 	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
 	f.StringVar(&s.cgroupRoot, "cgroup_dir", "/sys/fs/cgroup", "`directory` of the cgroups; if it is empty, the step's usage is not measured")
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")

@@ -64,7 +64,7 @@ func (e *messageTooLargeError) Error() string {
 func (s stepRunner) writeMessage(exit stepExit) error {
 	status := exit.statusEntries(s.continueOnError)
 	if !exit.commandRan {
-		return s.writeEntries(status)
+		return s.writeEntries(s.withOptionalEntry(status, "Writes", exit.writes))
 	}
 	all, err := s.withResultEntries(status)
 	if err != nil {
@@ -77,16 +77,16 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 		r := edits.ParseReports("this " + exit.edits)[0]
 		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
-	all = s.withUsageEntry(all, exit.usage)
+	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
 	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
 }
 
-// withUsageEntry appends the step's usage only if the message is sure to stay whole. The kubelet divides 12 KiB among all containers of a
+// withOptionalEntry appends an internal entry only if the message is sure to stay whole. The kubelet divides 12 KiB among all containers of a
 // pod, and -max_message does not count those that a webhook injects.
-func (s stepRunner) withUsageEntry(entries []messageEntry, usage string) []messageEntry {
+func (s stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
 	const podBytes, injectedContainers = 12 << 10, 3
-	more := append(slices.Clip(entries), messageEntry{"Usage", usage, internalEntry})
-	if usage == "" || len(encodeJSON(more)) > podBytes/(podBytes/s.maxMessageBytes+injectedContainers) {
+	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
+	if value == "" || len(encodeJSON(more)) > podBytes/(podBytes/s.maxMessageBytes+injectedContainers) {
 		return entries
 	}
 	return more

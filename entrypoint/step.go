@@ -28,6 +28,7 @@ type stepExit struct {
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
 	edits     string // the result of edits.Check
+	writes    string // the result of checkWrites
 	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
 }
@@ -130,6 +131,7 @@ func (s stepRunner) createStepFiles() error {
 // next step. It returns the container's exit code.
 func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
+	exit.writes = s.checkWrites(exit.exitCode)
 	err := s.writeMessage(exit)
 	// An unreadable result file fails the step. The step's onError setting decides whether the next step runs, as it does after a failed command.
 	_, unreadable := errors.AsType[unreadableResultError](err)

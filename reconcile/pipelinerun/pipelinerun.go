@@ -37,7 +37,7 @@ type Parts struct {
 	// Pins stores each resolved remote Task and Pipeline, so that child runs use the same version.
 	// Optional.
 	Pins PinClient
-	// Reuse enables crds.AnnotationReuseKey, together with Objects. Optional.
+	// Reuse enables crds.AnnotationRerunOf and crds.AnnotationReuseKey, together with Objects. Optional.
 	Reuse ReuseClient
 	// RegistryLacks reports whether a run's workspace repository is known to lack one of these manifests. Optional.
 	RegistryLacks func(ctx context.Context, run *crds.PipelineRun, digests []string) bool

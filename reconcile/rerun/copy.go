@@ -33,7 +33,7 @@ func NeedsRequester(run *crds.PipelineRun) bool {
 	return run.Annotations[crds.AnnotationRerunOf] != "" && reuseRequesterName(run) == ""
 }
 
-// Requested reports whether a run should reuse tasks. It is false for a copy of a rerun.
+// Requested reports whether a run should reuse tasks. It is false for a copy of a rerun, and once [Verify] has found an obstacle.
 func Requested(run *crds.PipelineRun) bool {
-	return IsRerun(run) || NeedsRequester(run) || reuseRequesterName(run) == run.Name
+	return IsRerun(run) || NeedsRequester(run) || reuseRequesterName(run) == run.Name && run.Status.Annotations[crds.StatusNotReused] == ""
 }

@@ -29,6 +29,20 @@ type Record struct {
 // A Getter reads a child run in the source run's namespace. It returns nil if the child is gone.
 type Getter func(kind, name string) (*Record, error)
 
+// ReadOnce returns a Getter that calls get once for each child, so that [Decide] and [Verify] see the same state.
+func ReadOnce(get Getter) Getter {
+	read := map[[2]string]*Record{}
+	return func(kind, name string) (_ *Record, err error) {
+		record, ok := read[[2]string{kind, name}]
+		if !ok {
+			if record, err = get(kind, name); err == nil {
+				read[[2]string{kind, name}] = record
+			}
+		}
+		return record, err
+	}
+}
+
 // A taskHistory holds one task's child runs, including those that the source run itself reused.
 type taskHistory struct {
 	succeededChildren, failedChildren   []Child

@@ -1,6 +1,6 @@
-// Package rerun decides which tasks of a completed PipelineRun, the source run, a rerun reuses. The
-// controller and `millrace rerun` both use it, so they agree. It makes no API calls itself.
-// Package pipelinerun and its planner, dag and runstatus apply the decision, each in its rerun.go.
+// Package rerun decides which tasks of a completed PipelineRun, the source run, a later run reuses. [Decide] selects the
+// tasks, and [Verify] checks that reusing them cannot change the verdict. Reruns, runs with a reuse key and
+// `millrace rerun` all use both, so they agree. Package features/reuse applies the decision.
 package rerun
 
 import (

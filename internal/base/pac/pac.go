@@ -29,6 +29,14 @@ const (
 // GitSecretPrefix starts every name in the annotation GitSecret.
 const GitSecretPrefix = "pac-gitauth-" //nolint:gosec // a name, not a credential
 
+// GitSecretOf returns the name of the Secret that PAC creates for this run alone, or "".
+func GitSecretOf(run metav1.Object) string {
+	if name := run.GetAnnotations()[GitSecret]; strings.HasPrefix(name, GitSecretPrefix) {
+		return name
+	}
+	return ""
+}
+
 // Created reports whether PAC created the run, or one of its ancestors.
 func Created(run metav1.Object) bool {
 	return run.GetLabels()[Repository] != "" || run.GetAnnotations()[Repository] != ""

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
@@ -32,7 +34,8 @@ type Preview struct {
 	// Err is set if the rerun would fail to start, or if Steps could not be computed.
 	Err error
 
-	upload string // the warning about an earlier upload, or ""
+	upload       string // the warning about an earlier upload, or ""
+	expectsReuse bool   // no obstacle was found
 }
 
 // NewPreview computes the preview of a rerun of source, using the user's credentials. A check that
@@ -45,29 +48,92 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 	if pac.Created(source) {
 		p.warnf("Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
 	}
+	const usesCurrent = "the new run uses the current version"
 	if !onlyFailed {
-		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, "the new run uses the current version"))
+		p.Err = checkUploadUnchanged(ctx, client, source)
+		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, usesCurrent), "nothing is reused without --failed")
 		return p
 	}
-	children := map[string]*rerun.Record{}
-	plan, err := rerun.Decide(source, func(kind, name string) (_ *rerun.Record, err error) {
-		children[name], err = getChild(ctx, client, kind, name)
-		return children[name], err
-	})
-	if err == nil {
-		err = p.checkPVCsExist(ctx, client, source)
-	}
-	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
+	plan, verdict, err := p.decide(ctx, client, source)
+	switch {
+	case errors.As(err, new(rerun.UploadError)):
+		p.Err = refusal(source, err)
+		return p
+	case errors.As(err, new(rerun.UnavailableError)):
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
 		return p
-	} else if err != nil {
+	case err != nil:
 		p.Err = fmt.Errorf("cannot determine which tasks the rerun would reuse: %w", err)
+	case verdict.Obstacle != "":
+		p.warnf("every task runs again: %s", verdict.Obstacle)
+		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, usesCurrent), "nothing can be reused")
+		p.warnIfAlreadyRerun(ctx, client, source)
+		return p
+	default:
+		p.Steps = plan.Steps
 	}
-	p.Steps = plan.Steps
+	p.expectsReuse = true
 	p.warnIfPipelineChanged(ctx, client, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
-	p.checkLaterRuns(ctx, client, source)
-	p.checkSharedVolumes(plan, children)
+	p.warnIfAlreadyRerun(ctx, client, source)
 	return p
+}
+
+// decide does what the controller will do, with the user's credentials.
+func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (plan rerun.Plan, verdict rerun.Verdict, err error) {
+	facts := rerun.Facts{Run: copyForRerun(source, true)}
+	facts.Child = rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) { return getChild(ctx, client, kind, name) })
+	facts.Version = func(object string) (string, error) {
+		version, err := rerun.ReadVersion(ctx, client.API, source.Namespace, object)
+		if version == rerun.Unreadable {
+			p.warnf("you may not get %s; if it has changed, every task runs again", object)
+			version = rerun.Unchecked
+		}
+		return version, err
+	}
+	if plan, err = rerun.Decide(source, facts.Child); err == nil {
+		facts.Claims, err = p.findClaims(ctx, client, source)
+	}
+	if err == nil {
+		verdict, err = rerun.Verify(source, plan, facts)
+	}
+	return plan, verdict, err
+}
+
+func (p *Preview) warnIfAlreadyRerun(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) {
+	type listed struct {
+		Metadata metav1.ObjectMeta `json:"metadata"`
+		Status   struct {
+			Annotations     map[string]string `json:"annotations"`
+			ChildReferences []struct{}        `json:"childReferences"`
+		} `json:"status"`
+	}
+	name, uid := rerun.Origin(source)
+	err := cluster.Each(ctx, func() *rest.Request { return client.RunRequest(client.API.Get(), crds.KindPipelineRun) }, func(r *listed) {
+		if r.Metadata.Annotations[crds.AnnotationRerunOf] == source.Name && r.Status.Annotations[crds.StatusOrigin] == name+"/"+string(uid) &&
+			len(r.Status.ChildReferences) > 0 {
+			p.warnf("%s is already a rerun of %s; to reuse the tasks that succeeded in that rerun too, rerun %[1]s instead", r.Metadata.Name, source.Name)
+		}
+	})
+	if err != nil {
+		p.warnf("cannot check for later PipelineRuns: %v", err)
+	}
+}
+
+// Confirm waits briefly for the controller's decision about the created rerun. It returns a warning if that is not what the preview showed.
+func (p *Preview) Confirm(ctx context.Context, client *cluster.Client, key types.NamespacedName) (warnings []string) {
+	if !p.expectsReuse {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	// After an error, the run's status message still has the reason.
+	_ = cluster.Poll(ctx, client, crds.KindPipelineRun, key.Name, func(run *crds.PipelineRun) (bool, error) {
+		if why := run.Status.Annotations[crds.StatusNotReused]; why != "" {
+			warnings = []string{"every task runs again: " + why}
+		}
+		return warnings != nil || rerun.IsRerun(run) || run.Succeeded().Reason != "", nil
+	})
+	return warnings
 }
 
 // Print writes the table of tasks to tableOut, and the warnings to warningsOut.
@@ -87,8 +153,11 @@ func (p *Preview) Print(tableOut, warningsOut io.Writer) (err error) {
 
 // Announce prints the preview of a rerun that is about to be created. It prints Err as a warning,
 // because the controller makes the final decision and may have more permissions than the user.
+// It returns a rerun.UploadError instead, because the controller does not check a copy that runs every task.
 func (p *Preview) Announce(w io.Writer) error {
-	if p.Err != nil {
+	if errors.As(p.Err, new(rerun.UploadError)) {
+		return p.Err
+	} else if p.Err != nil {
 		p.warnf("%v", p.Err)
 	}
 	return p.Print(w, w)
@@ -106,7 +175,7 @@ func (p *Preview) warnf(format string, args ...any) {
 }
 
 // markAllTasksToRun lists each task as one to run. It uses current, if not nil, or source's spec.
-func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipeline) {
+func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipeline, reason string) {
 	spec := cmp.Or(source.Spec.PipelineSpec, source.Status.PipelineSpec)
 	if current != nil {
 		spec = &current.Spec
@@ -116,7 +185,7 @@ func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipe
 		return
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		p.Steps = append(p.Steps, rerun.Step{Task: t.Name, Action: rerun.Run, Reason: "nothing is reused without --failed"})
+		p.Steps = append(p.Steps, rerun.Step{Task: t.Name, Action: rerun.Run, Reason: reason})
 	}
 }
 

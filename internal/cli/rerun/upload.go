@@ -2,6 +2,7 @@ package rerun
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/runspec"
+	"millrace/reconcile/rerun"
 )
 
 // uploadedWorkspaces returns the bindings of the workspaces to which the command "millrace run" uploaded local files.
@@ -23,7 +25,7 @@ func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
 // checkUpload returns an error if a rerun of the given run would lack the uploaded files, or would wait for a deleted PVC.
 func checkUpload(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
 	unusable := func(format string, args ...any) error {
-		return fmt.Errorf("%s cannot be rerun: %w; use millrace run to upload your files again", runspec.Name(source), fmt.Errorf(format, args...))
+		return refusal(source, fmt.Errorf("%w; use millrace run to upload your files again", fmt.Errorf(format, args...)))
 	}
 	uploaded := uploadedWorkspaces(source)
 	if source.Labels[crds.LabelUploading] != "" || len(uploaded) > 0 && source.IsPending() {
@@ -44,6 +46,21 @@ func checkUpload(ctx context.Context, client *cluster.Client, source *crds.Pipel
 		}
 	}
 	return nil
+}
+
+// checkUploadUnchanged returns a rerun.UploadError if a run of every task would find what a failed task left in the uploaded files.
+func checkUploadUnchanged(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
+	if !slices.ContainsFunc(uploadedWorkspaces(source), func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {
+		return nil
+	}
+	if _, _, err := new(Preview).decide(ctx, client, source); errors.As(err, new(rerun.UploadError)) {
+		return refusal(source, err)
+	}
+	return nil
+}
+
+func refusal(source *crds.PipelineRun, err error) error {
+	return fmt.Errorf("%s cannot be rerun: %w", runspec.Name(source), err)
 }
 
 // uploadWarning returns a warning that a rerun uses the original run's upload, not the user's current files. It returns "" if that run had no upload.

@@ -62,10 +62,11 @@ type PinClient interface {
 	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
 }
 
-// ReuseClient reads what a run with crds.AnnotationReuseKey is compared with. *APIClient implements it.
+// ReuseClient reads what a run is compared with before it reuses tasks. *APIClient implements it.
 type ReuseClient interface {
 	SelectPipelineRuns(ctx context.Context, namespace, labelSelector string) ([]crds.PipelineRun, error)
 	GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error)
+	RESTClient() restclient.Interface
 }
 
 // APIClient implements Client with REST calls. It does not retry.
@@ -146,6 +147,9 @@ func (c *APIClient) SelectPipelineRuns(ctx context.Context, namespace, labelSele
 	request := c.tektonV1.Get().Namespace(namespace).Resource(crds.ResourcePipelineRuns).Param("labelSelector", labelSelector)
 	return call.List[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 }
+
+// RESTClient returns a client for requests that set their own path.
+func (c *APIClient) RESTClient() restclient.Interface { return c.coreV1 }
 
 // GetStepAction reads a StepAction.
 func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {

@@ -54,6 +54,7 @@ func New(streams command.Streams) *cobra.Command {
 			key := types.NamespacedName{Namespace: created.GetNamespace(), Name: created.GetName()}
 			_, _ = fmt.Fprintln(streams.Out, key) // the run exists either way
 			streams.Warn(rerun.ShareInputs(c.Context(), client, source, created)...)
+			streams.Warn(preview.Confirm(c.Context(), client, key)...)
 			if !follow {
 				return rerun.Check(c.Context(), client, key)
 			}

@@ -30,7 +30,8 @@ func markForeignClaims(ctx context.Context, p *taskrun.Pass, pod *corev1.Pod) (r
 	}
 	for _, v := range pod.Spec.Volumes {
 		claim := v.PersistentVolumeClaim
-		if claim == nil || claim.ReadOnly || !templateClaimName.MatchString(claim.ClaimName) || ownsClaim(p, claim.ClaimName) || !writes(pod, v.Name) {
+		if claim == nil || claim.ReadOnly || !templateClaimName.MatchString(claim.ClaimName) || ownsClaim(p, claim.ClaimName) ||
+			!canWrite(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), v.Name) {
 			continue
 		}
 		switch err := markClaim(ctx, p.API.Core, p.Run, claim.ClaimName); {
@@ -52,12 +53,6 @@ func ownsClaim(p *taskrun.Pass, name string) bool {
 	}
 	claims := taskspec.Claims(p.Run, p.Workspaces)
 	return slices.ContainsFunc(claims, func(claim *corev1.PersistentVolumeClaim) bool { return claim.Name == name })
-}
-
-func writes(pod *corev1.Pod, volume string) bool {
-	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
-		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volume && !m.ReadOnly })
-	})
 }
 
 func markClaim(ctx context.Context, client rest.Interface, run *crds.TaskRun, name string) error {

@@ -161,16 +161,8 @@ func differingInputs(a, b map[string]string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(pure.Merged(a, b))), func(name string) bool { return a[name] == b[name] })
 }
 
-// gitSecret returns the name of the Secret that Pipelines-as-Code creates for this run alone, or "".
-func gitSecret(run *crds.PipelineRun) string {
-	if name := run.Annotations[pac.GitSecret]; strings.HasPrefix(name, pac.GitSecretPrefix) {
-		return name
-	}
-	return ""
-}
-
 func replaceGitSecret(run *crds.PipelineRun, text, replacement string) string {
-	if name := gitSecret(run); name != "" {
+	if name := pac.GitSecretOf(run); name != "" {
 		return strings.ReplaceAll(text, name, replacement)
 	}
 	return text

@@ -3,6 +3,7 @@ package reuse
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/origin"
+	"millrace/reconcile/internal/pipelinerun/expand"
 	"millrace/reconcile/internal/pipelinerun/failure"
 	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/pipelinerun/runinfo"
@@ -20,7 +22,7 @@ import (
 )
 
 // This file implements crds.AnnotationReuseKey. It differs from a rerun in three ways. The run executes its own pipeline
-// and not a copy. Any obstacle makes it run every task instead of failing. No other run continues the same source.
+// and not a copy. If its source is unavailable, it runs every task instead of failing. No other run continues the same source.
 
 // A query asks which earlier run a starting run with crds.AnnotationReuseKey can continue.
 type query struct {
@@ -58,7 +60,9 @@ func storeAnswer(p *planner.Planner, started *crds.PipelineRun) *failure.Failure
 // prepareReuse plans what a run with a reuse key needs before it starts.
 func prepareReuse(p *planner.Planner, q query) (planner.Plan, bool) {
 	switch a := notes.Get[*answer](p.Notes); {
-	case q.Run.Annotations[crds.AnnotationReuseKey] == "", runinfo.IsNested(p.Run), rerun.IsRerun(p.Run):
+	case q.Run.Annotations[crds.AnnotationReuseKey] == "", runinfo.IsNested(p.Run):
+		return planner.Plan{}, false
+	case rerun.IsRerun(p.Run), p.Run.Status.Annotations[crds.StatusNotReused] != "": // crds.AnnotationRerunOf has decided
 		return planner.Plan{}, false
 	// No key describes uploaded files. A run that already has children was started by Tekton.
 	case p.Run.Annotations[crds.AnnotationLocalSource] != "", len(p.Children) > 0:
@@ -76,9 +80,12 @@ func prepareReuse(p *planner.Planner, q query) (planner.Plan, bool) {
 	}
 }
 
-// hasPlaceholder reports whether a key has another program's variable, which that program has not replaced.
-func hasPlaceholder(key string) bool {
-	return strings.Contains(key, "${") || strings.Contains(key, "{{")
+// commitHash matches the full hash of a git commit, and a longer digest. A shortened hash looks too much like a date or a build number.
+var commitHash = regexp.MustCompile(`[[:xdigit:]]{40}`)
+
+// identifiesCommit reports whether a key has a commit, and no variable that Millrace or another program has failed to replace.
+func identifiesCommit(key string) bool {
+	return commitHash.MatchString(key) && !expand.HasVariables(key) && !strings.Contains(key, "${") && !strings.Contains(key, "{{")
 }
 
 // reuseNothing makes the run execute every task, and records why. A later run can still continue it.
@@ -126,10 +133,4 @@ func onlyJudgesIgnoredFailures(source *crds.PipelineRun, plan rerun.Plan) (reuse
 		reusesFailure = reusesFailure || slices.ContainsFunc(plan.Reused[step.Task], func(c rerun.Child) bool { return c.Failed })
 	}
 	return reusesFailure
-}
-
-// hasLaterOwner reports whether a PipelineRun other than run became an owner of the PVC after source did.
-func hasLaterOwner(claim *metav1.PartialObjectMetadata, source, run *crds.PipelineRun) bool {
-	i := slices.IndexFunc(claim.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID })
-	return slices.ContainsFunc(claim.OwnerReferences[i+1:], func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun && o.UID != run.UID })
 }

@@ -7,19 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/base/pac"
 	"millrace/reconcile/call"
-	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/pipelinerun"
-	"millrace/reconcile/internal/pipelinerun/expand"
 	"millrace/reconcile/rerun"
 )
 
@@ -38,8 +34,9 @@ func (r loader) findReuse(ctx context.Context, q *query) (*answer, error) {
 	switch {
 	case r.API.Reuse == nil || r.API.Objects == nil:
 		return reuseNothing(reuse, "this controller has no ReuseClient or ObjectClient"), nil
-	case strings.TrimSpace(q.Key) == "" || expand.HasVariables(q.Key) || hasPlaceholder(q.Key) || q.Key == "true" || q.Key == "false":
-		return reuseNothing(reuse, fmt.Sprintf("%s is %.100q: use the commit, as text or from a string param", crds.AnnotationReuseKey, q.Key)), nil
+	case !identifiesCommit(q.Key):
+		const advice = "use the full hash of the commit, as text or from a string param"
+		return reuseNothing(reuse, fmt.Sprintf("%s is %.100q: %s", crds.AnnotationReuseKey, q.Key, advice)), nil
 	}
 	inputs := readInputs(ctx, r.Pass, q)
 	switch {
@@ -96,9 +93,8 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	if err := rerun.Check(source); err != nil {
 		return err.Error(), nil //nolint:nilerr // the run executes every task instead
 	}
-	taken := &snapshot{Annotations: reuse.Annotations}
-	get := r.newChildGetter(ctx)
-	plan, problem, err := r.decide(ctx, source, get, taken)
+	d, problem, err := r.decide(ctx, source)
+	plan := d.plan
 	switch {
 	case problem != "" || err != nil:
 		return problem, err
@@ -106,11 +102,8 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 		return "it has no succeeded task to reuse", nil
 	case onlyJudgesIgnoredFailures(source, plan):
 		return "its finally tasks would only see its ignored failures again", nil
-	case slices.ContainsFunc(taken.Claims, func(claim *metav1.PartialObjectMetadata) bool { return hasLaterOwner(claim, source, r.Run) }):
-		return "a rerun has used its PVC", nil
-	}
-	if problem, err := (fileCheck{source, taken.Claims, r.Config.PodTemplate, get}).problem(plan); problem != "" || err != nil {
-		return problem, err
+	case d.Obstacle != "":
+		return d.Obstacle, nil
 	}
 	var results [][]crds.TaskRunResult
 	for _, ofTask := range resultsOf(plan) {
@@ -119,15 +112,15 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	if q.filesAreGone != nil && q.filesAreGone(ctx, source, results) {
 		return "the registry no longer has its workspace files", nil
 	}
-	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
+	annotations, err := d.annotations(source)
 	if err != nil {
 		return "", err
 	}
 	delete(annotations, crds.StatusSourcePipeline)
-	annotations[crds.StatusReused] = replaceGitSecret(source, annotations[crds.StatusReused], gitSecret(r.Run)) // a result can name the Secret
+	annotations[crds.StatusReused] = replaceGitSecret(source, annotations[crds.StatusReused], pac.GitSecretOf(r.Run)) // a result can name the Secret
 	annotations[crds.StatusContinues] = source.Name
 	maps.Copy(reuse.Annotations, annotations)
-	reuse.Reserve = &reserveSource{Source: source, Claims: taken.Claims}
+	reuse.Reserve = &reserveSource{Source: source, Claims: d.claims()}
 	return "", nil
 }
 
@@ -140,8 +133,8 @@ func (a reserveSource) Perform(ctx context.Context, r *pipelinerun.Pass) (replan
 		_, err = r.API.PatchPipelineRun(ctx, r.Named(a.Source.Name), patch)
 	}
 	for _, claim := range a.Claims {
-		if err == nil && needsOwner(claim, r.Run) {
-			err = addOwner(ctx, r, claim)
+		if err == nil && !hasTakenOver(r.Run, claim) {
+			err = takeOver(ctx, r, claim)
 		}
 	}
 	switch reuse := notes.Get[*answer](r.Notes); {

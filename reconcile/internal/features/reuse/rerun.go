@@ -20,7 +20,7 @@ import (
 // waits in a concurrency group.
 type snapshot struct {
 	Annotations    map[string]string               // status annotations to store in the rerun
-	Claims         []*metav1.PartialObjectMetadata // the PVCs that the source run created from volumeClaimTemplates
+	Claims         []*metav1.PartialObjectMetadata // the PVCs from volumeClaimTemplates that the rerun takes over
 	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
 	Failure        *failure.Failure                // why the source run cannot be reused
 	CopyOf         string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
@@ -61,7 +61,7 @@ func storeSnapshot(p *planner.Planner, s *snapshot) planner.Plan {
 		next.Actions = slices.Insert(next.Actions, 0, planner.StoreDefinition(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.Now))
 	}
 	for _, claim := range s.Claims {
-		if needsOwner(claim, p.Run) {
+		if !hasTakenOver(p.Run, claim) {
 			next.Actions = slices.Insert(next.Actions, 0, planner.Action(shareClaim{claim}))
 		}
 	}
@@ -122,8 +122,9 @@ func claimsByWorkspace(run *crds.PipelineRun, config *planner.Config) (map[strin
 	return claims, nil
 }
 
-// needsOwner reports whether run must become an owner of a PVC that it reuses. If the PVC has no owners, a user orphaned it in order to keep it.
-func needsOwner(claim *metav1.PartialObjectMetadata, run *crds.PipelineRun) bool {
-	owners := claim.OwnerReferences
-	return len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == run.UID })
+// hasTakenOver reports whether run is already the last run of a PVC; see takeOver.
+func hasTakenOver(run *crds.PipelineRun, claim *metav1.PartialObjectMetadata) bool {
+	return claim.Annotations[crds.AnnotationLastRun] == lastRunValue(run)
 }
+
+func lastRunValue(run *crds.PipelineRun) string { return run.Name + "/" + string(run.UID) }

@@ -3,7 +3,6 @@ package reuse
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,13 +17,9 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/origin"
 	"millrace/reconcile/call"
-	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/pipelinerun"
-	"millrace/reconcile/internal/pipelinerun/expand"
 	"millrace/reconcile/internal/pipelinerun/failure"
-	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/pipelinerun/runinfo"
-	"millrace/reconcile/internal/placement"
 	"millrace/reconcile/rerun"
 	"millrace/reconcile/resolution"
 )
@@ -114,9 +109,14 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	if own.Creator == origin.PAC && own.Source != earlier.Source { // the run was created with a request for reuse; see findForeignSource
 		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + "; remove the annotation", nil
 	}
-	plan, problem, err := r.decide(ctx, source, r.newChildGetter(ctx), s)
+	d, problem, err := r.decide(ctx, source)
 	if problem != "" || err != nil {
 		return problem, err
+	}
+	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
+	if d.Obstacle != "" { // the rerun becomes an ordinary run; see rerun.Requested
+		s.Annotations[crds.StatusNotReused] = fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, d.Obstacle)
+		return "", nil
 	}
 	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && r.API.Pins != nil {
 		if doc, ok, err := r.ResolutionScope().ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
@@ -130,26 +130,10 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	if current, problem, err := r.getSourceRun(ctx, run); current == nil {
 		return problem, err
 	}
-	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
+	annotations, err := d.annotations(source)
 	maps.Copy(s.Annotations, annotations)
-	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
+	s.Claims = d.claims()
 	return "", err
-}
-
-// decide returns which tasks of source to reuse, and adds the PVCs of source to s.
-func (r loader) decide(ctx context.Context, source *crds.PipelineRun, get rerun.Getter, s *snapshot) (plan rerun.Plan, problem string, err error) {
-	claims, f := claimsByWorkspace(source, r.PlannerConfig())
-	if f != nil {
-		return plan, f.Message + rerun.RerunAll, nil
-	}
-	plan, err = rerun.Decide(source, get)
-	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
-		return plan, unavailable.Error(), nil
-	} else if err != nil {
-		return plan, "", err
-	}
-	problem, err = r.findSourcePVCs(ctx, source, claims, s)
-	return plan, problem, err
 }
 
 func (r loader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
@@ -159,54 +143,13 @@ func (r loader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source
 		return nil, "it does not exist in this namespace or is being deleted" + rerun.RerunAll, nil
 	case err != nil:
 		return nil, "", fmt.Errorf("get the PipelineRun that is being rerun: %w", err)
-	case r.API.Objects == nil:
-		return nil, "this controller has no ObjectClient" + rerun.RerunAll, nil
+	case r.API.Objects == nil || r.API.Reuse == nil:
+		return nil, "this controller has no ReuseClient or ObjectClient" + rerun.RerunAll, nil
 	}
 	if err := rerun.Check(source); err != nil {
 		return nil, err.Error(), nil //nolint:nilerr // this problem fails the rerun; it is not a reconcile error
 	}
 	return source, "", nil
-}
-
-// newChildGetter returns a Getter that reads each child once.
-func (r loader) newChildGetter(ctx context.Context) rerun.Getter {
-	read := map[[2]string]*rerun.Record{}
-	return func(kind, name string) (*rerun.Record, error) {
-		record, ok := read[[2]string{kind, name}]
-		if ok {
-			return record, nil
-		}
-		c, err := r.GetChild(ctx, kind, name)
-		if err == nil {
-			record = &rerun.Record{Object: c.Object, Status: c.Status, Reason: c.Reason, Cancelled: c.Cancelled, Params: c.Params, Results: c.Results}
-		} else if !apierrors.IsNotFound(err) {
-			return nil, err
-		}
-		read[[2]string{kind, name}] = record
-		return record, nil
-	}
-}
-
-func (r loader) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *snapshot) (problem string, err error) {
-	for _, b := range source.Spec.Workspaces {
-		name, ok := claims[b.Name]
-		if !ok || expand.HasVariables(name) {
-			continue
-		}
-		names := []string{name}
-		if b.VolumeClaimTemplate != nil {
-			names = append(names, placement.TektonClaimName(source.UID, b))
-		}
-		switch claim, found, err := r.FindFirstExisting(ctx, planner.KindPVC, names...); {
-		case err != nil:
-			return "", err
-		case !found || claim.DeletionTimestamp != nil:
-			return fmt.Sprintf("PVC %q of workspace %q has been deleted", name, b.Name) + rerun.RerunAll, nil
-		case b.VolumeClaimTemplate != nil:
-			s.Annotations[crds.StatusClaimOf+b.Name], s.Claims = claim.Name, append(s.Claims, claim)
-		}
-	}
-	return "", nil
 }
 
 // loadSourcePipeline loads the pipeline that a rerun copied from its source run. The copy has no
@@ -269,13 +212,13 @@ func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerun.SourcePip
 	return err
 }
 
-// shareClaim adds a rerun to the owners of a PVC, so that the PVC outlives the source run.
+// shareClaim makes a rerun take over a PVC.
 type shareClaim struct{ Claim *metav1.PartialObjectMetadata }
 
 func (a shareClaim) String() string { return "add an owner to PVC " + a.Claim.Name }
 
 func (a shareClaim) Perform(ctx context.Context, p *pipelinerun.Pass) (replan bool, err error) {
-	err = addOwner(ctx, p, a.Claim)
+	err = takeOver(ctx, p, a.Claim)
 	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
 		notes.Get[*snapshot](p.Notes).Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v",
 			crds.AnnotationRerunOf, a.Claim.Name, err)
@@ -284,8 +227,15 @@ func (a shareClaim) Perform(ctx context.Context, p *pipelinerun.Pass) (replan bo
 	return false, err
 }
 
-func addOwner(ctx context.Context, p *pipelinerun.Pass, claim *metav1.PartialObjectMetadata) error {
-	owner := runinfo.OwnerReference(p.Run)
-	owner.Controller = nil
-	return p.API.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), owner)})
+// takeOver makes the run the PVC's last run, and an owner, so that the PVC outlives the source run. The patch has a
+// resourceVersion, so only one of two simultaneous runs succeeds. The other then runs every task.
+func takeOver(ctx context.Context, p *pipelinerun.Pass, claim *metav1.PartialObjectMetadata) error {
+	metadata := map[string]any{"annotations": map[string]string{crds.AnnotationLastRun: lastRunValue(p.Run)}}
+	// If the PVC has no owners, a user orphaned it in order to keep it.
+	if owners := claim.OwnerReferences; len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == p.Run.UID }) {
+		owner := runinfo.OwnerReference(p.Run)
+		owner.Controller = nil
+		metadata["ownerReferences"] = append(slices.Clip(owners), owner)
+	}
+	return p.API.Objects.PatchObject(ctx, claim, metadata)
 }

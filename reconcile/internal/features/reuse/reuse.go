@@ -1,5 +1,5 @@
 // Package reuse lets a PipelineRun take the successful tasks of an earlier one. A rerun names that run, and a run with a
-// reuse key finds it. The released package rerun decides which tasks are reused.
+// reuse key finds it. Package rerun decides which tasks are reused.
 package reuse
 
 import (
@@ -9,6 +9,8 @@ import (
 	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/pipelinerun/scope"
 	"millrace/reconcile/internal/taskrun"
+	"millrace/reconcile/internal/taskrun/plan"
+	"millrace/reconcile/internal/taskrun/pod"
 )
 
 // Reruns attaches crds.AnnotationRerunOf to the PipelineRun reconciler. It also has the hooks that apply the reused children of Keys.
@@ -28,5 +30,10 @@ func Keys(filesAreGone FilesAreGone) pipelinerun.Feature {
 	return pipelinerun.Feature{Plan: planner.Feature{Prepare: storeAnswer, Start: start}}
 }
 
-// TaskRuns attaches the feature to the TaskRun reconciler, which marks the PVCs that can no longer be reused.
-func TaskRuns() taskrun.Feature { return taskrun.Feature{BeforePodStarts: markForeignClaims} }
+// TaskRuns attaches the feature to the TaskRun reconciler, which records the evidence for rerun.Verify.
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{
+		Plan: plan.Feature{Start: recordReads, Revise: readBeforePod, End: recordWrites}, Pod: pod.Feature{Add: askForWrites},
+		ObservePodInputs: expectReads, BeforePodStarts: markForeignClaims,
+	}
+}

@@ -1,0 +1,172 @@
+package rerun
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/base/pac"
+	"millrace/internal/base/pure"
+	"millrace/internal/mounted"
+	"millrace/reconcile/call"
+)
+
+// Reads is the value of crds.StatusReads. It maps KIND/NAME to the version of that object, which is empty if the object did not exist.
+type Reads map[string]string
+
+// These versions stand for an object that the API server would not show.
+const (
+	Unreadable = "unreadable" // equal to no version, not even itself
+	Unchecked  = "unchecked"  // equal to every version; for a preview by a user who has fewer permissions than the controller
+)
+
+// StoredReads returns the Reads in a run's status annotations. ok is false if they are missing or damaged.
+func StoredReads(annotations map[string]string) (reads Reads, ok bool) {
+	return reads, json.Unmarshal([]byte(annotations[crds.StatusReads]), &reads) == nil
+}
+
+// Record returns the status annotations that store r.
+func (r Reads) Record() map[string]string {
+	raw, _ := json.Marshal(pure.Merged(r, nil)) //nolint:errchkjson // strings always encode
+	return map[string]string{crds.StatusReads: string(raw)}
+}
+
+// DefinitionVersion returns the version of a Task or StepAction.
+func DefinitionVersion(definition metav1.Object) string {
+	return fmt.Sprint(definition.GetUID(), "/", definition.GetGeneration())
+}
+
+// ReadVersion gets the version of an object in Reads from the API server. client may be for any API group.
+func ReadVersion(ctx context.Context, client rest.Interface, namespace, object string) (version string, err error) {
+	switch kind, name, _ := strings.Cut(object, "/"); kind {
+	case mounted.ConfigMap, mounted.Secret:
+		var state mounted.State
+		state, err = mounted.Read(ctx, client, namespace, mounted.Object{Kind: kind, Name: name})
+		version = state.Digest
+	case crds.KindTask, crds.KindStepAction:
+		apiVersion := map[string]string{crds.KindTask: crds.APIVersion, crds.KindStepAction: crds.Group + "/" + crds.VersionStepActions}[kind]
+		request := client.Get().AbsPath("/apis", apiVersion).Namespace(namespace).Resource(strings.ToLower(kind) + "s").Name(name)
+		var definition *metav1.PartialObjectMetadata
+		if definition, err = call.Get[metav1.PartialObjectMetadata](ctx, request, kind); err == nil {
+			version = DefinitionVersion(definition)
+		}
+	default:
+		return Unreadable, nil
+	}
+	switch {
+	case apierrors.IsNotFound(err):
+		return "", nil
+	case apierrors.IsForbidden(err):
+		return Unreadable, nil
+	default:
+		return version, err
+	}
+}
+
+// ObjectsOf returns the ConfigMaps and Secrets of a TaskRun's pod, as keys of Reads. It omits the git Secret of Pipelines-as-Code,
+// which is new in every run and only gives access to the commit.
+func ObjectsOf(run *crds.TaskRun, pod *corev1.PodSpec) []string {
+	own := mounted.Object{Kind: mounted.Secret, Name: pac.GitSecretOf(run)}
+	return pure.Map(slices.DeleteFunc(mounted.Objects(pod), func(o mounted.Object) bool { return o == own }), mounted.Object.String)
+}
+
+// checkReads compares what the reused tasks have read with the cluster.
+func (v *verifier) checkReads() (all Reads, obstacle string, _ error) {
+	all = Reads{}
+	for _, e := range v.executions {
+		reads, recorded := v.readsOf(e)
+		if !recorded {
+			return nil, fmt.Sprintf("%s did not record which ConfigMaps and Secrets it read", e.name), nil
+		}
+		for _, object := range slices.Sorted(maps.Keys(reads)) {
+			if _, known := all[object]; !known {
+				version, err := v.Version(object)
+				if err != nil {
+					return nil, "", err
+				}
+				all[object] = version
+			}
+			kind, name, _ := strings.Cut(object, "/")
+			switch now := all[object]; {
+			case now == "" && (kind == crds.KindTask || kind == crds.KindStepAction): // no other version of it could run
+				all[object] = reads[object]
+			case now == Unchecked:
+			case now == Unreadable, reads[object] == Unreadable:
+				return nil, fmt.Sprintf("%s %q may have changed; the controller needs RBAC permission to get it", kind, name), nil
+			case now != reads[object]:
+				return nil, fmt.Sprintf("%s %q has changed since a succeeded task read it", kind, name), nil
+			}
+		}
+	}
+	return all, "", nil
+}
+
+// readsOf returns what an execution has read, if it is reused.
+func (v *verifier) readsOf(e execution) (_ Reads, recorded bool) {
+	if e.verified {
+		return StoredReads(v.source.Status.Annotations)
+	}
+	if !e.reused || e.taskRun == nil {
+		return nil, true
+	}
+	reads, ok := StoredReads(e.taskRun.Status.Annotations)
+	return reads, ok || len(ObjectsOf(e.taskRun, e.declaredPod())) == 0 // Tekton and releases before 0.8.0 record nothing
+}
+
+// declaredPod returns a pod with the volumes and environment variables that e's TaskRun declares.
+func (e execution) declaredPod() *corev1.PodSpec {
+	spec, pod := cmp.Or(e.taskRun.Status.TaskSpec, &crds.TaskSpec{}), &corev1.PodSpec{}
+	add := func(env []corev1.EnvVar, from []corev1.EnvFromSource) {
+		pod.Containers = append(pod.Containers, corev1.Container{Env: env, EnvFrom: from})
+	}
+	for _, step := range spec.Steps {
+		add(step.Env, step.EnvFrom)
+	}
+	for _, sidecar := range spec.Sidecars {
+		add(sidecar.Env, sidecar.EnvFrom)
+	}
+	if spec.StepTemplate != nil {
+		add(spec.StepTemplate.Env, spec.StepTemplate.EnvFrom)
+	}
+	add(cmp.Or(e.taskRun.Spec.PodTemplate, &crds.PodTemplate{}).Env, nil)
+	pod.Volumes = pure.Map(e.volumes, func(v volume) corev1.Volume { return corev1.Volume{VolumeSource: v.VolumeSource} })
+	return pod
+}
+
+// reboundWorkspace names a workspace of a reused task that the new run binds to something else.
+func (v *verifier) reboundWorkspace() string {
+	bindings := func(run *crds.PipelineRun) map[string]volume {
+		byName := map[string]volume{}
+		for _, b := range run.Spec.Workspaces {
+			if b.Secret != nil && strings.HasPrefix(b.Secret.SecretName, pac.GitSecretPrefix) {
+				b.Secret = &corev1.SecretVolumeSource{}
+			}
+			byName[b.Name] = boundVolume(b)
+		}
+		return byName
+	}
+	before, now := bindings(v.source), bindings(v.Run)
+	for _, declared := range slices.Concat(v.source.Spec.Workspaces, v.Run.Spec.Workspaces) {
+		a, b := before[declared.Name], now[declared.Name]
+		// A new size or medium does not change what an emptyDir holds.
+		if a.EmptyDir != nil && b.EmptyDir != nil || a.description == b.description && a.subPath == b.subPath && pure.Same(a.VolumeSource, b.VolumeSource) {
+			continue
+		}
+		for _, e := range v.executions {
+			if e.reused && mayUseWorkspace(e.task.PipelineTask, declared.Name) {
+				return fmt.Sprintf("task %q had another binding of the workspace %q", e.task.Name, declared.Name)
+			}
+		}
+	}
+	return ""
+}
