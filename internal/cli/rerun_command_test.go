@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"millrace/test/simulation/apiserver"
-	"millrace/test/util/require"
 	"millrace/test/util/testserver"
 )
 
@@ -37,36 +36,82 @@ func ranAt(hour int, status string) string {
 		`status: {startTime: "2026-01-01T%02d:00:00Z", completionTime: "2026-01-01T%02[1]d:30:00Z", conditions: [{type: Succeeded, status: %q}]}`, hour, status)
 }
 
-// sharedPVC returns a cluster with two PipelineRuns that share a PVC: "0-old", and the later "a", which failed after cloning.
-func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
+// failedRun returns a cluster with the PipelineRun "a", which failed after cloning to its own PVC.
+func failedRun(t *testing.T) (c *rerunCluster, run string) {
 	t.Helper()
-	claim, run, _ := strings.Cut(require.ReadFile(t, "testdata/rerun/shared-pvc.yaml"), "---\n")
-	run += `status:
-  pipelineSpec: {tasks: [{name: clone}, {name: deploy, runAfter: [clone]}]}
+	run = `kind: PipelineRun
+spec:
+  workspaces: [{name: w, volumeClaimTemplate: {}}]
+  pipelineSpec: &pipeline {tasks: [{name: clone}, {name: deploy, runAfter: [clone]}]}
+status:
+  annotations: {millrace.dev/pvc.w: pvc}
+  pipelineSpec: *pipeline
   childReferences: [{kind: TaskRun, name: a-clone, pipelineTaskName: clone}, {kind: TaskRun, name: a-deploy, pipelineTaskName: deploy}]`
 	c = &rerunCluster{}
 	c.Server, c.kubeconfig = startCluster(t, apiserver.Config{PageCap: 1})
 	reconcileNewRuns(c.Server, "pipelineruns", "status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}")
-	c.put("persistentvolumeclaims/shared", claim)
-	c.put("pipelineruns/0-old", run, ranAt(1, "True"))
+	c.put("persistentvolumeclaims/pvc", "{kind: PersistentVolumeClaim, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}")
 	c.put("pipelineruns/a", run, ranAt(2, "False"))
 	child := "metadata: {ownerReferences: [{kind: PipelineRun, name: a, uid: a, controller: true}]}"
-	c.put("taskruns/a-clone", usesShared, child, ranAt(2, "True"))
-	c.put("taskruns/a-deploy", usesShared, child, ranAt(2, "False"))
+	c.put("taskruns/a-clone", usesPVC, child, ranAt(2, "True"))
+	c.put("taskruns/a-deploy", usesPVC, child, ranAt(2, "False"), "status: {annotations: {millrace.dev/writes: pvc unchanged}}")
 	return c, run
 }
 
 const (
-	usesShared = "{kind: TaskRun, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: shared}}]}}"
-	rerunName  = "ci/a-r-00001\n"
-	rerunList  = "TASK    ACTION  REASON\nclone   reuse   it succeeded in PipelineRun a\ndeploy  run     it failed\n"
+	usesPVC   = "{kind: TaskRun, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}"
+	rerunName = "ci/a-r-00001\n"
+	rerunList = "TASK    ACTION  REASON\nclone   reuse   it succeeded in PipelineRun a\ndeploy  run     it failed\n"
 )
 
-func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
-	later := func(runs string) string {
-		return `Warning: PVC "shared" has been used by a later run (` + runs +
-			") and may no longer hold what the reused tasks wrote; omit --failed to run all tasks\n"
+func TestRerunSaysWhyEveryTaskRunsAgain(t *testing.T) {
+	const list = "TASK    ACTION  REASON\nclone   run     nothing can be reused\ndeploy  run     nothing can be reused\n"
+	for _, test := range []struct{ object, change, why string }{
+		{
+			"pipelineruns/a", "spec: {params: [{name: c, value: pvc}], workspaces: [{name: w, persistentVolumeClaim: {claimName: $(params.c)}}]}",
+			`other runs may have changed the files of task "clone" in the workspace "w"; use a workspace with a volumeClaimTemplate`,
+		},
+		{"persistentvolumeclaims/pvc", "metadata: {annotations: {millrace.dev/mounted-by: edit}}", `TaskRun "edit" of another run has mounted the PVC "pvc"`},
+		{
+			"taskruns/a-clone", `status: {annotations: {millrace.dev/reads: '{"Secret/token": "1"}'}}`,
+			`Secret "token" has changed since a succeeded task read it`,
+		},
+	} {
+		c, _ := failedRun(t)
+		c.put(test.object, test.change)
+		want := "Warning: every task runs again: " + test.why + "\n"
+		if code, out, errOut, _ := c.rerun(t, "--failed", "--dry-run"); code != 0 || out != list || errOut != want {
+			t.Errorf("%s: exit %d\n%s%s\nwant\n%s%s", test.change, code, out, errOut, list, want)
+		}
 	}
+}
+
+func TestRerunReportsAnObstacleThatOnlyTheControllerSees(t *testing.T) {
+	c, _ := failedRun(t)
+	c.put("taskruns/a-clone", `status: {annotations: {millrace.dev/reads: '{"Secret/token": "1"}'}}`)
+	c.Forbid("/secrets")
+	reconcileNewRuns(c.Server, "pipelineruns", "status: {annotations: {millrace.dev/not-reused: the Secret has changed}}")
+	want := rerunList + "Warning: you may not get Secret/token; if it has changed, every task runs again\n" +
+		"millrace: warning: every task runs again: the Secret has changed\n"
+	if code, out, errOut, _ := c.rerun(t, "--failed"); code != 0 || out != rerunName || errOut != want {
+		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
+	}
+}
+
+func TestRerunRefusesAnUploadThatAFailedTaskHasChanged(t *testing.T) {
+	c, _ := failedRun(t)
+	c.put("pipelineruns/a", "{metadata: {annotations: {millrace.dev/local-source: w}}, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}")
+	c.put("taskruns/a-deploy", "status: {annotations: {millrace.dev/writes: pvc changed /code}}")
+	const want = `millrace: PipelineRun ci/a cannot be rerun: "/code" in the workspace "w" changed while task "deploy" ran; ` +
+		"use millrace run to upload your files again\n"
+	for _, flags := range [][]string{nil, {"--failed"}} {
+		if code, _, errOut, created := c.rerun(t, flags...); code != exitFailed || errOut != want || created != 0 {
+			t.Errorf("%v: exit %d, created %d\n%s\nwant\n%s", flags, code, created, errOut, want)
+		}
+	}
+}
+
+func TestRerunListsItsTasksAndWarnsIfThePipelineChanged(t *testing.T) {
 	refers := func(c *rerunCluster, ref, tasks string) {
 		c.put("pipelineruns/a", "spec: {pipelineSpec: null, pipelineRef: "+ref+"}")
 		c.put("pipelines/p", "{kind: Pipeline, metadata: {generation: 2}, spec: {tasks: "+tasks+"}}")
@@ -77,25 +122,6 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 		want   string
 	}{
 		"no later run": {func(*rerunCluster, string) {}, ""},
-		"later runs": {func(c *rerunCluster, run string) {
-			c.put("pipelineruns/b", run, ranAt(3, "True"))
-			c.put("taskruns/b-clone", usesShared, ranAt(3, "True"), "metadata: {ownerReferences: [{kind: PipelineRun, name: b, uid: b, controller: true}]}")
-			c.put("taskruns/c", usesShared, ranAt(4, "True"))
-			c.put("taskruns/d", strings.Replace(usesShared, "shared", "other", 1), ranAt(4, "True"))
-		}, later("PipelineRun b, TaskRun c")},
-		"PVC named by a param": {func(c *rerunCluster, run string) {
-			c.put("pipelineruns/a", "spec: {params: [{name: c, value: shared}], workspaces: [{name: w, persistentVolumeClaim: {claimName: $(params.c)}}]}")
-			c.put("pipelineruns/b", run, ranAt(3, "True"))
-		}, later("PipelineRun b")},
-		"volumes outside the workspaces": {func(c *rerunCluster, _ string) {
-			c.put("taskruns/a-clone", "spec: {podTemplate: {volumes: [{name: v, hostPath: {path: /ci}}, {name: own, emptyDir: {}}]}}")
-			c.put("taskruns/a-deploy", "spec: {podTemplate: {volumes: [{name: socket, hostPath: {path: /run}}]}}")
-		}, `Warning: other runs can change the volume "v", so it may no longer hold what the reused tasks wrote; omit --failed to run all tasks` + "\n"},
-		"PVC of a deleted run": {func(c *rerunCluster, _ string) {
-			c.put("pipelineruns/a", "{spec: {workspaces: [{name: w, volumeClaimTemplate: {}}]}, status: {annotations: {millrace.dev/pvc.w: shared}}}")
-			c.put("persistentvolumeclaims/shared", "metadata: {annotations: {millrace.dev/mounted-by: edit}}")
-		}, `Warning: PVC "shared" has been used by another run (TaskRun "edit") and may no longer hold what the reused tasks wrote; ` +
-			"omit --failed to run all tasks\n"},
 		"earlier rerun": {func(c *rerunCluster, run string) {
 			c.put("pipelineruns/b", run, ranAt(3, "True"),
 				"{metadata: {annotations: {millrace.dev/rerun-of: a}}, status: {annotations: {millrace.dev/origin: a/a}}}")
@@ -121,10 +147,10 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 				`the rerun uses the version that a ran. Omit --failed to run the current version` + "\n",
 		},
 		"no permission": {func(c *rerunCluster, _ string) { c.Forbid("/persistentvolumeclaims") },
-			`Warning: cannot check whether PVC "shared" exists: no RBAC rule` + "\n"},
+			`Warning: cannot check whether PVC "pvc" exists: no RBAC rule` + "\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, run := sharedPVC(t)
+			c, run := failedRun(t)
 			test.change(c, run)
 			if code, out, errOut, created := c.rerun(t, "--failed", "--dry-run"); code != 0 || out != rerunList || errOut != test.want || created != 0 {
 				t.Errorf("dry run: exit %d, created %d\n%s%s\nwant the list of tasks and the warning %q", code, created, out, errOut, test.want)
@@ -137,21 +163,20 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 }
 
 func TestDryRunFailsIfTheRealRerunWouldFail(t *testing.T) {
-	c, _ := sharedPVC(t)
-	c.Delete("persistentvolumeclaims/ci/shared")
+	c, _ := failedRun(t)
+	c.Delete("persistentvolumeclaims/ci/pvc")
 	code, out, errOut, _ := c.rerun(t, "--failed", "--dry-run")
-	const want = `millrace: RerunUnavailable: cannot reuse PipelineRun "a": PVC "shared" of workspace "w" has been deleted; rerun all tasks instead` + "\n"
+	const want = `millrace: RerunUnavailable: cannot reuse PipelineRun "a": PVC "pvc" of workspace "w" has been deleted; rerun all tasks instead` + "\n"
 	if code != exitFailed || out != "" || errOut != want {
 		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }
 
 func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
-	c, _ := sharedPVC(t)
+	c, _ := failedRun(t)
 	c.Forbid("/taskruns")
 	code, out, errOut, _ := c.rerun(t, "--failed")
-	if want := "Warning: cannot check whether a later TaskRun has used the same PVC: no RBAC rule\n" +
-		"Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: no RBAC rule\n"; code != 0 || out != rerunName || errOut != want {
+	if want := "Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: no RBAC rule\n"; code != 0 || out != rerunName || errOut != want {
 		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }
@@ -168,7 +193,7 @@ func withWarning(next http.Handler, method, text string) http.Handler {
 
 func TestRerunPrintsAdmissionWarningsAsPlainLines(t *testing.T) {
 	const warning = "spec.pipelineSpec.tasks[0].taskSpec.steps[0].script: $(params.who) in a script allows command injection"
-	c, _ := sharedPVC(t)
+	c, _ := failedRun(t)
 	c.Model = withWarning(c.Model, http.MethodPost, warning)
 	code, out, errOut, _ := c.rerun(t, "--failed")
 	if code != 0 || out != rerunName || errOut != rerunList+"Warning: "+warning+"\n" {
@@ -177,7 +202,7 @@ func TestRerunPrintsAdmissionWarningsAsPlainLines(t *testing.T) {
 }
 
 func TestSubcommandsPrintEachAPIWarningOnceAndEscaped(t *testing.T) {
-	c, _ := sharedPVC(t)
+	c, _ := failedRun(t)
 	c.Model = withWarning(c.Model, http.MethodGet, "deprecated\u202e")
 	for _, args := range [][]string{{"describe", "ci/a"}, {"logs", "ci/a"}, {"prune", "ci", "--dry-run"}} {
 		if _, _, got := runCLI(t, nil, append(args, "--kubeconfig="+c.kubeconfig)...); strings.SplitAfter(got, "\n")[0] != `Warning: deprecated\u202e`+"\n" ||
@@ -188,7 +213,7 @@ func TestSubcommandsPrintEachAPIWarningOnceAndEscaped(t *testing.T) {
 }
 
 func TestRerunWithoutFailedFlagPlansToRunEveryTask(t *testing.T) {
-	c, _ := sharedPVC(t)
+	c, _ := failedRun(t)
 	code, out, errOut, _ := c.rerun(t, "--dry-run")
 	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 ||
 		out != want || errOut != "" {

@@ -81,19 +81,20 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 		`Warning: the workspace "w" holds an earlier upload, which earlier tasks may have changed; ` +
 			"to test your local files, use millrace run\n": func(*rerunCluster) {},
 		fmt.Sprintf(refusal, `the PVC of the uploaded workspace "w" has been deleted`): func(c *rerunCluster) {
-			c.Delete("persistentvolumeclaims/ci/shared")
+			c.Delete("persistentvolumeclaims/ci/pvc")
 		},
 		fmt.Sprintf(refusal, `a later run has reused the PVC of the uploaded workspace "w"`): func(c *rerunCluster) {
 			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/upload: "1"}}`)
-			c.put("persistentvolumeclaims/shared", `metadata: {labels: {millrace.dev/upload: "2"}}`)
+			c.put("persistentvolumeclaims/pvc", `metadata: {labels: {millrace.dev/upload: "2"}}`)
 		},
 		fmt.Sprintf(refusal, "its upload did not complete"): func(c *rerunCluster) {
 			c.put("pipelineruns/a", `metadata: {labels: {millrace.dev/uploading: "true"}}`)
 		},
 	} {
 		for _, flag := range []string{"--failed", "--failed=false"} {
-			c, _ := sharedPVC(t)
-			c.put("pipelineruns/a", "metadata: {annotations: {millrace.dev/local-source: w}}")
+			c, _ := failedRun(t)
+			c.put("pipelineruns/a", "metadata: {annotations: {millrace.dev/local-source: w}}",
+				"spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}")
 			change(c)
 			code, _, errOut, created := c.rerun(t, flag)
 			refused := strings.HasPrefix(want, "millrace:")

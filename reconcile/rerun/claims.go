@@ -60,7 +60,7 @@ func (v *verifier) reusedTasksUse(c ownClaim) bool {
 
 // useByAnotherRun names a run that could write to the PVC after the source run.
 func (v *verifier) useByAnotherRun(c ownClaim) string {
-	const format = "PipelineRun %q has used the PVC of the workspace %q since"
+	const format = "the later PipelineRun %q has used the PVC of the workspace %q"
 	owners := c.OwnerReferences
 	for _, later := range owners[slices.IndexFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == v.source.UID })+1:] {
 		if later.Kind == crds.KindPipelineRun && later.UID != v.Run.UID {

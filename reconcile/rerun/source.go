@@ -87,7 +87,7 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 		byName := map[string]crds.WorkspaceBinding{}
 		for _, b := range spec.Workspaces {
 			if b.VolumeClaimTemplate != nil {
-				b.VolumeClaimTemplate = &corev1.PersistentVolumeClaim{} // leave the template's content out of the comparison, because a rerun does not use it
+				b.VolumeClaimTemplate = &corev1.PersistentVolumeClaim{} // only a PVC that no reused task has used is created from it
 			}
 			if b.PersistentVolumeClaim != nil || b.VolumeClaimTemplate != nil {
 				byName[b.Name] = b

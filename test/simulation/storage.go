@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,15 +18,18 @@ import (
 
 // storage models the files in volumes and in the OCI registry. These words in a step's arguments use the files:
 //
-//	write=PATH=CONTENT   writes a file; an empty content stands for its removal
+//	write=PATH=CONTENT   writes a file; an empty content stands for its removal, and branchHead for the build's commit
 //	read=DIRECTORY       reads every file there
 //	check=PATH           reads a file, and fails if it holds a broken commit or the run is flaky; a missing file passes
+//	settings             fails if the team's ConfigMap or Secret is broken
 //
 // World.mu guards all of it.
 type storage struct {
 	w        *World
 	volumes  map[string]files // by the name that volumeID returns
 	registry map[string]files // by namespace and digest
+	started  map[*Pod]int     // the value of clock when a pod's first step started
+	clock    int              // counts the writes
 }
 
 // files maps paths to files.
@@ -35,6 +39,7 @@ type files map[string]file
 type file struct {
 	content string
 	writer  *Pod // nil if the file does not exist
+	written int  // the value of storage.clock after the write
 }
 
 // A fileRead records that a step has read a file.
@@ -50,7 +55,7 @@ func (w *World) newStorage() kubelet.Files {
 	if !w.workload.files {
 		return nil
 	}
-	s := &storage{w, map[string]files{}, map[string]files{}}
+	s := &storage{w: w, volumes: map[string]files{}, registry: map[string]files{}, started: map[*Pod]int{}}
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource == "persistentvolumeclaims" && created(e) { // a recreated PVC is empty
 			delete(s.volumes, "PVC "+e.Key.String())
@@ -121,6 +126,9 @@ func (s *storage) Step(start kubelet.StepStart) (ok bool) {
 	s.w.record(func(f *Facts) {
 		pod := f.podsByUID[start.UID]
 		c := pod.last.Spec.Containers[slices.IndexFunc(pod.last.Spec.Containers, func(c corev1.Container) bool { return c.Name == start.Container })]
+		if _, ok := s.started[pod]; !ok {
+			s.started[pod] = s.clock
+		}
 		ok = !slices.ContainsFunc(start.Words, func(word string) bool { return !s.execute(pod, c, word) })
 	})
 	return ok
@@ -131,11 +139,12 @@ func (s *storage) execute(pod *Pod, c corev1.Container, word string) (ok bool) {
 	name, content, _ := strings.Cut(rest, "=")
 	switch verb {
 	case "write":
-		p := s.find(pod.last, c, name)
-		if p.readOnly {
-			return false
+		if content == branchHead {
+			content = s.w.facts.buildOf(pod).commit
 		}
-		p.volume[p.path] = file{content, pod}
+		return s.write(pod, s.find(pod.last, c, name), content)
+	case "settings":
+		return !s.w.facts.buildOf(pod).team.hasBrokenSettings(time.Now())
 	case "read":
 		found := s.find(pod.last, c, name).list()
 		for _, relative := range slices.Sorted(maps.Keys(found)) {
@@ -144,9 +153,35 @@ func (s *storage) execute(pod *Pod, c corev1.Container, word string) (ok bool) {
 	case "check":
 		p := s.find(pod.last, c, name)
 		pod.reads = append(pod.reads, fileRead{p.volume[p.path], name, true})
-		return !isBroken(p.volume[p.path].content) && !s.w.facts.buildOf(pod).flaky
+		found := p.volume[p.path].content
+		if strings.HasPrefix(found, untidy) {
+			s.write(pod, p, "the corrected "+found)
+		}
+		return !isBroken(found) && !s.w.facts.buildOf(pod).flaky
 	}
 	return true
+}
+
+func (s *storage) write(pod *Pod, p place, content string) (ok bool) {
+	if !p.readOnly {
+		s.clock++
+		p.volume[p.path] = file{content, pod, s.clock}
+	}
+	return !p.readOnly
+}
+
+// ChangedFile implements kubelet.Files.
+func (s *storage) ChangedFile(uid types.UID, c corev1.Container, dir string) (changed string) {
+	s.w.record(func(f *Facts) {
+		pod := f.podsByUID[uid]
+		started, ran := s.started[pod]
+		for name, found := range s.find(pod.last, c, dir).list() {
+			if ran && found.written > started {
+				changed = max(changed, path.Join(dir, name))
+			}
+		}
+	})
+	return changed
 }
 
 // Transfer implements kubelet.Files.

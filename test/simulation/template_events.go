@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -52,7 +53,19 @@ type event struct {
 	standalone bool // the run is a TaskRun
 }
 
-func isBroken(commit string) bool { return strings.HasPrefix(commit, "broken") }
+// A commit's name starts with one of these words.
+const (
+	good   = "good"
+	broken = "broken"
+	untidy = "untidy" // broken, but a test that can write to the clone corrects it before it fails, as a formatter does
+)
+
+// newCommit returns a commit's name. It contains a hash, because a reuse key must.
+func newCommit(kind, name string) string { return kind + "-" + name + "-" + hashOf(name) }
+
+func hashOf(name string) string { return fmt.Sprintf("%.20x", sha256.Sum256([]byte(name))) }
+
+func isBroken(commit string) bool { return strings.HasPrefix(commit, broken) || strings.HasPrefix(commit, untidy) }
 
 type metadata struct{ labels, annotations map[string]string }
 

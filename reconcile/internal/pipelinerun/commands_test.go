@@ -7,8 +7,9 @@ package pipelinerun
 //	    The input, if any, has further fields of their status, such as results.
 //	start NAME...
 //	    Copies the Task of each TaskRun into its status, as the TaskRun reconciler does before it creates a pod.
-//	finish NAME [failing=(TASKRUN,...)]
+//	finish NAME [failing=(TASKRUN,...)] [writing=(TASKRUN,...)]
 //	    Reconciles a PipelineRun to its end, and completes each new TaskRun with its own name as the result "r".
+//	    Each reports that it has read nothing, and that its pipeline's PVCs are unchanged unless it is writing.
 //	copy NAME NEW-NAME
 //	    Creates a PipelineRun with the labels, annotations and spec of another, without spec.status. The input is merged into it.
 //	rerun NAME NEW-NAME
@@ -59,7 +60,7 @@ func (h *harness) addCommands() {
 	maps.Copy(h.Commands, map[string]reconciletest.Handler{
 		"complete":    {Run: h.doComplete, Options: []string{"reason"}, TakesInput: true},
 		"start":       {Run: h.doStart},
-		"finish":      {Run: h.doFinish, Options: []string{"failing"}, Reconciles: true},
+		"finish":      {Run: h.doFinish, Options: []string{"failing", "writing"}, Reconciles: true},
 		"copy":        {Run: h.doCopy, TakesInput: true},
 		"rerun":       {Run: h.doCopy, TakesInput: true},
 		"config":      {Run: h.doConfig, TakesInput: true},
@@ -123,7 +124,8 @@ func (h *harness) doFinish(c transcript.Command) error {
 				reason = "Failed"
 			}
 			progress = true
-			err = errors.Join(err, h.complete(crds.KindTaskRun, child, reason, "results: [{name: r, value: "+child+"}]"))
+			reports := text(h.reuseReports(child, slices.Contains(c.Values("writing"), child)))
+			err = errors.Join(err, h.complete(crds.KindTaskRun, child, reason, "{results: [{name: r, value: "+child+"}], annotations: "+reports+"}"))
 		}
 		if err != nil {
 			return err
@@ -131,6 +133,19 @@ func (h *harness) doFinish(c transcript.Command) error {
 	}
 	h.Printf("pipelinerun %s %s", name, reconciletest.DescribeCondition(h.Object(crds.KindPipelineRun, name)))
 	return nil
+}
+
+func (h *harness) reuseReports(child string, writing bool) map[string]string {
+	report, lines := " unchanged\n", ""
+	if writing {
+		report = " changed /workspace/file\n"
+	}
+	for _, b := range h.taskRun(child).Spec.Workspaces {
+		if b.PersistentVolumeClaim != nil {
+			lines += b.PersistentVolumeClaim.ClaimName + report
+		}
+	}
+	return map[string]string{crds.StatusReads: "{}", crds.StatusWrites: lines}
 }
 
 func (h *harness) doCopy(c transcript.Command) error {

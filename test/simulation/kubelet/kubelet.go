@@ -43,6 +43,8 @@ type Files interface {
 	Transfer(pod types.UID, c corev1.Container) (message string, ok bool)
 	// Step is called when a step's command starts. Returning false fails the step.
 	Step(s StepStart) (ok bool)
+	// ChangedFile returns a file below a container's directory that any pod has written since this pod's first step started, or "".
+	ChangedFile(pod types.UID, c corev1.Container, dir string) string
 }
 
 // A StepStart records that a step's command has started. The pod status shows only when the step's container started, which is earlier.

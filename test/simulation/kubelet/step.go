@@ -41,6 +41,7 @@ type step struct {
 	held        bool     // the pod was created early, and the step still waits for its final arguments
 	awaitsReady bool     // waits for the ready annotation
 	steps       []string // containers that must have started
+	checkedDirs []string // the values of -check_writes
 }
 
 // program is the simulated behaviour of a container's command.
@@ -95,6 +96,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.Bool("lock", false, "")
 	f.BoolVar(&s.awaitsReady, "wait_file_content", false, "")
 	f.Func("steps", "", func(list string) error { s.steps = names(list); return nil })
+	f.Func("check_writes", "", func(dir string) error { s.checkedDirs = append(s.checkedDirs, dir); return nil })
 	f.StringVar(&command, "entrypoint", "", "")
 	f.StringVar(&wait, "wait_file", "", "")
 	f.StringVar(&results, "results", "", "")
@@ -206,6 +208,7 @@ type outcome struct {
 	reason string
 
 	signalled bool
+	writes    string // the report for -check_writes
 }
 
 // An entry is one element of the JSON array in a termination message.
@@ -242,6 +245,9 @@ func (s step) message(began metav1.Time, o outcome) string {
 	}
 	if o.ran && o.reason == "" && o.code != 0 && s.onError == "continue" {
 		entries = append(entries, entry{"ExitCode", strconv.Itoa(o.code), 3})
+	}
+	if o.writes != "" {
+		entries = append(entries, entry{"Writes", o.writes, 3})
 	}
 	raw, err := json.Marshal(entries)
 	if err != nil {
@@ -353,7 +359,27 @@ func (k *Kubelet) endStep(m *podState, i int, exit int32, reason string, o outco
 		began = metav1.NewTime(time.Now())
 	}
 	c.saveResults(o)
+	o.writes = k.checkWrites(m, i)
 	k.postStep(m, i, exit, reason, c.step.message(began, o))
+}
+
+// checkWrites returns the report of step i for -check_writes, or "" if an earlier step may still run.
+func (k *Kubelet) checkWrites(m *podState, i int) string {
+	if slices.Contains(m.posted[:i], nothing) {
+		return ""
+	}
+	var lines []string
+	for _, checked := range m.main[i].step.checkedDirs {
+		name, dir, _ := strings.Cut(checked, "=")
+		report := "unchanged"
+		if k.cfg.Files != nil {
+			if file := k.cfg.Files.ChangedFile(m.uid, m.main[i].spec, dir); file != "" {
+				report = "changed " + file
+			}
+		}
+		lines = append(lines, name+" "+report)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // postStep terminates a step's container, and tells the next step whether this one succeeded.
