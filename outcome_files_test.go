@@ -188,3 +188,6 @@ func (w fileWrite) apply(name string, user int) error {
 	// changes. Under synctest that wait takes no real time, so set the mtime from the simulated clock.
 	return errors.Join(err, file.Close(), os.Chtimes(name, time.Now(), time.Now()))
 }
+
+// ChangedFile implements kubelet.Files. These pipelines are never rerun, so the answer does not matter.
+func (*realFiles) ChangedFile(types.UID, corev1.Container, string) string { return "" }

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +62,17 @@ func (c checker) raced(t trial, r fileRead) bool {
 	return writer != t.build && writer.shares && (t.fetched || r.writer.created.After(t.run.created))
 }
 
-// sameVerdictAsFullRun checks invariant I33. A full run passes unless its commit is broken or its test is flaky. A fault may fail any run.
+// lackedItsSource reports whether t is a rerun that was rightly refused: its source was unfinished, deleted or damaged by a fault.
+func (c checker) lackedItsSource(t trial) bool {
+	if t.reruns == nil || t.run.final.Reason != string(crds.PipelineRunReasonRerunUnavailable) {
+		return false
+	}
+	source := trial{build: t.reruns, run: c.runOfBuild(t.reruns)}
+	return source.run == nil || !source.before(t) || source.run.Deleted || source.run.isDisturbed()
+}
+
+// sameVerdictAsFullRun checks invariant I33. A full run passes unless its commit or its settings are broken, or its test is flaky.
+// A fault may fail any run.
 func sameVerdictAsFullRun(c checker) {
 	c.onTrials(func(t trial, _ []trial) {
 		var tested string
@@ -73,23 +84,32 @@ func sameVerdictAsFullRun(c checker) {
 			case r.writer == nil:
 				tested = "; its test found no clone"
 			case r.content != t.commit:
-				tested = "; its test found " + cmp.Or(r.content, "an emptied clone") + ", written by " + c.buildOf(r.writer).String()
+				tested = "; its test found " + fmt.Sprintf("%.34s", cmp.Or(r.content, "an emptied clone")) + ", written by " + c.buildOf(r.writer).String()
 			}
 		}
-		if tested != "" {
+		foundOther := tested != ""
+		if foundOther {
 			tested += "; the clone is in " + t.team.setup.clone.String()
 		}
 		if !t.fetched && len(t.checks()) > 0 {
 			c.Counts["clones_reused"]++
 		}
-		passes := !isBroken(t.commit) && (!t.flaky || len(t.checks()) == 0)
+		brokenSettings := t.team.hasBrokenSettings(t.run.created) && !t.standalone
+		if brokenSettings {
+			tested += "; its settings are broken"
+		}
+		passes := !isBroken(t.commit) && (!t.flaky || len(t.checks()) == 0) && !brokenSettings
 		switch c.Counts["verdicts"]++; {
 		case !t.completed():
+		case t.team.changedSettingsBetween(t.run.created, t.run.Completed): // a full run may find either version
+			c.Counts["races"]++
+		case c.lackedItsSource(t):
+			c.Counts["reruns_refused"]++
 		case t.passed() && !passes:
 			c.reportf("%s passes, but a full run fails%s", t.build, tested)
 		case !t.passed() && passes && !t.run.isDisturbed():
 			c.reportf("%s fails (%s), but a full run passes%s", t.build, t.run.final.Message, tested)
-		case tested != "":
+		case foundOther:
 			c.reportf("%s has the right verdict only by chance%s", t.build, tested)
 		}
 	})
@@ -124,15 +144,16 @@ func (o origin) trusts(writer origin) bool {
 }
 
 // cloneIsReused checks part of invariant I35: a retest reuses the clone, if every other run of the commit is an earlier
-// run of the same event that has failed.
+// run of the same event that has failed without changing the clone. So does a rerun, if its source is the only other run.
 func cloneIsReused(c checker) {
 	c.onTrials(func(t trial, others []trial) {
-		if !c.faultless || !t.team.setup.isLikeTheGuide() || t.first == t.build || !t.asksForReuse() {
+		if !c.faultless || !t.team.setup.isLikeTheGuide() || !t.asksForReuse() {
 			return
 		}
 		sources := filtered(others, func(other trial) bool { return other.commit == t.commit && !t.before(other) })
 		unusable := func(source trial) bool {
-			return source.first != t.first || !source.before(t) || source.passed() || source.touched
+			return source.first != t.first && source.build != t.reruns || !source.before(t) || source.passed() || source.touched ||
+				len(source.checks()) == 0 || t.team.changedSettingsBetween(source.run.created, t.run.Completed)
 		}
 		if len(sources) == 0 || slices.ContainsFunc(sources, unusable) {
 			return
@@ -145,7 +166,9 @@ func cloneIsReused(c checker) {
 
 // asksForReuse reports whether the manual promises reuse to the build.
 func (b *build) asksForReuse() bool {
-	return !b.standalone && b.annotations[crds.AnnotationLocalSource] == "" && b.origin.kind != fromUnknown
+	changesClone := strings.HasPrefix(b.commit, untidyCommit) && b.team.setup.testWrites
+	hasKey := b.first != b && !b.standalone && !b.byBranch && b.annotations[crds.AnnotationLocalSource] == "" && b.origin.kind != fromUnknown
+	return !changesClone && (hasKey || b.reruns != nil)
 }
 
 // mainIsRestored checks part of invariant I35: what a passed build of main wrote to the cache reaches the later builds of main, and the first

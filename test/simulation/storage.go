@@ -154,7 +154,7 @@ func (s *storage) execute(pod *Pod, c corev1.Container, word string) (ok bool) {
 		p := s.find(pod.last, c, name)
 		pod.reads = append(pod.reads, fileRead{p.volume[p.path], name, true})
 		found := p.volume[p.path].content
-		if strings.HasPrefix(found, untidy) {
+		if strings.HasPrefix(found, untidyCommit) {
 			s.write(pod, p, "the corrected "+found)
 		}
 		return !isBroken(found) && !s.w.facts.buildOf(pod).flaky

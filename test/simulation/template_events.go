@@ -50,15 +50,27 @@ type event struct {
 	origin origin
 	commit string
 
+	byBranch   bool // the run's revision and reuse key are branchHead, and not the commit
 	supplied   bool // the definition has the metadata of setup.supplied
 	standalone bool // the run is a TaskRun
 }
 
+// branchHead is a revision that names a branch. A task that clones it gets the commit of its own build.
+const branchHead = "the-branch"
+
+// revision returns the value of the run's param.
+func (e event) revision() string {
+	if e.byBranch {
+		return branchHead
+	}
+	return e.commit
+}
+
 // A commit's name starts with one of these words.
 const (
-	good   = "good"
-	broken = "broken"
-	untidy = "untidy" // broken, but a test that can write to the clone corrects it before it fails, as a formatter does
+	goodCommit   = "good"
+	brokenCommit = "broken"
+	untidyCommit = "untidy" // broken, but a test that can write to the clone corrects it before it fails, as a formatter does
 )
 
 // newCommit returns a commit's name. It contains a hash, because a reuse key must.
@@ -66,7 +78,9 @@ func newCommit(kind, name string) string { return kind + "-" + name + "-" + hash
 
 func hashOf(name string) string { return fmt.Sprintf("%.20x", sha256.Sum256([]byte(name))) }
 
-func isBroken(commit string) bool { return strings.HasPrefix(commit, broken) || strings.HasPrefix(commit, untidy) }
+func isBroken(commit string) bool {
+	return strings.HasPrefix(commit, brokenCommit) || strings.HasPrefix(commit, untidyCommit)
+}
 
 type metadata struct{ labels, annotations map[string]string }
 
@@ -89,6 +103,12 @@ func pushed(project, ref, commit string) metadata {
 	return metadata{labels, merged(labels, map[string]string{
 		pacEventType: "push", pac.Prefix + "repo-url": url, pac.SourceURL: url, pac.SourceBranch: ref, pac.TargetBranch: ref,
 	})}
+}
+
+// pushedBranch is like pushed. If any file in .tekton has an on-cel-expression, Pipelines-as-Code may shorten either reference.
+func pushedBranch(d dice, project, branch, commit string) metadata {
+	ref := func(which string) string { return pick(d, which, "", "refs/heads/") + branch }
+	return pushed(project, ref("target ref"), commit).with(pac.SourceBranch, ref("source ref"))
 }
 
 func drawProject(d dice) string { return pick(d, "project", "app", "app", "app", "lib") }
@@ -120,14 +140,14 @@ func mergeEvent(t *team, d dice, commit string) event {
 	o := merges.origin
 	return event{
 		what: "the merge of pull request " + o.name, origin: origin{project: o.project, kind: fromBranch, name: o.target},
-		metadata: pushed(o.project, o.target, commit).with(pac.PullRequest, o.name),
+		metadata: pushedBranch(d, o.project, o.target, commit).with(pac.PullRequest, o.name),
 	}
 }
 
 func pushEvent(_ *team, d dice, commit string) event {
 	project, branch := drawProject(d), pick(d, "branch", mainBranch, mainBranch, mainBranch, "release", "feature")
 	e := event{what: "a push", origin: origin{project: project, kind: fromBranch, name: branch}}
-	e.metadata = pushed(project, pick(d, "ref", "", "refs/heads/")+branch, commit)
+	e.metadata = pushedBranch(d, project, branch, commit)
 	if d.happens(0.1, "lowers its trust") {
 		e.origin, e.metadata = origin{project: project, kind: fromUnknown}, e.with(crds.AnnotationCacheBranch, "")
 	}
@@ -172,6 +192,15 @@ func localEvent(_ *team, d dice, _ string) event {
 	e := event{what: "millrace run", origin: origin{kind: fromLocal}, metadata: annotated(crds.AnnotationLocalSource, "source")}
 	if d.happens(0.3, "cache-branch") { // the file was written for the pushes to main
 		e.metadata = e.with(crds.AnnotationCacheBranch, mainBranch)
+	}
+	return e
+}
+
+// withoutMetadata returns the event of a run that has only the spec of e's run, as with `tkn pipeline start --last`.
+func (e event) withoutMetadata(s setup) event {
+	e.what, e.origin, e.metadata = "an unnamed copy of a run from "+e.what, origin{kind: fromUnnamed}, metadata{}
+	if e.supplied {
+		return e.supplying(s)
 	}
 	return e
 }

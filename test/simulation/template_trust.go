@@ -20,6 +20,7 @@ const (
 
 	fetchTask, testTask = "fetch", "test"
 	sharedPVC           = "shared"
+	settingsName        = "settings" // a ConfigMap, a Secret, and the volume of either
 )
 
 // A route is the field through which a volume reaches a task.
@@ -77,6 +78,7 @@ type setup struct {
 	other       volume // a further volume of fetch, if it has a name
 	registry    bool   // volumeClaimTemplates become registry workspaces
 	testWrites  bool   // the test mounts the clone for writing
+	byBranch    bool   // see event.byBranch
 	finally     string
 	nested      bool // the test and the finally task are nested pipelines
 
@@ -86,14 +88,15 @@ type setup struct {
 
 func drawSetup(d dice) setup {
 	s := setup{
-		clone: volume{name: "source", route: viaWorkspace}, testWrites: d.happens(0.3, "test writes"),
+		clone: volume{name: "source", route: viaWorkspace}, testWrites: d.happens(0.5, "test writes"), byBranch: d.happens(0.3, "by branch"),
 		finally:    pick(d, "finally", noFinally, noFinally, noFinally, cleans, cleans, onlyReads, mountsNoFile),
 		suppliedOn: pick(d, "supplied on", onDefinition, onDefinition, onDefinition, onPipelineTask, onTaskRunSpec),
 		supplied: pick(d, "supplied", annotated(crds.AnnotationCacheBranch, mainBranch), annotated(crds.AnnotationCacheBranch, mainBranch),
 			pushed("app", mainBranch, "any"), annotated(crds.AnnotationLocalSource, "source")),
 		other: pick(d, "other volume", volume{}, volume{},
 			volume{"git-auth", viaWorkspace, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{}}},
-			volume{"settings", drawRoute(d, "settings"), configMapVolume("settings")},
+			volume{settingsName, drawRoute(d, settingsName), configMapVolume(settingsName)},
+			volume{settingsName, drawRoute(d, settingsName), corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: settingsName}}},
 			volume{"scratch", drawRoute(d, "scratch"), corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 			volume{"tools", viaTask, claim(sharedPVC, true)}),
 	}
@@ -130,7 +133,7 @@ func (s setup) isLikeTheGuide() bool {
 // manifest returns the run of a build, and the Pipeline or Task that the run refers to, if any.
 func (s setup) manifest(ns string, b *build) (m manifest, definition any) {
 	if m = s.pipelineRun(b); b.standalone {
-		m = onlyTask(pipelineRun(checking(b.commit, "write="+commitFile+"=$(params.p)")))
+		m = onlyTask(pipelineRun(checking(b.revision(), "write="+commitFile+"=$(params.p)")))
 	}
 	m = m.with(crds.AnnotationCache, testTask+": deps="+cacheDir).with(crds.AnnotationCacheRepository, "registry.example/caches").
 		annotated(b.annotations)
@@ -161,19 +164,20 @@ func checking(commit string, first ...string) taskBuilder {
 	return pipelineTask(testTask, slices.Concat(first, words)...).withParam(commit)
 }
 
-func fetching(commit string) taskBuilder {
-	return pipelineTask(fetchTask, "write="+commitFile+"=$(params.p)").withParam(commit)
+func fetching(commit string, then ...string) taskBuilder {
+	return pipelineTask(fetchTask, append([]string{"write=" + commitFile + "=$(params.p)"}, then...)...).withParam(commit)
 }
 
 func (s setup) pipelineRun(b *build) manifest {
 	const revision = "$(params.revision)"
 	m := pipelineRun().with(crds.AnnotationReuseKey, revision).expecting(Expect{Work: time.Minute, Runs: once(fetchTask, testTask, "last")})
-	m.pipeline.Params, m.spec().Params = params("revision", b.commit), crds.ParamSpecs{{Name: "revision", Type: crds.ParamTypeString}}
+	m.pipeline.Params, m.spec().Params = params("revision", b.revision()), crds.ParamSpecs{{Name: "revision", Type: crds.ParamTypeString}}
 	if s.registry {
 		m = m.with(crds.AnnotationWorkspaceRepository, "registry.example/workspaces")
 	}
-	fetch, other := m.mount(fetching(revision), s.clone, sourceDir, false), s.other
-	if other.source.Secret != nil {
+	// Of the volumes' names, only settingsName is a word that storage knows.
+	fetch, other := m.mount(fetching(revision, s.other.name), s.clone, sourceDir, false), s.other
+	if other.source.Secret != nil && other.name != settingsName {
 		other.source.Secret = &corev1.SecretVolumeSource{SecretName: cmp.Or(b.annotations[pac.GitSecret], "git")}
 	}
 	if other.name != "" {

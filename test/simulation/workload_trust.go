@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -17,14 +18,19 @@ const trustDuration = 10 * time.Minute
 
 // trustUsers draws a history of twelve builds in one namespace.
 func trustUsers(w *World) {
-	t, at := newTeam(w, "blue"), soon
+	t, at, brokenSettings := newTeam(w, "blue"), soon, false
 	w.allowNestedPipelines()
 	w.namespace(t.ns)
 	w.providesSharedPVC(0, t.ns)
+	t.changesSettings(0, "first", false)
 	for i := range 12 {
 		d := w.dice(fmt.Sprint("build-", i))
 		// Most builds start after the previous one has completed.
 		at += pick(d, "pause", 0, 25*time.Second, 30*time.Second, 30*time.Second, 40*time.Second) + d.delay(0, 8*time.Second, "created")
+		if breaks := d.happens(0.15, "breaks the settings"); t.setup.other.name == settingsName && breaks != brokenSettings {
+			t.changesSettings(at-2*time.Second, d.name, breaks)
+			brokenSettings = breaks
+		}
 		t.next(at, d)
 	}
 	w.record(func(f *Facts) { f.builds = t.builds })
@@ -38,6 +44,7 @@ type build struct {
 	name   string
 	flaky  bool   // its test fails whatever the commit
 	first  *build // the build that this one retests, or else itself
+	reruns *build // the build that its annotation crds.AnnotationRerunOf names
 	visits bool   // it tests nothing, and mounts the PVC of another build
 	shares bool   // it writes to a volume that other runs use
 	// touched is true if a user deletes the run or mounts its PVC, so that a retest may be unable to continue it.
@@ -47,7 +54,7 @@ type build struct {
 func (b *build) key() types.NamespacedName { return keyOf(b.team.ns, b.name) }
 
 func (b *build) String() string {
-	return fmt.Sprintf("%s (%s, %s, commit %s)", b.key(), b.origin, b.what, b.commit)
+	return fmt.Sprintf("%s (%s, %s, commit %.20s)", b.key(), b.origin, b.what, b.commit)
 }
 
 func (b *build) resource() string {
@@ -81,6 +88,34 @@ type team struct {
 	setup  setup
 	events []eventTemplate // what happens in this namespace
 	builds []*build
+
+	settingsChanges []settingsChange // World.mu guards it
+}
+
+// A settingsChange is an edit of the ConfigMap and the Secret that a team's task fetch may mount.
+type settingsChange struct {
+	at     time.Time
+	broken bool // fetch then fails
+}
+
+func (t *team) changesSettings(at time.Duration, name string, broken bool) {
+	t.w.Agenda.After(at+t.w.dice(name).delay(0, time.Millisecond, settingsName), func() {
+		meta, value := named(t.ns, settingsName), fmt.Sprint(broken)
+		_, _ = t.w.user.Create("configmaps", &corev1.ConfigMap{ObjectMeta: meta})
+		_, _ = t.w.user.Create("secrets", &corev1.Secret{ObjectMeta: meta})
+		_, _ = t.w.user.Patch("configmaps", "", keyOf(t.ns, settingsName), text(&corev1.ConfigMap{Data: map[string]string{"broken": value}}))
+		_, _ = t.w.user.Patch("secrets", "", keyOf(t.ns, settingsName), text(&corev1.Secret{Data: map[string][]byte{"broken": []byte(value)}}))
+		t.w.record(func(*Facts) { t.settingsChanges = append(t.settingsChanges, settingsChange{time.Now(), broken}) })
+	})
+}
+
+func (t *team) hasBrokenSettings(at time.Time) bool {
+	earlier := filtered(t.settingsChanges, func(c settingsChange) bool { return !c.at.After(at) })
+	return len(earlier) > 0 && earlier[len(earlier)-1].broken
+}
+
+func (t *team) changedSettingsBetween(from, to time.Time) bool {
+	return slices.ContainsFunc(t.settingsChanges, func(c settingsChange) bool { return c.at.After(from) && c.at.Before(to) })
 }
 
 type eventTemplate func(t *team, d dice, commit string) event
@@ -115,12 +150,18 @@ func (t *team) next(at time.Duration, d dice) {
 	earlier := t.recent(d, func(b *build) bool { return !b.visits && (anyVerdict || b.flaky || isBroken(b.commit)) })
 	b.first = b
 	switch action := d.below(100, "action"); {
-	case earlier != nil && action < 33:
+	case earlier != nil && action < 28:
 		b.event, b.first = earlier.event, earlier.first
 		t.submits(at, b)
-	case earlier != nil && action < 43 && !b.shares && !t.setup.registry:
+	case earlier != nil && action < 40 && !earlier.standalone:
+		b.reruns = earlier
+		t.copies(at, d, b, earlier)
+	case earlier != nil && action < 47 && !b.shares && !t.setup.registry:
 		t.visits(at, d, b, earlier)
-	case len(t.builds) > 0 && action >= 92:
+	case len(t.builds) > 0 && action >= 94:
+		b.event = t.recent(d, func(b *build) bool { return !b.visits }).withoutMetadata(t.setup)
+		t.submits(at, b)
+	case len(t.builds) > 0 && action >= 87:
 		t.copies(at, d, b, t.recent(d, func(b *build) bool { return !b.visits }))
 	default:
 		b.event = t.drawEvent(d, earlier)
@@ -136,12 +177,13 @@ func (t *team) next(at time.Duration, d dice) {
 
 // drawEvent returns a new event. Some have the commit of an earlier build, as a fork or a fast-forward does.
 func (t *team) drawEvent(d dice, earlier *build) event {
-	commit := pick(d, "commit", "good", "good", "good", "broken") + "-" + d.name
+	commit := newCommit(pick(d, "commit", goodCommit, goodCommit, goodCommit, goodCommit, goodCommit, brokenCommit, untidyCommit), d.name)
 	if earlier != nil && d.happens(0.15, "same commit") {
 		commit = earlier.commit
 	}
 	e := pick(d, "event", t.events...)(t, d, commit)
-	if e.commit = commit; d.happens(0.5, "supplied") {
+	e.commit, e.byBranch = commit, t.setup.byBranch && e.origin.project == "" // Pipelines-as-Code always supplies the commit
+	if d.happens(0.5, "supplied") {
 		return e.supplying(t.setup)
 	}
 	return e
@@ -168,12 +210,12 @@ func (t *team) prepares(at time.Duration, run string, b *build) manifest {
 }
 
 // copies schedules a run with the metadata that the source's run has by then. kubectl keeps all of it. `millrace rerun` drops the
-// keys of Pipelines-as-Code, so it makes the copy's origin unknown.
+// keys of Pipelines-as-Code, so it makes the copy's origin unknown. If b.reruns is set, the copy asks to reuse that build's tasks.
 func (t *team) copies(at time.Duration, d dice, b, source *build) {
 	b.event = source.event
 	b.what = "a copy of " + source.name + " from " + source.what
 	m := t.prepares(at, b.name, source)
-	rerun := b.origin.project != "" && d.happens(0.5, "millrace rerun")
+	rerun := b.origin.project != "" && (b.reruns != nil || d.happens(0.5, "millrace rerun"))
 	if rerun {
 		b.origin, b.metadata = origin{kind: fromUnknown}, annotated(crds.AnnotationCacheBranch, "").with(crds.AnnotationReuseKey, "")
 	}
@@ -183,6 +225,9 @@ func (t *team) copies(at time.Duration, d dice, b, source *build) {
 				m.labels, m.annotations = crds.CopyRunMetadata(stored)
 				m = m.annotated(b.annotations)
 			}
+			if b.reruns != nil {
+				m = m.rerunOf(source.name)
+			}
 			t.w.create(t.ns, b.name, m)
 		}
 	})
@@ -190,7 +235,7 @@ func (t *team) copies(at time.Duration, d dice, b, source *build) {
 
 // visits schedules a run that mounts the PVC of the host's run.
 func (t *team) visits(at time.Duration, d dice, b, host *build) {
-	commit := "good-" + d.name
+	commit := newCommit(goodCommit, d.name)
 	b.event = pick(d, "visitor", pullRequestEvent, plainEvent)(t, d, commit)
 	b.what, b.commit, b.visits, b.shares, host.touched = "a visit to the PVC of "+host.name, commit, true, true, true
 	t.w.does(at, "user run", b.key().String(), func() {
