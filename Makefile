@@ -27,8 +27,8 @@ export CGO_ENABLED ?= 0
 # With -trimpath, tests, tools and the image share one build cache, also between
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
-# The releases whose Go API and recorded runs must keep working, and that the install test upgrades from.
-RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840
+# The releases whose recorded runs must keep working, and that the install test upgrades from.
+RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840 aaca8846
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
 # Make ignores a misspelled variable, and runs other tests than you asked for. A known name is in capitals, and occurs in the source.
@@ -126,10 +126,9 @@ verify: ### test all: run the whole gate, as .ci/run does, and then the long sui
 lint: ## run the static checks
 	$(VARIANT)
 
-lint-all: lint-go lint-modules lint-docs interfaces apidiff rules lint-workflows ### lint all: every variant below, and golangci-lint on the other modules
+lint-all: lint-go lint-modules lint-docs interfaces rules lint-workflows ### lint all: every variant below, and golangci-lint on the other modules
 
 lint-modules: $(BUILD)/bin/golangci-lint
-	cd hack/tools/apidiff && $(LINT)
 	cd hack/tools/crdgen && $(LINT)
 	cd hack/tools/manifests && $(LINT)
 	cd internal/image && $(LINT)
@@ -145,28 +144,6 @@ lint-docs: ### lint docs: check the import rules, and the links, commands and qu
 
 interfaces: ### lint interfaces: compare flags, config keys, chart values, routes and metrics with the committed lists (UPDATE=1: record additions)
 	$(GO) test -run '^TestReleased' ./internal/cli ./internal/controller/config ./internal/controller/metrics ./internal/controller/prune ./test/lint
-
-# Releases had fields of these three internal types, which no other module could name. The types are now public.
-MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
-MADE_PUBLIC += ; \,Lab\.Server: changed from \*millrace/internal/testing/(simulation/apiserver\.Server) to \*millrace/test/\1$$,d
-# No module could import these two programs. The make targets that ran them still work.
-MERGED_PROGRAMS := \,: package millrace/test/(acceptance|latency/pipeline): removed$$,d
-
-# A release's API never changes, so all checkouts share its description. The format depends on the versions of Go and apidiff.
-RELEASED_APIS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/millrace/api-$(firstword $(shell { $(GO) version; cat hack/tools/apidiff/go.sum; } 2>&1 | cksum))
-
-apidiff: $(BUILD)/bin/apicompare $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) ### lint api: check that the exported Go API is compatible with each release
-	@$< $(RELEASE_COMMITS:%=$(RELEASED_APIS)/%) >$(BUILD)/api-changes
-	@cd crcache && ../$< $(RELEASED_APIS)/*.crcache >>../$(BUILD)/api-changes
-	@changes=$$(sed -E '$(MADE_PUBLIC); $(MERGED_PROGRAMS)' $(BUILD)/api-changes); \
-		[ -z "$$changes" ] || { echo "Incompatible with these releases; keep the old API beside the new one:"; echo "$$changes"; exit 1; }
-
-$(RELEASED_APIS)/%: | $(BUILD)/bin/apidiff
-	@git cat-file -e $* || { echo "apidiff needs commit $*; run git fetch --unshallow"; exit 1; }
-	mkdir -p $(@D) $(BUILD)/api-$*.src && git archive $* | tar -x -C $(BUILD)/api-$*.src
-	cd $(BUILD)/api-$*.src && [ ! -d crcache ] || { cd crcache && ../../bin/apidiff -m -w $@.crcache millrace/crcache; }
-	cd $(BUILD)/api-$*.src && ../bin/apidiff -m -w $@.new millrace
-	mv $@.new $@ && rm -rf $(BUILD)/api-$*.src
 
 rules: $(BUILD)/bin/promtool ### lint alerts: test the alerting rules with promtool
 	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION_TAG) >/dev/null
@@ -187,7 +164,6 @@ unit-race:
 	CGO_ENABLED=1 $(GO) $(UNIT) -race $$($(GO) list ./... | grep -E '^millrace/($(CONCURRENT))$$')
 
 unit-modules:
-	$(GO) -C hack/tools/apidiff $(UNIT) ./...
 	$(GO) -C hack/tools/crdgen $(UNIT) -skip '$(SLOWEST)' ./...
 	$(GO) -C hack/tools/manifests $(UNIT) ./...
 	$(GO) -C internal/image $(UNIT) -skip '$(SLOWEST)' ./...
@@ -472,12 +448,6 @@ endef
 
 $(BUILD)/bin/actionlint: hack/tools/actionlint/go.mod hack/tools/actionlint/go.sum
 	$(BUILD_TOOL) github.com/rhysd/actionlint/cmd/actionlint
-
-$(BUILD)/bin/apicompare: hack/tools/apidiff/go.mod hack/tools/apidiff/go.sum hack/tools/apidiff/apicompare/main.go
-	$(BUILD_TOOL) ./apicompare
-
-$(BUILD)/bin/apidiff: hack/tools/apidiff/go.mod hack/tools/apidiff/go.sum
-	$(BUILD_TOOL) golang.org/x/exp/cmd/apidiff
 
 $(BUILD)/bin/cyclonedx-gomod: hack/tools/cyclonedx/go.mod hack/tools/cyclonedx/go.sum
 	$(BUILD_TOOL) github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod

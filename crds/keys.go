@@ -103,7 +103,7 @@ const (
 	AnnotationRerunOf = "millrace.dev/rerun-of"
 	// AnnotationReuseKey makes a new PipelineRun continue the latest run with the same key, if that run failed and had
 	// the same definitions and params. The tasks that succeeded in that run do not run again.
-	//   - Value: text that identifies the code under test, such as a commit. It may use string params.
+	//   - Value: text that contains the full hash of the commit under test. It may use string params.
 	//   - Default: every task runs, as with an empty value
 	//   - Set on: Pipeline, PipelineRun
 	//   - See: Rerun (docs/use/rerun.md)

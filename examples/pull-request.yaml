@@ -56,16 +56,11 @@ spec:
       workspaces:
       - name: source
       taskSpec:
-        workspaces:
-        - name: source
-          readOnly: true # so that /retest finds the files as they were cloned
         steps:
         - name: test
           image: busybox
-          script: |
-            cp -a $(workspaces.source.path) /tmp/copy
-            cd /tmp/copy
-            sh test.sh
+          workingDir: $(workspaces.source.path)
+          script: sh test.sh
     finally:
     - name: failures
       when:

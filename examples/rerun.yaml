@@ -1,4 +1,5 @@
-# The upload fails the first time. To repeat it without building again:
+# The upload fails while its server is down. To repeat it without building again:
+#   kubectl create configmap server --from-literal=STATE=up
 #   millrace rerun default/flaky --failed -f
 # expect: Succeeded=False reason=Failed
 apiVersion: tekton.dev/v1
@@ -37,6 +38,8 @@ spec:
           workingDir: $(workspaces.output.path)
           env:
           - {name: FILE, value: $(params.file)}
+          envFrom:
+          - configMapRef: {name: server, optional: true}
           script: |
-            if [ ! -e tried ]; then touch tried; exit 1; fi
+            test "$STATE" = up || { echo "the server is down"; exit 1; }
             cat "$FILE"

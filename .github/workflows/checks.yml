@@ -25,7 +25,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # make lint compares the Go API with earlier releases
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

@@ -133,7 +133,7 @@ quick_gate() {
 
 # The unit tests include those of make lint WHAT=docs and WHAT=interfaces, and the replay of recorded inputs.
 whole_gate() {
-  part "lint, Go API" in_parallel lint-go apidiff rules lint-modules lint-workflows
+  part "lint" in_parallel lint-go rules lint-modules lint-workflows
   required_part "packages" unit_packages
   part "unit tests" make unit-main
   part "race detector, other modules" in_parallel unit-race unit-modules

@@ -2,10 +2,14 @@
 
 package e2e
 
-import "fmt"
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+)
 
 // holdRecords makes the installed release store shared pins, a reuse record and a cache. The returned function checks that the
-// controller still uses each of them. The file testdata/released/358f4840.json in the repository's root has the objects that this leaves.
+// controller still uses each of them. The files in testdata/released in the repository's root have the objects that this and holdReports leave.
 func (s registrySpace) holdRecords() (check func()) {
 	s.t.Helper()
 	setTasks := func(version string) {
@@ -27,13 +31,14 @@ func (s registrySpace) holdRecords() (check func()) {
 	setTasks("edited")
 
 	tested := func(name string) string {
-		return `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: ` + name + `, annotations: {millrace.dev/reuse-key: abc}}, spec: {
-  workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}],
-  pipelineSpec: {workspaces: [{name: w}], tasks: [` + fileTask("build", "", "echo $(context.taskRun.name) | tee file") +
-			fileTask("test", "runAfter: [build]", "cat file; test $(context.taskRun.name) = retest-test") + `]}}}`
+		// An earlier release did not report what a task wrote, so only readOnly shows that the PVC is unchanged.
+		test := strings.Replace(fileTask("test", "runAfter: [build]", "cat file; test $(context.taskRun.name) = retest-test"),
+			"workspaces: [{name: w}], results", "workspaces: [{name: w, readOnly: true}], results", 1)
+		return runOnPVC(name, "millrace.dev/reuse-key: 4b825dc642cb6eb9a060e54bf8d69288fbee4904, millrace.dev/cache-branch: main", ownPVC,
+			fileTask("build", "", "echo $(context.taskRun.name) | tee file")+test, "")
 	}
 	cached := func(name string) string {
-		return s.pipelineRun(name, `millrace.dev/cache: "c=/cache"`, fileTask("a", "", "echo $(context.taskRun.name) >>/cache/log; cat /cache/log"), "")
+		return s.pipelineRun(name, `millrace.dev/cache: "c=/cache", millrace.dev/cache-branch: main`, fileTask("a", "", "echo $(context.taskRun.name) >>/cache/log; cat /cache/log"), "")
 	}
 	s.create(tested("tested"))
 	s.create(cached("saves"))
@@ -53,5 +58,26 @@ func (s registrySpace) holdRecords() (check func()) {
 		s.wantOut("retest-test", "tested-build")
 		s.completes("pipelinerun/restores", "", "Succeeded")
 		s.wantOut("restores-a", "saves-a\nrestores-a")
+	}
+}
+
+// holdReports makes the installed release store a kept log, usage figures and the origin of a pull request. The returned function
+// checks that the commands still show them, after the pod is gone.
+func (s space) holdReports() (check func()) {
+	s.t.Helper()
+	s.create(`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: reported, annotations: {
+  millrace.dev/keep-failed-log: "true", millrace.dev/mask-secrets: "true", millrace.dev/cache-branch: pr-7}},
+  spec: {pipelineSpec: {tasks: [{name: test, taskSpec: {steps: [
+    {name: build, image: busybox, script: sleep 1}, {name: check, image: busybox, script: "echo 2 of 9 tests failed; exit 1"}]}}]}}}`)
+	s.completes("pipelinerun/reported", "", "Failed")
+	s.must("delete", "pod", "reported-test-pod")
+
+	return func() {
+		s.t.Helper()
+		command := func(args ...string) string {
+			return s.expectExit(exec.CommandContext(s.t.Context(), program(s.t), append(args, "-n", s.ns)...), 0)
+		}
+		s.expectParts(command("describe", "reported"), "2 of 9 tests failed")
+		s.expectParts(command("resources", "reported"), "build", "check")
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, and then upgrades Millrace with the shell command in $UPGRADE.
-// $HAS_RECORDS is set if that release has caches, shared pins and reuse.
+// $HAS_RECORDS is set if that release has caches, shared pins and reuse, and $HAS_REPORTS if it has kept logs and usage figures.
 func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("UPGRADE") == "" {
 		t.Skip("run make e2e-install")
@@ -30,6 +30,10 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("HAS_RECORDS") != "" {
 		checkRecords = newRegistrySpace(newSpace(t), s.testRegistry).holdRecords()
 	}
+	checkReports := func() {}
+	if os.Getenv("HAS_REPORTS") != "" {
+		checkReports = newSpace(t).holdReports()
+	}
 
 	if out, err := exec.CommandContext(t.Context(), "bash", "-c", os.Getenv("UPGRADE")).CombinedOutput(); err != nil {
 		t.Fatalf("upgrade: %v\n%s", err, out)
@@ -41,4 +45,5 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/"+rerun, "", "Succeeded")
 	s.wantOut(rerun+"-b", "failed-a")
 	checkRecords()
+	checkReports()
 }

@@ -122,6 +122,7 @@ func (s space) failedRunCanBeRerun(cli string) {
 	out := s.expectExit(s.runCommand(cli, "", "-f", "../../examples/rerun.yaml"), 1)
 	s.expectOutput(out, `
 Created PipelineRun NS/flaky-xxxxx
+[upload : upload] the server is down
 
 PipelineRun NS/flaky-xxxxx ✗ failed after Ns
 started DATE
@@ -135,6 +136,7 @@ Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
 Critical path: Ns queueing, Ns pod start, Ns steps
 
 ✗ upload failed in step upload with exit code 1`)
+	s.must("create", "configmap", "server", "--from-literal=STATE=up")
 	out, err := millrace(t, cli, "rerun", strings.Fields(out)[2], "--failed", "-f")
 	if err != nil {
 		t.Fatal(err)

@@ -55,6 +55,7 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
+		"0.7.0": "",
 		"0.6.0": "",
 		"0.5.0": "shared",
 		"0.4.0": "registry | shared",
@@ -65,7 +66,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	} {
 		report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(cluster).RESTClient(), Options{RollbackTo: release})
 		require.NoError(t, err)
-		if release != firstRelease && release != previousRelease { // a warning follows the blockers
+		if release != firstRelease && !finishesEveryRun(release) { // a warning follows the blockers
 			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
 			report.Findings = slices.Delete(report.Findings, report.Blockers, report.Blockers+1)
 		}

@@ -21,14 +21,17 @@ const (
 	releaseWithOlderLayers = "0.4.0"
 	// releaseWithoutSharedPins has all modes of the current release. It lacks shared pins, and one value of the prestart annotation.
 	releaseWithoutSharedPins = "0.5.0"
-	// previousRelease can finish any run that the current release started, and has all of its modes.
-	previousRelease = "0.6.0"
+	// releaseWithSharedPins and previousRelease can finish any run that the current release started, and have all of its modes.
+	releaseWithSharedPins = "0.6.0"
+	previousRelease       = "0.7.0"
 )
 
 // RollbackReleases returns the releases that Options.RollbackTo accepts, oldest first.
 func RollbackReleases() []string {
-	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, previousRelease}
+	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, releaseWithSharedPins, previousRelease}
 }
+
+func finishesEveryRun(release string) bool { return release == releaseWithSharedPins || release == previousRelease }
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
 type rollbackRun struct {
@@ -50,6 +53,7 @@ type rollbackTask struct {
 // controller runs in a mode that the older release lacks.
 func (c *checker) checkRollback(ctx context.Context) {
 	c.report.RollbackTo = c.RollbackTo
+	finishesAll := finishesEveryRun(c.RollbackTo)
 	labelledRuns := false
 	check := func(kind, resource string) {
 		forEachObject(ctx, c, "/apis/"+crds.APIVersion+"/"+resource, "", func(run *rollbackRun) {
@@ -57,7 +61,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 			labelledRuns = labelledRuns || run.Labels[crds.LabelEngine] != ""
 			if problem := run.problemIn(c.RollbackTo); problem != "" {
 				c.report.addFinding(Blocker, kind+" "+run.Namespace+"/"+run.Name, problem, "wait for these runs or cancel them, then run this check again")
-			} else if c.RollbackTo != previousRelease && run.needsPins() {
+			} else if !finishesAll && run.needsPins() {
 				c.report.addFinding(Warning, kind+" "+run.Namespace+"/"+run.Name,
 					c.RollbackTo+" cannot read shared pins, so later tasks would fetch their remote definitions again",
 					"wait for these runs if their definitions come from a branch or tag that may change")
@@ -68,7 +72,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
-	if c.RollbackTo == releaseWithoutSharedPins || c.RollbackTo == previousRelease {
+	if c.RollbackTo == releaseWithoutSharedPins || finishesAll {
 		return
 	}
 	// The Deployments show Millrace's mode. Failing to list them is a blocker only if a run has crds.LabelEngine, a sign that Millrace runs beside Tekton.
@@ -86,7 +90,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime != nil, release == previousRelease:
+	case r.Status.CompletionTime != nil, finishesEveryRun(release):
 		return ""
 	case r.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles:
 		return release + " does not support " + crds.AnnotationPrestart + ": " + crds.PrestartSharedFiles

@@ -41,7 +41,7 @@ func rerunMutations() []Mutation {
 		{
 			Name: "copy-reuses", Description: "a copy of a rerun also reuses earlier results", CaughtBy: "I19",
 			Dir: "reconcile/rerun", Plans: workloadOnly(simulation.Features),
-			Old: `reuseRequesterName(run) == run.Name`, New: `reuseRequesterName(run) == run.Name || reuseRequesterName(run) != "" && mutated("copy-reuses")`,
+			Old: `reuseRequesterName(run) == run.Name`, New: `(reuseRequesterName(run) == run.Name || reuseRequesterName(run) != "" && mutated("copy-reuses"))`,
 		},
 	}
 }
