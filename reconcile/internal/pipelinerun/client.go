@@ -82,6 +82,8 @@ func NewAPIClient(tekton, beta restclient.Interface, core typedcorev1.CoreV1Inte
 	return &APIClient{tektonV1: tekton, tektonV1beta1: beta, coreV1: core.RESTClient()}
 }
 
+func (c *APIClient) coreClient() restclient.Interface { return c.coreV1 }
+
 func withResourceName(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
 	return request.Namespace(key.Namespace).Resource(resource).Name(key.Name)
 }

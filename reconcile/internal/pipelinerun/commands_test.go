@@ -2,9 +2,12 @@ package pipelinerun
 
 // The transcripts in testdata have the commands of package reconciletest, and these:
 //
-//	complete KIND NAME... [reason=REASON]
+//	complete KIND NAME... [reason=REASON] [steps=(START,END)]
 //	    Completes child runs, as their controller would. They fail for any reason but Succeeded, which is the default.
-//	    The input, if any, has further fields of their status, such as results.
+//	    The input, if any, has further fields of their status, such as results. The option steps gives a TaskRun a step
+//	    that ran between these times since midnight, by the node's clock, and a completionTime of now.
+//	pod NAME... [finished]
+//	    Gives each TaskRun a pod on a node, or replaces that pod. Its step is running, or has exited with 0.
 //	start NAME...
 //	    Copies the Task of each TaskRun into its status, as the TaskRun reconciler does before it creates a pod.
 //	finish NAME [failing=(TASKRUN,...)]
@@ -47,6 +50,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/reconcile/concurrency"
+	"millrace/reconcile/internal/taskrun/layout"
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
@@ -57,7 +61,8 @@ import (
 func (h *harness) addCommands() {
 	h.Topics = append(h.Topics, "decodes", "plans", "done")
 	maps.Copy(h.Commands, map[string]reconciletest.Handler{
-		"complete":    {Run: h.doComplete, Options: []string{"reason"}, TakesInput: true},
+		"complete":    {Run: h.doComplete, Options: []string{"reason", "steps"}, TakesInput: true},
+		"pod":         {Run: h.doPod},
 		"start":       {Run: h.doStart},
 		"finish":      {Run: h.doFinish, Options: []string{"failing"}, Reconciles: true},
 		"copy":        {Run: h.doCopy, TakesInput: true},
@@ -83,6 +88,40 @@ func (h *harness) doComplete(c transcript.Command) error {
 	kind, names, err := h.Objects(c.Words())
 	for _, name := range names {
 		err = errors.Join(err, h.complete(kind, name, cmp.Or(c.Value("reason"), "Succeeded"), c.Input))
+		if times := c.Values("steps"); len(times) > 0 {
+			err = errors.Join(err, h.setStepTimes(name, times[0], times[1]))
+		}
+	}
+	return err
+}
+
+func (h *harness) setStepTimes(name, start, end string) error {
+	at := func(sinceMidnight string) metav1.Time {
+		return metav1.NewTime(time.Now().Truncate(24 * time.Hour).Add(must(time.ParseDuration(sinceMidnight))))
+	}
+	step := crds.StepState{Name: "s", ContainerState: crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)}}}
+	status := crds.TaskRunStatus{StartTime: &h.taskRun(name).CreationTimestamp, CompletionTime: new(metav1.Now()), Steps: []crds.StepState{step}}
+	return h.Patch(crds.KindTaskRun, name, `{"status":`+text(status)+`}`)
+}
+
+func (h *harness) doPod(c transcript.Command) (err error) {
+	state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	if c.Has("finished") {
+		state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
+	}
+	for _, name := range slices.DeleteFunc(c.Words(), func(word string) bool { return word == "finished" }) {
+		run := h.taskRun(name)
+		pod := corev1.Pod{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+			ObjectMeta: metav1.ObjectMeta{Name: layout.PodName(run), OwnerReferences: []metav1.OwnerReference{layout.Owner(run)}},
+			Spec:       corev1.PodSpec{NodeName: "node", Containers: []corev1.Container{{Name: "step-s"}}},
+			Status:     corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "step-s", State: state}}},
+		}
+		if slices.Contains(h.Names("Pod"), pod.Name) {
+			err = errors.Join(err, h.Patch("Pod", pod.Name, text(pod)))
+		} else {
+			h.Do("apply\n" + text(pod))
+		}
 	}
 	return err
 }

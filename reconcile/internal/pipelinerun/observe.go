@@ -86,7 +86,10 @@ func (p *Pass) performLookups(ctx context.Context, next planner.Plan) (replan bo
 	if next.Confirm {
 		return p.rereadRunFromAPIServer(ctx)
 	}
-	if lookup, ok := planner.FeatureLookup(next).(Action); ok {
+	switch lookup := planner.FeatureLookup(next).(type) {
+	case planner.ReadProgress:
+		return true, result, p.readProgress(ctx, lookup)
+	case Action:
 		_, err = lookup.Perform(ctx, p)
 		return true, result, err
 	}

@@ -4,6 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/reconcile"
@@ -32,6 +33,7 @@ type API struct {
 	Objects ObjectClient
 	Pins    PinClient
 	Reuse   ReuseClient
+	Core    rest.Interface // New sets it if the Client is or embeds an *APIClient
 }
 
 // Caches are the informer caches that a reconcile reads. Each getter returns a private copy,

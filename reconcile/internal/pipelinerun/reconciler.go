@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
@@ -35,6 +36,9 @@ type Reconciler struct {
 
 // New returns a Reconciler with these optional features. It starts no goroutines.
 func New(config Config, parts Parts, features []Feature) *Reconciler {
+	if c, ok := parts.API.Client.(interface{ coreClient() rest.Interface }); ok {
+		parts.API.Core = c.coreClient()
+	}
 	r := &Reconciler{config: config, parts: parts, features: features, hooks: planningHooksOf(features)}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.runStates}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
@@ -49,7 +53,7 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 
 // MaxPlansPerReconcile bounds replanning. It allows one plan for each kind of lookup, one for each
 // rejected create, and a final plan.
-const MaxPlansPerReconcile = 10
+const MaxPlansPerReconcile = 12
 
 // Reconcile observes a run, and then plans and acts until the run can advance no further.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {

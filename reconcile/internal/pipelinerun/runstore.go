@@ -9,6 +9,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/internal/pipelinerun/dag"
+	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/shell"
 )
 
@@ -20,6 +21,7 @@ type runRecord struct {
 	unrecorded       []createdChild // children that status.childReferences may not list yet
 	completedVersion string         // the resourceVersion at which the run and its children needed no more work
 	deletion         *shell.Deletion
+	overdue          planner.Overdue // not stored in the run, because it describes this process's view of the API server
 }
 
 // A decodedRun avoids decoding a large PipelineRun again each time a child completes.
@@ -52,7 +54,8 @@ func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	}
 	use(record)
 	switch {
-	case record.decoded == nil && !record.hasControls && len(record.unrecorded) == 0 && record.completedVersion == "" && record.deletion == nil:
+	case record.decoded == nil && !record.hasControls && len(record.unrecorded) == 0 && record.completedVersion == "" && record.deletion == nil &&
+		record.overdue == planner.Overdue{}:
 		delete(s.records, key)
 	case s.records == nil:
 		s.records = map[types.NamespacedName]*runRecord{key: record}
@@ -87,6 +90,9 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	s.with(key, func(record *runRecord) {
 		record.dropRecordedChildren(p.Run)
 		record.decoded, record.hasControls = decoded, scheduling.FailFast || scheduling.HasLimits()
+		if decoded == nil {
+			record.overdue = planner.Overdue{}
+		}
 	})
 }
 

@@ -123,6 +123,12 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Missing {
 		o.Gone[name] = w.deleted[name]
 	}
+	if _, ok := planner.FeatureLookup(p).(planner.ReadProgress); ok { // a world has no steps
+		o.Progress = map[planner.ProgressKey]planner.Progress{}
+		for _, c := range o.Children {
+			o.Progress[planner.ProgressKeyOf(c)] = planner.Progress{}
+		}
+	}
 	if len(p.Kinds) > 0 {
 		o.ChildrenListed, o.AllChildrenKnown = true, true // o.Children already holds every child
 	}

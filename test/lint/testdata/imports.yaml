@@ -124,8 +124,8 @@ reconcile/internal/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, i
   reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/partial,
   reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
   reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/placement,
-  reconcile/internal/shell, reconcile/prestart, reconcile/resolution, reconcile/variables, test/util/golden, test/util/reconciletest, test/util/transcript,
-  test/util/verdicts, wire]
+  reconcile/internal/shell, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/status, reconcile/prestart, reconcile/resolution, reconcile/variables,
+  test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 reconcile/internal/pipelinerun/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
   reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo,
   reconcile/internal/pipelinerun/scope, reconcile/resolution, reconcile/variables]

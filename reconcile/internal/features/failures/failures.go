@@ -87,6 +87,9 @@ func entriesOf(d *dag.DAG, t *dag.Task) (entries []string) {
 			}
 		}
 	}
+	if len(entries) == 0 && t.State == dag.TimedOut {
+		return []string{entry(t.Name, string(crds.PipelineRunReasonTimedOut), "its steps finished after the run's deadline")}
+	}
 	return entries
 }
 

@@ -104,7 +104,7 @@ func (d *DAG) FinallyStarted() bool {
 // PipelineTimedOut reports whether timeouts.pipeline expired before the tasks completed.
 func (d *DAG) PipelineTimedOut() bool {
 	return d.Expired.Pipeline && slices.ContainsFunc(d.Tasks, func(t *Task) bool {
-		return !t.State.Done() || t.State == TimedOut || t.SkipReason == crds.SkippingReasonPipelineTimedOut
+		return !t.State.Done() || t.missed.Pipeline || t.cutShortBy(crds.SkippingReasonPipelineTimedOut)
 	})
 }
 
@@ -112,7 +112,7 @@ func (d *DAG) PipelineTimedOut() bool {
 // Tasks that completed in time stay so, however long finally takes or the controller is down.
 func (d *DAG) TasksTimedOut() bool {
 	return d.Expired.Tasks && slices.ContainsFunc(d.Order, func(t *Task) bool {
-		return !t.State.Done() || t.cutShortBy(crds.SkippingReasonTasksTimedOut)
+		return !t.State.Done() || t.missed.Tasks || t.cutShortBy(crds.SkippingReasonTasksTimedOut)
 	})
 }
 

@@ -77,7 +77,7 @@ const (
 	Failed                 // a child failed or was deleted
 	Ignored                // the task failed, but has onError: continue
 	Cancelled              // a child was cancelled
-	TimedOut               // a child was cancelled by one of the run's timeouts
+	TimedOut               // one of the run's timeouts cancelled a child, or expired before the child's steps finished
 	Skipped                // the task will not run
 	Invalid                // the task refers to a result that was not emitted
 )
@@ -111,6 +111,8 @@ type Task struct {
 	size            int   // the number of combinations of a limited matrix, or 0; see limitedmatrix.go
 	unstoredSize    int   // set by recordWithoutStarting
 	continued       bool  // limitedMatrix.start has handled the task in this plan
+
+	missed runinfo.Expired // the timeouts that expired before the steps of a completed child finished
 }
 
 // A Run pairs an entry of status.childReferences with the child run that it names.
@@ -148,9 +150,24 @@ func (t *Task) Reject(f *failure.Failure) *failure.Failure {
 	return f
 }
 
+// Missed records the timeouts that had expired when the steps of a child finished. If one applies to the task, the
+// task ends as if the controller had cancelled the child on time. Call it before Evaluate.
+func (t *Task) Missed(expired runinfo.Expired) {
+	t.missed.Pipeline = t.missed.Pipeline || expired.Pipeline
+	t.missed.Tasks = t.missed.Tasks || expired.Tasks && !t.Final
+	t.missed.Finally = t.missed.Finally || expired.Finally && t.Final
+	if t.finishedLate() && t.State.Finished() {
+		t.State = TimedOut
+	}
+}
+
+func (t *Task) finishedLate() bool { return t.missed != runinfo.Expired{} }
+
 func (t *Task) stateFromRuns() State {
 	worst := Succeeded
-	if t.Rejection != nil {
+	if t.finishedLate() {
+		worst = TimedOut
+	} else if t.Rejection != nil {
 		worst = t.failedState()
 	}
 	for _, r := range t.Runs {
@@ -214,6 +231,9 @@ func (t *Task) skip(reason crds.SkippingReason) {
 
 // childReason returns the reason of the first child that did not succeed, or else of the first child.
 func (t *Task) childReason() string {
+	if t.finishedLate() {
+		return cancelledReason(t.Kind())
+	}
 	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateFromChild(r.Child) != Succeeded })
 	if t.failingFast {
 		i = max(i, t.firstFailedRun())
@@ -222,6 +242,17 @@ func (t *Task) childReason() string {
 		return c.Reason
 	}
 	return string(crds.TaskRunReasonFailed)
+}
+
+func cancelledReason(kind string) string {
+	switch kind {
+	case crds.KindCustomRun:
+		return ReasonCustomRunCancelled
+	case crds.KindPipelineRun:
+		return string(crds.PipelineRunReasonCancelled)
+	default:
+		return string(crds.TaskRunReasonCancelled)
+	}
 }
 
 func (t *Task) childReference(kind, name string) *crds.ChildStatusReference {

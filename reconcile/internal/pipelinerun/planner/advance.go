@@ -42,6 +42,9 @@ func (p *Planner) advanceRun() Plan {
 	if p.Run.IsCancelled() {
 		return p.cancelAndComplete(p.StatusBuilder().Cancelled(), messageCancelled)
 	}
+	if plan, ok := p.applyDeadlines(); !ok {
+		return plan
+	}
 	if plan, ok := p.evaluateTasks(); !ok {
 		return plan
 	}

@@ -42,7 +42,7 @@ type RemoteRef struct {
 // RemoteRefs returns the remote Task and Pipeline references that p asks to resolve.
 func RemoteRefs(p Plan) []RemoteRef { return p.remote }
 
-// LookUp returns a plan that only performs a feature's own lookup.
+// LookUp returns a plan that only performs a ReadProgress, or a feature's own lookup.
 func LookUp(why string, lookup Action) Plan { return Plan{Why: why, lookup: lookup} }
 
 // FeatureLookup returns the argument of LookUp, or nil.

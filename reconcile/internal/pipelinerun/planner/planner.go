@@ -45,6 +45,10 @@ type Observation struct {
 	Rejected       Rejections                      // create requests that the API server rejected in this reconcile
 	Index          *dag.Index                      // optional; reusing it avoids matching the children again
 
+	// These fields are read only after a deadline; see ReadProgress.
+	Progress map[ProgressKey]Progress
+	Overdue  Overdue
+
 	// These fields are read only while the run has no status.pipelineSpec.
 	Pipeline    *crds.Pipeline     // the Pipeline that spec.pipelineRef refers to
 	Lookup      resolution.Outcome // the result of resolving spec.pipelineRef
