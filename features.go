@@ -41,6 +41,7 @@ func (a *app) addPrestart() {
 			return a.taskRunReconciler.WaitingPod(ctx, run)
 		},
 		Count:     a.Metrics.Prestart(),
+		Recorder:  a.API.Recorder,
 		ManagedBy: a.Config.ManagedBy,
 	}
 	if a.Config.WatchNamespace == "" { // PriorityClasses are cluster-scoped

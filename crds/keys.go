@@ -367,6 +367,7 @@ const (
 const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
+	AnnotationPodInputs  = "millrace.dev/pod-inputs"  // the versions of the objects that a waiting pod may have read, as JSON; written by prestart
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
 	// AnnotationReleasedAt is the time at which the controller let the steps of a running pod start. The controller later removes it,
 	// so that the kubelet publishes the late values and AnnotationReady again.

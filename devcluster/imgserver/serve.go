@@ -78,15 +78,16 @@ func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository,
 		repository = host + "/" + repository
 	}
 	digest, err := v1.NewHash(reference)
-	if err != nil {
-		// A pull resolves its tag once and then uses digests, so it is delayed once.
-		if strings.Contains(repository, "slow-pull") {
-			select {
-			case <-time.After(r.slowPull):
-			case <-req.Context().Done():
-				return nil
-			}
+	// A pull is delayed once: containerd starts it with a HEAD request, and other clients with a GET request for the tag.
+	startsPull := req.Method == http.MethodGet && err != nil || req.Method == http.MethodHead && strings.HasPrefix(req.UserAgent(), "containerd/")
+	if startsPull && strings.Contains(repository, "slow-pull") {
+		select {
+		case <-time.After(r.slowPull):
+		case <-req.Context().Done():
+			return nil
 		}
+	}
+	if err != nil {
 		if digest, err = r.resolve(repository, reference); err != nil {
 			return err
 		}

@@ -22,6 +22,8 @@ import (
 const (
 	ConfigMap = "ConfigMap"
 	Secret    = "Secret"
+
+	ServiceAccount = "ServiceAccount" // only for Read, and only State.ResourceVersion shows a change
 )
 
 // An Object is a ConfigMap or a Secret in the pod's namespace.

@@ -64,6 +64,10 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get]
+# To notice that the Service variables of a prestarted pod are out of date.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [list]
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list, watch]

@@ -21,11 +21,10 @@ func PriorityClasses(client rest.Interface) func(context.Context) ([]schedulingv
 }
 
 // disturbsOthers reports whether the pod could preempt another pod, or take a place in a queue such as
-// Kueue's. A dry run shows the priority and the scheduling gates that admission gives the pod.
-func (m *Manager) disturbsOthers(ctx context.Context, pod *corev1.Pod) (bool, error) {
-	admitted, err := m.parts.Client.CreatePod(ctx, pod, true)
-	if err != nil || isGated(admitted) {
-		return true, err
+// Kueue's. Admission sets the priority and the scheduling gates.
+func (m *Manager) disturbsOthers(ctx context.Context, admitted *corev1.Pod) (bool, error) {
+	if isGated(admitted) {
+		return true, nil
 	}
 	priority := int32(0)
 	if admitted.Spec.Priority != nil {

@@ -9,12 +9,13 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Client makes the Manager's API calls. Each call is one request, without retries.
+// Client makes the Manager's API calls. It does not retry.
 type Client interface {
 	CreatePod(ctx context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error)
 	// DeletePod deletes a pod at once. It returns a Conflict if the pod has changed.
 	DeletePod(ctx context.Context, pod *corev1.Pod) error
 	GetClaim(ctx context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error)
+	ReadInputs(ctx context.Context, admitted *corev1.Pod) (Inputs, error)
 }
 
 // APIClient implements Client.
@@ -43,4 +44,9 @@ func (c APIClient) DeletePod(ctx context.Context, pod *corev1.Pod) error {
 func (c APIClient) GetClaim(ctx context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	return claim, c.Core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+}
+
+// ReadInputs implements Client.
+func (c APIClient) ReadInputs(ctx context.Context, admitted *corev1.Pod) (Inputs, error) {
+	return ReadInputs(ctx, c.Core, admitted)
 }

@@ -26,6 +26,8 @@
 //     It preempts no pod, and does not wait behind a scheduling gate.
 //  8. For a run that has not opted in, an event causes no reconcile and no decode, unless the
 //     run's pod lacks quota or room while waiting pods exist.
+//  9. A waiting pod records the versions that its [Inputs] had before its creation. A pod that reads
+//     anything whose change could go unnoticed is not created.
 //
 // The caches hold only this shard's TaskRun pods, so waiting pods do not give way to other pods.
 //

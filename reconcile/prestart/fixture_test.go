@@ -129,7 +129,7 @@ func withFixture(t *testing.T, test func(*fixture)) {
 		r := &fixture{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
 		r.Manager = New(Parts{
 			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
-			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r,
+			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r, Recorder: r,
 			Build: func(_ context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 				pod := waitingPod(run.Name, r.shape...)
 				pod.OwnerReferences = nil
@@ -211,6 +211,9 @@ func (r *fixture) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*c
 		}
 		return admitted, nil
 	}
+	if got, want := pod.Annotations[crds.AnnotationPodInputs], `{"Secret/login":"7"}`; got != want {
+		r.t.Errorf("the pod records the inputs %s, want %s", got, want)
+	}
 	r.logf("create %s", pod.Name)
 	return pod, r.apiErr
 }
@@ -223,6 +226,17 @@ func (r *fixture) DeletePod(_ context.Context, pod *corev1.Pod) error {
 func (r *fixture) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
 	r.logf("get %s", key.Name)
 	return &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{r.access}}}, nil
+}
+
+func (r *fixture) ReadInputs(_ context.Context, admitted *corev1.Pod) (Inputs, error) {
+	if source := unverifiableSource(&admitted.Spec); source != "" {
+		return nil, fmt.Errorf("%w: %s", ErrUnverifiable, source)
+	}
+	return Inputs{"Secret/login": "7"}, nil
+}
+
+func (r *fixture) Event(_ runtime.Object, _, reason, message string) {
+	r.logf("%s: %s", reason, message)
 }
 
 type loggingQueue struct{ *fixture }

@@ -2,6 +2,7 @@ package prestart
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -44,10 +45,12 @@ type Parts struct {
 	Pods, TaskRuns, PipelineRuns   *indexer.Indexer
 	TaskRunQueue, PipelineRunQueue handler.Queue
 	Client                         Client
-	// Build returns the waiting pod of a TaskRun, or nil if the task cannot be prestarted.
+	// Build returns the waiting pod of a TaskRun, or nil or ErrUnverifiable if the task cannot be prestarted.
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
 	// Count is called once for each Outcome of each pod.
 	Count func(Outcome)
+	// Recorder reports on a PipelineRun that a task gets no waiting pod because of ErrUnverifiable.
+	Recorder call.Recorder
 	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
 	PriorityClasses func(context.Context) ([]schedulingv1.PriorityClass, error)
 	// ManagedBy lists the values of spec.managedBy that this controller handles. Default: crds.ManagedBy.
@@ -214,6 +217,10 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 		m.parts.Count(Created)
 		log.Info("Created a waiting pod")
 		return attempt{tries: tries + 1, uncached: true, closed: true}
+	case errors.Is(err, ErrUnverifiable):
+		about := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Namespace: run.Namespace, Name: run.Name, UID: run.UID}
+		m.parts.Recorder.Event(about, corev1.EventTypeNormal, "NotPrestarted", fmt.Sprintf("the pod of %q is not prestarted, because %v", u.Run.Name, err))
+		return attempt{closed: true}
 	case apierrors.IsAlreadyExists(err):
 		return attempt{tries: tries + 1, closed: true}
 	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
@@ -237,8 +244,20 @@ func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcomin
 	if err := m.readClaims(ctx, pod, o.claims); err != nil || !followsPredecessors(pod, o.placementsOf(u.After), o.claims) {
 		return nil, err
 	}
-	if disturbs, err := m.disturbsOthers(ctx, pod); disturbs {
+	admitted, err := m.parts.Client.CreatePod(ctx, pod, true)
+	if err != nil {
 		return nil, err
 	}
+	if disturbs, err := m.disturbsOthers(ctx, admitted); disturbs {
+		return nil, err
+	}
+	if err := CheckContainers(pod, admitted); err != nil {
+		return nil, err
+	}
+	inputs, err := m.parts.Client.ReadInputs(ctx, admitted)
+	if err != nil {
+		return nil, err
+	}
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, crds.AnnotationPodInputs, inputs.String())
 	return pod, nil
 }

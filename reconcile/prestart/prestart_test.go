@@ -274,6 +274,30 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 	})
 }
 
+// Guarantee 9: the pod is judged as admission would change it.
+func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
+	const rejected = `NotPrestarted: the pod of "b" is not prestarted, because a change to its inputs could go unnoticed: `
+	image := func(name string) option { return func(p *corev1.Pod) { p.Spec.Containers[0].Image = name } }
+	csi := corev1.Volume{Name: "vault", VolumeSource: corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}}
+	for _, tc := range []struct {
+		admission option
+		want      string
+	}{
+		{image("mirror/app@sha256:1"), "create b-pod, created"},
+		{image("mirror/app:dev"), rejected + `a webhook has replaced the image of the container "step-s"`},
+		{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent"}} }, rejected + `a webhook has added the container "agent"`},
+		{func(p *corev1.Pod) { p.Spec.Volumes = []corev1.Volume{csi} }, rejected + `the volume "vault"`},
+	} {
+		withFixture(t, func(r *fixture) {
+			r.shape, r.admission = []option{image("app:dev@sha256:1")}, []option{tc.admission}
+			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+			r.sync(upcoming("b", "a"))
+			r.sync(upcoming("b", "a")) // the decision is final
+			r.expect(tc.want)
+		})
+	}
+}
+
 // Guarantee 7: the PVC's access mode is read from the API server once, before the pod is prestarted.
 func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 	for _, tc := range []struct {

@@ -69,7 +69,7 @@ type Clients struct {
 }
 
 // newClients builds the clients without sending a request.
-func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Registry, tracer *tracing.Tracer) (*Clients, error) {
+func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Registry, tracer *tracing.Tracer, images http.RoundTripper) (*Clients, error) {
 	restConfig = rest.CopyConfig(restConfig)
 	restConfig.UserAgent = "millrace/" + cfg.Version
 	// Disable client-side rate limiting, which would queue a watch behind a burst of pod creations.
@@ -119,7 +119,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	if c.leaderLock, err = leader.NewLock(cfg, leases); err != nil {
 		return nil, err
 	}
-	if c.Images, err = taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: cfg.RegistryMirror}); err != nil {
+	if c.Images, err = taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: cfg.RegistryMirror, Transport: images}); err != nil {
 		return nil, fmt.Errorf("--registry-mirror=%s: %w", cfg.RegistryMirror, err)
 	}
 	hosts, err := egress.ParsePolicy(cfg.ResolverHosts)

@@ -42,7 +42,7 @@ type Host struct {
 	Handling func(resource string)
 	// Collector is the transport for exporting traces.
 	Collector http.RoundTripper
-	// Registry is the transport for checking that workspace files still exist.
+	// Registry is the transport for looking up images, and for checking that workspace files still exist.
 	Registry http.RoundTripper
 }
 
@@ -119,7 +119,7 @@ func newProcess(cfg config.Config, restConfig *rest.Config, host Host, wiring Wi
 	if p.tracer, err = p.newTracer(); err != nil {
 		return nil, fmt.Errorf("tracing: %w", err)
 	}
-	p.clients, err = newClients(cfg, restConfig, p.registry, p.tracer)
+	p.clients, err = newClients(cfg, restConfig, p.registry, p.tracer, host.Registry)
 	return p, err
 }
 

@@ -77,7 +77,7 @@ func newStartup(t *testing.T, server http.RoundTripper, flags ...string) (*Clien
 	cfg, err := config.Parse(flags, func(string) string { return "" })
 	must(t, err)
 	registry := metrics.New()
-	api, err := newClients(cfg, &rest.Config{Host: "http://apiserver", Transport: server}, registry, nil)
+	api, err := newClients(cfg, &rest.Config{Host: "http://apiserver", Transport: server}, registry, nil, nil)
 	must(t, err)
 	t.Cleanup(api.close)
 	return api, newStartupRunner(api.startupSteps(cfg))

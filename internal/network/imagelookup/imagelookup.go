@@ -1,4 +1,4 @@
-// Package imagelookup asks container registries for the default commands of images.
+// Package imagelookup asks container registries for the default commands and the digests of images.
 package imagelookup
 
 import (

@@ -23,8 +23,19 @@ const maxResponseBytes = 4 << 20
 // Get fetches the manifest of ref. It tries each login in order, and then the controller's own
 // credentials, which are anonymous by default. It does not retry transient errors.
 func Get(ctx context.Context, next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (*remote.Descriptor, error) {
-	get := func(auth authn.Authenticator) (*remote.Descriptor, error) {
-		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
+	return request(ctx, remote.Get, next, ref, logins)
+}
+
+// Head is like Get, but fetches only the manifest's digest and size.
+func Head(ctx context.Context, next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (*v1.Descriptor, error) {
+	return request(ctx, remote.Head, next, ref, logins)
+}
+
+func request[T any](ctx context.Context, send func(name.Reference, ...remote.Option) (*T, error),
+	next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig,
+) (*T, error) {
+	get := func(auth authn.Authenticator) (*T, error) {
+		return send(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
 			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // disables retries: no response has status 0
 	}
 	var notFound error

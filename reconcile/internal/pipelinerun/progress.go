@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -72,7 +73,7 @@ func (p *Pass) progressOf(ctx context.Context, child dag.ChildID, deadline time.
 			progress = finishedAt(completedAt(run.Status.CompletionTime, run.Succeeded())) // a custom task has no steps
 		}
 	}
-	if _, unreadable := errors.AsType[*call.UnreadableError](err); unreadable || err != nil && call.IsAnswer(err) {
+	if _, unreadable := errors.AsType[*call.UnreadableError](err); unreadable || apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
 		return planner.Progress{}, nil
 	}
 	return progress, err

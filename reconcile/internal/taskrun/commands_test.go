@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/internal/taskrun/layout"
 	"millrace/reconcile/internal/taskrun/plan"
+	"millrace/reconcile/prestart"
 	"millrace/reconcile/variables"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
@@ -78,11 +79,18 @@ func (w *world) doPrestart(command transcript.Command) error {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationPrestart, value)
 	}
 	before, firstRequest := fixture.Must(yaml.Marshal(run)), len(w.Requests)
-	pod, err := WaitingPod(w.t.Context(), w.reconciler(), run)
+	w.reconciler().parts.Images = w
+	pod, inputs, err := w.buildWaitingPod(run)
+	if err != nil { // the Manager also tries again
+		pod, inputs, err = w.buildWaitingPod(run)
+	}
 	switch after := fixture.Must(yaml.Marshal(run)); {
+	case errors.Is(err, prestart.ErrUnverifiable):
+		w.Printf("the task cannot be prestarted, because %v", err)
+		return nil
 	case err != nil:
 		return err
-	case slices.ContainsFunc(w.Requests[firstRequest:], func(r *reconciletest.Request) bool { return r.Verb != "get" }):
+	case slices.ContainsFunc(w.Requests[firstRequest:], func(r *reconciletest.Request) bool { return r.Verb != "get" && r.Verb != "list" }):
 		return fmt.Errorf("WaitingPod made the requests %q, want only reads", w.Requests[firstRequest:])
 	case !slices.Equal(before, after):
 		return fmt.Errorf("WaitingPod changed its argument to:\n%s\nwant:\n%s", after, before)
@@ -94,10 +102,17 @@ func (w *world) doPrestart(command transcript.Command) error {
 	case len(pod.OwnerReferences) > 0:
 		return fmt.Errorf("WaitingPod set the owners %v, want none", pod.OwnerReferences)
 	}
-	pod.OwnerReferences = run.OwnerReferences
+	pod.OwnerReferences, pod.Annotations[crds.AnnotationPodInputs] = run.OwnerReferences, inputs.String()
 	w.create("Pod", pod)
 	w.Printf("pod %s is prestarted", pod.Name)
 	return nil
+}
+
+func (w *world) buildWaitingPod(run *crds.TaskRun) (pod *corev1.Pod, inputs prestart.Inputs, err error) {
+	if pod, err = WaitingPod(w.t.Context(), w.reconciler(), run); pod != nil {
+		inputs, err = prestart.ReadInputs(w.t.Context(), w.reconciler().api.Core, pod)
+	}
+	return pod, inputs, err
 }
 
 func (w *world) doResult(command transcript.Command) error {

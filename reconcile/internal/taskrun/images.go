@@ -3,6 +3,9 @@ package taskrun
 import (
 	"context"
 	"errors"
+	"fmt"
+	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -18,6 +21,8 @@ import (
 type Images interface {
 	// Entrypoint looks up an image with these pull secrets. All errors but ErrNoImage are retried.
 	Entrypoint(ctx context.Context, image string, secrets []corev1.Secret) (imageconfig.Image, error)
+	// Digest returns the digest that the image has now. Prestart needs it.
+	Digest(ctx context.Context, image string, secrets []corev1.Secret) (string, error)
 }
 
 // LookUpImages adds the images' default commands to the observation.
@@ -43,4 +48,37 @@ func (p *Pass) lookUpImage(ctx context.Context, image string, secrets []corev1.S
 	}
 	found, err := p.r.parts.Images.Entrypoint(imagelookup.ForRun(ctx, p.Run.UID), image, secrets)
 	return pod.ImageLookup{Image: found, Err: registry.NameMissing(err, missing)}
+}
+
+// ErrUnresolvedImage means that a registry did not say which digest a tag has.
+var ErrUnresolvedImage = errors.New("cannot look up the image")
+
+// ResolveImages asks the registries for the current digest of each image, and waits for them at most the given time.
+func (p *Pass) ResolveImages(ctx context.Context, images []string, wait time.Duration) (map[string]string, error) {
+	byImage := map[string]string{}
+	if len(images) == 0 {
+		return byImage, nil
+	}
+	if p.r.parts.Images == nil {
+		return nil, fmt.Errorf("%w: set Parts.Images", ErrUnresolvedImage)
+	}
+	secrets, _, err := p.pullSecrets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	digests, errs := make([]string, len(images)), make([]error, len(images))
+	var lookups sync.WaitGroup
+	for i, image := range images {
+		lookups.Go(func() { digests[i], errs[i] = p.r.parts.Images.Digest(ctx, image, secrets) })
+	}
+	lookups.Wait()
+	for i, image := range images {
+		if errs[i] != nil {
+			return nil, fmt.Errorf("%w %q: %w", ErrUnresolvedImage, image, errs[i])
+		}
+		byImage[image] = digests[i]
+	}
+	return byImage, nil
 }

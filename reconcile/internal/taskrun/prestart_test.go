@@ -14,6 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/internal/taskrun/layout"
 	"millrace/test/util/fixture"
+	"millrace/test/util/reconciletest"
 )
 
 // Guarantee 11: steps get the same args and env in a prestarted pod as in a pod created normally.
@@ -101,7 +102,8 @@ func TestRunDeletedDuringAReconcileAdoptsNoPod(t *testing.T) {
 	w.Do("prestart\nspec: {" + inlineTask + "}")
 	w.Do("result\nvalue")
 	w.Do("reconcile once")
-	if got, want := fmt.Sprint(w.Requests), "[patch taskrun/status run]"; got != want {
-		t.Errorf("got the requests %s, want %s", got, want)
+	writes := slices.DeleteFunc(w.Requests, func(r *reconciletest.Request) bool { return r.Verb == "get" || r.Verb == "list" })
+	if got, want := fmt.Sprint(writes), "[patch taskrun/status run]"; got != want {
+		t.Errorf("got the writes %s, want %s", got, want)
 	}
 }

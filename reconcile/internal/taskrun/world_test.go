@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -59,6 +60,7 @@ type settings struct {
 	GitFiles      map[string]string    // the fake git resolver's files, by the first resolver param; a request for any other file stays pending
 	Unsigned      bool                 // every remote definition fails verification
 	Images        map[string]fakeImage // the image registry
+	Digests       map[string]string    // the digests of image tags; the default is sha256:1, and "" makes the registry fail
 	NodeState     string               // of every node, such as "is unreachable"
 	InjectSidecar bool                 // a webhook adds the container "proxy" to each pod
 	SidecarPolicy bool                 // the admission policy that detects injected sidecars is installed
@@ -105,7 +107,7 @@ func newWorldWithRun(t *testing.T, run string) *world {
 
 func (w *world) newReconciler() reconciletest.Reconciler {
 	parts := w.parts
-	if w.settings.Images != nil {
+	if w.settings.Images != nil || w.predicted != nil {
 		parts.Images = w
 	}
 	if w.settings.GitFiles != nil {
@@ -176,6 +178,15 @@ func (w *world) Entrypoint(_ context.Context, name string, _ []corev1.Secret) (i
 		return imageconfig.Image{}, errors.New(image.Trouble)
 	}
 	return image.Image, nil
+}
+
+// Digest implements Images.
+func (w *world) Digest(_ context.Context, name string, _ []corev1.Secret) (string, error) {
+	digest, ok := w.settings.Digests[name]
+	if ok && digest == "" {
+		return "", errors.New("the registry is unavailable")
+	}
+	return cmp.Or(digest, "sha256:1"), nil
 }
 
 func (w *world) gitResolver() resolution.Hooks {

@@ -40,7 +40,7 @@ func typeOfKind(word string) (reflect.Type, error) {
 	for _, object := range []any{
 		crds.PipelineRun{}, crds.TaskRun{}, crds.CustomRun{}, crds.Pipeline{}, crds.Task{}, crds.StepAction{}, crds.ResolutionRequest{},
 		corev1.Pod{}, corev1.PersistentVolumeClaim{}, corev1.Secret{}, corev1.ServiceAccount{}, corev1.LimitRange{}, corev1.Event{},
-		appsv1.StatefulSet{},
+		appsv1.StatefulSet{}, corev1.ConfigMap{}, corev1.Service{},
 	} {
 		if t := reflect.TypeOf(object); strings.EqualFold(t.Name(), strings.TrimSuffix(word, "s")) {
 			return t, nil

@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/internal/taskrun/status"
 )
 
-// These are the feature's notes: a prediction for a run that does not exist yet, and the API server's rejection of an adoption.
+// These are the feature's notes: a prediction for a run that does not exist yet, and why an adoption failed.
 type (
 	prediction    struct{ mayShareFiles bool } // the PipelineRun has crds.PrestartSharedFiles
 	adoptionError struct{ err error }
@@ -53,13 +53,14 @@ func revise(pl *plan.Planner, p plan.Plan) plan.Plan {
 }
 
 // adoptPod makes a waiting pod the attempt's pod and releases its steps, in one patch. UID and
-// Version are preconditions.
+// Version are preconditions. It first checks that nothing has changed that the pod has read.
 type adoptPod struct {
 	Name     string
 	UID      types.UID
 	Version  string
 	Owners   []metav1.OwnerReference
 	Deadline int64
+	Ordinary *corev1.Pod // the pod that the run would otherwise create
 	adoption
 }
 
@@ -90,7 +91,7 @@ func planAdoption(pl *plan.Planner, built pod.Output) (adoptPod, error) {
 	case owner == nil || parent == nil || owner.UID != parent.UID:
 		return adoptPod{}, errors.New("it was created for another run")
 	case notes.Get[adoptionError](pl.Notes).err != nil:
-		return adoptPod{}, fmt.Errorf("the API server rejected its adoption: %w", notes.Get[adoptionError](pl.Notes).err)
+		return adoptPod{}, notes.Get[adoptionError](pl.Notes).err
 	case len(built.Claims) > 0:
 		return adoptPod{}, errors.New("the run needs its own PVCs")
 	}
@@ -116,7 +117,7 @@ func planAdoption(pl *plan.Planner, built pod.Output) (adoptPod, error) {
 	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
 	return adoptPod{
 		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
-		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl), adoption: changes,
+		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl), Ordinary: built.Pod, adoption: changes,
 	}, nil
 }
 
@@ -158,8 +159,6 @@ func podProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 		return "it cannot start: " + stuck
 	case pod.CreationTimestamp.After(now): // adoption extends the pod's deadline by the pod's age, which would be negative
 		return "its creation time is in the future"
-	case mayAwaitMissingVolume(pod, now):
-		return "it may be waiting for a Secret or ConfigMap that did not exist"
 	case awaitsRootCheck(pod):
 		return "its steps may be unable to create their working directories"
 	case status.ImageVolumeWasStripped(pod):
@@ -174,17 +173,4 @@ func awaitsRootCheck(pod *corev1.Pod) bool {
 		s := status.ContainerStatus(pod, c.Name)
 		return slices.Contains(c.Command, requireRootFlag) && s.State.Terminated == nil
 	})
-}
-
-// slowMountAfter is how long a waiting pod may take to mount its volumes and start its sandbox.
-const slowMountAfter = 10 * time.Second
-
-// mayAwaitMissingVolume reports whether the pod may be stuck on a Secret or ConfigMap that an earlier
-// task creates. The kubelet retries such a mount with a backoff of up to two minutes.
-func mayAwaitMissingVolume(pod *corev1.Pod, now time.Time) bool {
-	noSandbox := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
-	})
-	return noSandbox && now.Sub(pod.CreationTimestamp.Time) > slowMountAfter &&
-		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Secret != nil || v.ConfigMap != nil })
 }

@@ -36,7 +36,7 @@ func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelW
 func lateAnnotations() []string {
 	return []string{
 		layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
-		crds.AnnotationFailures, crds.AnnotationCreatedAt,
+		crds.AnnotationFailures, crds.AnnotationCreatedAt, crds.AnnotationPodInputs,
 	}
 }
 
@@ -50,7 +50,7 @@ func waitingPod(built pod.Output, mayShareFiles bool) *corev1.Pod {
 		return nil
 	}
 	p := waitingForm(built, nil)
-	if runsSidecars(predicted) || hasEarlyPlaceholder(p) || readsLateMetadata(predicted) || readsOptionalObject(predicted) || shared.changedEarlyBy(p) {
+	if runsSidecars(predicted) || hasEarlyPlaceholder(p) || readsLateMetadata(predicted) || shared.changedEarlyBy(p) {
 		return nil
 	}
 	p.Annotations[crds.AnnotationPodHash] = hashPod(p)
@@ -170,38 +170,3 @@ func readsLateMetadata(p *corev1.Pod) bool {
 			field == "metadata.annotations" && (key == "" || slices.Contains(lateAnnotations(), key))
 	})
 }
-
-// readsOptionalObject reports whether the pod has an optional reference to a Secret, a ConfigMap or a trust bundle. The kubelet
-// waits for a required object, but starts a container without an optional one, which an earlier task may yet create.
-func readsOptionalObject(p *corev1.Pod) bool {
-	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		if slices.ContainsFunc(c.Env, isOptionalEnv) || slices.ContainsFunc(c.EnvFrom, isOptionalEnvFrom) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
-		return v.Name != pod.ClusterCAVolume && isOptionalVolume(v) // OpenShift's operator creates those ConfigMaps, and no step reads them
-	})
-}
-
-func isOptionalEnv(variable corev1.EnvVar) bool {
-	from := variable.ValueFrom
-	return from != nil &&
-		(from.SecretKeyRef != nil && isTrue(from.SecretKeyRef.Optional) || from.ConfigMapKeyRef != nil && isTrue(from.ConfigMapKeyRef.Optional))
-}
-
-func isOptionalEnvFrom(from corev1.EnvFromSource) bool {
-	return from.SecretRef != nil && isTrue(from.SecretRef.Optional) || from.ConfigMapRef != nil && isTrue(from.ConfigMapRef.Optional)
-}
-
-func isOptionalVolume(v corev1.Volume) bool {
-	return v.Secret != nil && isTrue(v.Secret.Optional) || v.ConfigMap != nil && isTrue(v.ConfigMap.Optional) ||
-		v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, isOptionalProjection)
-}
-
-func isOptionalProjection(p corev1.VolumeProjection) bool {
-	return p.Secret != nil && isTrue(p.Secret.Optional) || p.ConfigMap != nil && isTrue(p.ConfigMap.Optional) ||
-		p.ClusterTrustBundle != nil && isTrue(p.ClusterTrustBundle.Optional)
-}
-
-func isTrue(flag *bool) bool { return flag != nil && *flag }

@@ -29,7 +29,7 @@ func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1
 		return nil, err
 	}
 	p := r.DryRun(predicted)
-	if p.API.Adopter == nil || !plan.Manages(p.Config.ManagedBy, run) {
+	if p.API.Adopter == nil || p.API.Core == nil || !plan.Manages(p.Config.ManagedBy, run) {
 		return nil, nil //nolint:nilnil // an ineligible task is not an error
 	}
 	p.Notes.Put(note)
@@ -46,6 +46,9 @@ func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1
 	for _, action := range next.Actions {
 		if create, ok := action.(plan.CreatePod); ok {
 			if applies, err := mayApplyFSGroup(ctx, p, create.Pod); applies {
+				return nil, err
+			}
+			if err := pinImages(ctx, p, create.Pod); err != nil {
 				return nil, err
 			}
 			return create.Pod, nil
@@ -93,16 +96,24 @@ func mayApplyFSGroup(ctx context.Context, p *taskrun.Pass, waiting *corev1.Pod) 
 	return false, nil
 }
 
-var errNoAdopter = errors.New("cannot adopt the run's waiting pod: the Client must implement Adopter")
+var errNoAdopter = errors.New("cannot adopt the run's waiting pod: the Client must be or embed an *APIClient")
 
 // Perform reads the pod for the next plan if the patch fails with a known outcome. The kubelet may have
 // updated the pod, or an earlier reconcile may have adopted it.
 func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, err error) {
+	if p.API.Adopter == nil || p.API.Core == nil {
+		return false, errNoAdopter
+	}
+	switch because, err := changedInput(ctx, p, a.Ordinary); {
+	case err != nil:
+		return false, err
+	case because != "":
+		p.Event(corev1.EventTypeNormal, "WaitingPodReplaced", "the prestarted pod is replaced, because "+because)
+		p.Notes.Put(adoptionError{errors.New(because)})
+		return true, nil
+	}
 	if replan, err := p.BeforePodStarts(ctx, p.Waiting); replan || err != nil {
 		return replan, err
-	}
-	if p.API.Adopter == nil {
-		return false, errNoAdopter
 	}
 	if err := p.CheckStillActive(); err != nil {
 		return false, err
@@ -126,7 +137,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 		return false, nil
 	case call.UnlessGone(err) == nil:
 	case call.IsAnswer(err), call.WebhookAway(err):
-		p.Notes.Put(adoptionError{err})
+		p.Notes.Put(adoptionError{fmt.Errorf("the API server rejected its adoption: %w", err)})
 	default:
 		return false, err
 	}

@@ -3,6 +3,7 @@
 //  1. A PipelineRun predicts its next TaskRuns (upcoming.go).
 //  2. The released package prestart decides which of them get a waiting pod, and asks [Pod] to build it (pod.go).
 //  3. The real TaskRun adopts that pod, or replaces it (adopt.go). Until then, entrypoint/await.go holds back the steps.
+//     It replaces the pod if an object or an image tag that the pod has read may have changed (inputs_api.go).
 package waiting
 
 import (
