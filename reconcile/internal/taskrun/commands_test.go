@@ -31,7 +31,7 @@ func (w *world) addCommands() {
 		"pod":       {Run: w.doPod, Options: []string{"phase", "reason", "node", "ago"}, TakesInput: true},
 		"container": {Run: w.doContainer, TakesInput: true},
 		"log":       {Run: w.doLog, TakesInput: true},
-		"prestart":  {Run: w.doPrestart, Options: []string{"value"}, TakesInput: true},
+		"prestart":  {Run: w.doPrestart, Options: []string{"value"}, TakesInput: true, Reconciles: true},
 		"result":    {Run: w.doResult, Options: []string{"repeat"}, TakesInput: true},
 		"notify":    {Run: w.doNotify},
 		"before":    {Run: w.doBefore, TakesInput: true, InputIsCommand: true},
