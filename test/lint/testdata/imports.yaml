@@ -47,8 +47,8 @@ internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/r
 internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
 internal/network/logins: []
 internal/network/plainhttp: []
-webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, reconcile/variables, test/simulation/apiserver,
-  test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
+webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, internal/base/pac, internal/base/velero,
+  reconcile/variables, test/simulation/apiserver, test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
 webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
@@ -68,6 +68,7 @@ reconcile/internal/describe: [crds]
 reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/failedlog,
   reconcile/internal/features/failures, reconcile/internal/features/groups, reconcile/internal/features/local, reconcile/internal/features/masking,
   reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces, reconcile/internal/features/reserve, reconcile/internal/features/reuse,
+  reconcile/internal/features/restores,
   reconcile/internal/features/takeover, reconcile/internal/features/usage, reconcile/internal/features/waiting, reconcile/internal/pipelinerun,
   reconcile/internal/taskrun]
 reconcile/internal/features/caches: [crds, crds/validation, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
@@ -100,6 +101,8 @@ reconcile/internal/features/registryworkspaces: [crds, crds/reference, internal/
   reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
 reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
   reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/features/restores: [crds, internal/base/velero, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure,
+  reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan]
 reconcile/internal/features/reuse: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/privatevolume,
   internal/base/pure, internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
   reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
@@ -184,7 +187,8 @@ reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile
   workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo,
   reconcile/variables]
-reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/yamlread, internal/origin, reconcile/variables]
+reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,
+  reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
 reconcile/taskrun: [crds, internal/base/imageconfig, internal/network/imagelookup, reconcile, reconcile/call, reconcile/concurrency,
   reconcile/internal/features, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/resolution]
@@ -336,6 +340,7 @@ internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/caches
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
+internal/base/velero: []
 internal/base/cachespec: []
 internal/base/privatevolume: []
 internal/base/pure: []
@@ -392,7 +397,7 @@ test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark,
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/testcluster, webhook]
 test/publish: []
-test/pullrequests: [test/util/require, test/util/testcluster, test/util/testimage]
+test/pullrequests: [test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [crds/validation, webhook]
