@@ -94,7 +94,7 @@ func runController(ctx context.Context, on simulation.Machine, collector http.Ro
 		Random:    on.Random,
 		Handling:  on.Handling,
 		Collector: collector,
-		Registry:  unreachable{},
+		Registry:  on.Registry,
 	}, wiring)
 }
 

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"millrace/test/util/testimage"
 )
 
 // gatedPipelineRun returns a PipelineRun whose first task, "a", blocks until openGate is called and then writes the given
@@ -110,22 +112,60 @@ func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 	}
 }
 
-// The manual lists this among the risks of prestart.
-func TestOnlyAnOrdinaryPodGetsTheVariablesOfANewService(t *testing.T) {
+// The test changes each input in the place of the task "a", once the pods of the later tasks have read it.
+func TestPrestartedTaskSeesWhatAnEarlierTaskDeployed(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	image := "registry.test/" + s.name + "/app:dev" // its pull policy is IfNotPresent, and no node has it yet
+	push := func(version string) { testimage.Load(t, testimage.Debian(t, nil, map[string]string{"version": version}), image) }
+	push("good")
+	s.must("create", "configmap", "app", "--from-literal=CONFIG=good")
+	s.must("create", "secret", "generic", "app", "--from-literal=LOGIN=good")
+	s.must("create", "configmap", "steady", "--from-literal=CONFIG=steady")
+	s.create(gatedPipelineRun("r", true, "", `
+    - name: env
+      runAfter: [a]
+      taskSpec:
+        steps: [{name: s, image: busybox, envFrom: [{configMapRef: {name: app}}, {secretRef: {name: app}}], script: 'echo $CONFIG $LOGIN'}]
+    - name: file
+      runAfter: [a]
+      taskSpec:
+        volumes: [{name: v, secret: {secretName: app}}]
+        steps: [{name: s, image: busybox, volumeMounts: [{name: v, mountPath: /login, subPath: LOGIN}], script: cat /login}]
+    - {name: image, runAfter: [a], taskSpec: {steps: [{name: s, image: "`+image+`", script: cat /version}]}}
+    - name: steady
+      runAfter: [a]
+      taskSpec:
+        steps: [{name: s, image: busybox, envFrom: [{configMapRef: {name: steady, optional: true}}], script: 'echo $CONFIG'}]`))
+	want, waiting := map[string]string{"env": "broken broken", "file": "broken", "image": "broken", "steady": "steady"}, map[string]string{}
+	for task := range want {
+		waiting[task] = s.untilWaitingPod("r-" + task)
+	}
+	s.must("patch", "configmap/app", "-p", `{"data":{"CONFIG":"broken"}}`)
+	s.must("patch", "secret/app", "-p", `{"stringData":{"LOGIN":"broken"}}`)
+	push("broken")
+	s.openGate("r", 0)
+	s.untilPipelineRun("r", "Succeeded")
+	for task, log := range want {
+		if got := s.must("logs", "r-"+task+"-pod", "-c", "step-s"); got != log {
+			t.Errorf("the task %s logged %q, want %q", task, got, log)
+		}
+	}
+	s.wantField("pod/r-steady-pod", ".metadata.uid", waiting["steady"])
+}
+
+func TestPrestartedTaskGetsTheVariablesOfANewService(t *testing.T) {
 	slow(t)
 	t.Parallel()
 	s := newSpace(t)
-	const next = `
-    - {name: b, runAfter: [a], taskSpec: {steps: [{name: s, image: busybox, script: 'echo "${APP_SERVICE_PORT-unset}"'}]}}`
-	s.create(gatedPipelineRun("early", true, "", next) + gatedPipelineRun("plain", false, "", next))
-	s.untilWaitingPod("early-b")
+	s.create(gatedPipelineRun("r", true, "", `
+    - {name: b, runAfter: [a], taskSpec: {steps: [{name: s, image: busybox, script: 'echo "${APP_SERVICE_PORT-unset}"'}]}}`))
+	s.untilWaitingPod("r-b")
 	s.must("create", "service", "clusterip", "app", "--tcp=8080")
-	for _, run := range []struct{ name, want string }{{"early", "unset"}, {"plain", "8080"}} {
-		s.openGate(run.name, 0)
-		s.untilPipelineRun(run.name, "Succeeded")
-		if got := s.must("logs", run.name+"-b-pod", "-c", "step-s"); got != run.want {
-			t.Errorf("%s: got the port %q, want %q", run.name, got, run.want)
-		}
+	s.openGate("r", 0)
+	s.untilPipelineRun("r", "Succeeded")
+	if got := s.must("logs", "r-b-pod", "-c", "step-s"); got != "8080" {
+		t.Errorf("got the port %q, want 8080", got)
 	}
 }
 

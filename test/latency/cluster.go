@@ -99,7 +99,7 @@ type side struct {
 func (s side) create(ctx context.Context, kind, name string, spec object) error {
 	apiVersion, path := s.collection(kind)
 	metadata := object{"name": name, "labels": s.labels}
-	if s.name == prestart && kind == crds.KindPipelineRun {
+	if (s.name == prestart || s.name == baseline) && kind == crds.KindPipelineRun {
 		metadata["annotations"] = object{crds.AnnotationPrestart: crds.PrestartSharedFiles}
 	}
 	body, err := json.Marshal(object{"apiVersion": apiVersion, "kind": kind, "metadata": metadata, "spec": spec})

@@ -21,6 +21,7 @@ const (
 	released = "Release"
 	current  = "Millrace"
 	prestart = "With prestart"
+	baseline = "Baseline with prestart"
 )
 
 // A comparison runs benchmark workloads on several setups ("sides"), such as bare pods, Millrace and Tekton. Each controller has its own local cluster.
@@ -36,6 +37,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
 	ours := flags.String("current", "", "kubeconfig of a devcluster that runs this checkout")
 	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs an earlier release (optional)")
+	base := flags.String("baseline", "", "kubeconfig of a devcluster that runs another commit, to measure with prestart (optional)")
 	theirs := flags.String("tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
 	variant := flags.String("variant", "", "text to add to the Kubernetes version in the title")
 	builds := flags.Int("builds", activeBuilds, "how many builds the workload scale starts")
@@ -52,7 +54,9 @@ func comparePipelines(ctx context.Context, args []string) error {
 	}
 	// The setups are measured in this order, which alternates between this checkout's cluster and the other clusters.
 	clusters := map[string]*cluster{}
-	for _, each := range []struct{ name, kubeconfig string }{{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {prestart, *ours}} {
+	for _, each := range []struct{ name, kubeconfig string }{
+		{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {baseline, *base}, {prestart, *ours},
+	} {
 		if each.kubeconfig == "" {
 			continue
 		}
@@ -113,7 +117,7 @@ func (c *comparison) runAll(ctx context.Context, selected []workload) (measured 
 // sidesOf returns the setups that do a workload.
 func (c *comparison) sidesOf(w workload) (sides []benchmark.Side) {
 	for i, s := range c.sides {
-		if slices.Contains(w.without, s.name) {
+		if slices.Contains(w.without, s.name) || s.name == baseline && slices.Contains(w.without, prestart) {
 			continue
 		}
 		sides = append(sides, benchmark.Side{

@@ -7,6 +7,7 @@
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale
 #   BUILDS=300          the builds that scale starts; the number of completed ones changes in proportion
 #   RELEASED=0          leave out the earlier release
+#   BASELINE=COMMIT     measure that commit with prestart, instead of the earlier release without it
 #   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
 #   WRITE=1             update results.json and bench/README.md for this Kubernetes version
@@ -19,7 +20,7 @@ export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
 export APISERVER_ARGS='--etcd-compaction-interval=0 --feature-gates=DetectCacheInconsistency=false'
 if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
 current=race-$port released=race-$((port + 1))
-release=675f8b8e
+release=${BASELINE:-675f8b8e} side=${BASELINE:+baseline}
 dir=.build/pipeline
 
 case ${IMAGE_VOLUMES:-1} in
@@ -32,6 +33,7 @@ case ${RELEASED:-1} in
   0) released= ;;
   *) die "RELEASED must be 0 or 1, not $RELEASED" ;;
 esac
+[ -z "$side" ] || [ -z "${WRITE:-}" ] || die "the results table has no column for BASELINE; leave out WRITE"
 [ "$(id -u)" = 0 ] || die "make bench WHAT=pipeline starts clusters, which needs root"
 
 build() {
@@ -40,10 +42,10 @@ build() {
   go build -o .build/bin/latency ./test/latency
   make --silent .build/bin/kwok
   make image PLATFORM="$platform"
-  if [ -n "$released" ] && ! [ -e $dir/$release/.build/image/index.json ]; then
-    mkdir -p $dir/$release
-    git archive $release | tar -x -C $dir/$release
-    make -C $dir/$release image PLATFORM="$platform" VERSION=$release
+  if [ -n "$released" ] && ! [ -e "$dir/$release/.build/image/index.json" ]; then
+    mkdir -p "$dir/$release"
+    git archive "$release" | tar -x -C "$dir/$release"
+    make -C "$dir/$release" image PLATFORM="$platform" VERSION="$release"
   fi
 }
 
@@ -55,7 +57,8 @@ cluster() (
   eval "$(devcluster/env.sh)"
   image=$(devcluster/load-image.sh "$3/.build/image")
   cd "$3"
-  install_millrace "$image" ENTRYPOINT_MODE=$mode RESOLVER_ALLOWED_HOSTS=10.99.0.1
+  # The cluster's image server replaces every registry. Prestart looks up image tags there.
+  install_millrace "$image" ENTRYPOINT_MODE=$mode REGISTRY_MIRROR=http://10.99.0.1:5000 RESOLVER_ALLOWED_HOSTS=10.99.0.1
 )
 
 kubeconfig() (
@@ -80,7 +83,7 @@ exec 6>$dir/lock
 flock 6
 {
   build
-  if [ -n "$released" ]; then cluster "$released" $((port + 1)) $dir/$release; fi &
+  if [ -n "$released" ]; then cluster "$released" $((port + 1)) "$dir/$release"; fi &
   cluster "$current" "$port" .
   wait $!
 } >&2 6>&-
@@ -89,7 +92,7 @@ sleep 1
 flock -s 6
 exec 6>&-
 
-.build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+-released "$(kubeconfig "$released")"} \
+.build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+"-${side:-released}" "$(kubeconfig "$released")"} \
   -variant "$variant${BUILDS:+, $BUILDS builds}" ${BUILDS:+-builds "$BUILDS"} \
   ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
   ${WRITE:+-results test/latency/results.json -write-docs bench/README.md}

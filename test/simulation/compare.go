@@ -73,7 +73,11 @@ func compareOutcomes(workload string, want, got map[string]outcome, at time.Dura
 }
 
 func differences(workload string, want, got map[string]outcome, at time.Duration) (found []Violation) {
-	for _, key := range slices.Sorted(maps.Keys(want)) {
+	keys := want
+	if workload == "reuse key" { // if neither retest reuses, each order has all wanted TaskRuns, and only an extra one shows it
+		keys = merged(want, got)
+	}
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		w, g := want[key], got[key]
 		if w == g || w.Gone && g.Gone {
 			continue

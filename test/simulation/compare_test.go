@@ -15,10 +15,11 @@ func TestRetestsMaySwapOnlyAsAWhole(t *testing.T) {
 		"swapped":          {"reuse key", swapped, 0},
 		"another workload": {"rerun", swapped, 1},
 		"both reuse":       {"reuse key", map[string]outcome{"blue/p-1-last": failedOnce, "blue/p-2-last": failedOnce}, 1},
+		"neither reuses":   {"reuse key", merged(want, swapped), 1},
 		"swapped, with a second pod": {
-			"reuse key", map[string]outcome{"blue/p-2-last": failedOnce, "blue/p-1-top": {Reason: succeeded, Pods: 2}, "blue/p-1-last": failedOnce}, 1,
+			"reuse key", map[string]outcome{"blue/p-2-last": failedOnce, "blue/p-1-top": {Reason: succeeded, Pods: 2}, "blue/p-1-last": failedOnce}, 2,
 		},
-		"swapped, with another result": {"reuse key", map[string]outcome{"blue/p-2-last": ran, "blue/p-1-top": ran, "blue/p-1-last": failedOnce}, 2},
+		"swapped, with another result": {"reuse key", map[string]outcome{"blue/p-2-last": ran, "blue/p-1-top": ran, "blue/p-1-last": failedOnce}, 3},
 	} {
 		if got := compareOutcomes(tc.workload, want, tc.got, 0); len(got) != tc.violations {
 			t.Errorf("%s: got the violations %v, want %d", name, got, tc.violations)

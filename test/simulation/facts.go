@@ -32,11 +32,12 @@ type Facts struct {
 
 	start, faultsEnd, quietStart, end time.Time // when the simulation began, faults stopped, the idle period began, and the simulation ended; zero until then
 
-	runs      map[types.UID]*Run
-	pods      []*Pod // in order of creation
-	podsByUID map[types.UID]*Pod
-	pvcExists map[types.NamespacedName]bool
-	builds    []*build // the runs that the workload Trust has drawn, in order of creation
+	runs        map[types.UID]*Run
+	pods        []*Pod // in order of creation
+	podsByUID   map[types.UID]*Pod
+	pvcExists   map[types.NamespacedName]bool
+	imagePushes map[string][]time.Time // see World.pushImage
+	builds      []*build               // the runs that the workload Trust has drawn, in order of creation
 
 	objectCounts   map[string]int    // number of objects of each resource at the end; only pods with a TaskRun label are counted
 	latestVersions map[string]uint64 // each resource's latest resourceVersion at the final metrics scrape
@@ -87,7 +88,7 @@ func newFacts(p Plan, c Config) *Facts {
 		config: c, start: time.Now(), faultless: p.Chaos == 0 && p.Crash == nil && p.StaleRestart == nil && p.MissedEvent == nil,
 		runs: map[types.UID]*Run{}, podsByUID: map[types.UID]*Pod{}, pvcExists: map[types.NamespacedName]bool{},
 		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, gone: map[string]bool{}, renewed: map[string]time.Time{},
-		ranges: map[string]string{},
+		ranges: map[string]string{}, imagePushes: map[string][]time.Time{},
 	}
 }
 

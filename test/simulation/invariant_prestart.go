@@ -65,6 +65,43 @@ func sameValues(c checker) {
 	})
 }
 
+// sameInputs checks invariant I22b. A waiting pod may read an object at any time after its creation, so no change may fall between that and
+// the creation of its TaskRun. The pod must also pull by digest, or its node would keep the old image under the tag.
+func sameInputs(c checker) {
+	changes := map[string][]time.Time{} // by resource and key; Services have no name in the key, because a pod reads them all
+	c.on(apiserver.Exchange.Committed, func(e apiserver.Exchange) {
+		switch e.Resource {
+		case "configmaps", "secrets":
+			changes[e.Resource+" "+e.Key.String()] = append(changes[e.Resource+" "+e.Key.String()], e.At)
+		case "services":
+			changes["services "+e.Key.Namespace] = append(changes["services "+e.Key.Namespace], e.At)
+		}
+	})
+	c.onRestore(func(apiserver.Backup) { clear(changes) }) // a restore erases the evidence of a change
+	c.onStep(func(s kubelet.StepStart, pod *Pod) {
+		if !pod.prestarted || pod.run == nil {
+			return
+		}
+		step := pod.last.Spec.Containers[slices.IndexFunc(pod.last.Spec.Containers, func(c corev1.Container) bool { return c.Name == s.Container })]
+		read := []string{"services " + pod.key.Namespace}
+		for _, from := range step.EnvFrom {
+			if from.ConfigMapRef != nil {
+				read = append(read, "configmaps "+keyOf(pod.key.Namespace, from.ConfigMapRef.Name).String())
+			} else {
+				read = append(read, "secrets "+keyOf(pod.key.Namespace, from.SecretRef.Name).String())
+			}
+		}
+		for _, object := range read {
+			if slices.ContainsFunc(changes[object], func(at time.Time) bool { return at.After(pod.created) && at.Before(pod.run.created) }) {
+				c.reportf("%s of %s runs, although %s changed while the pod waited", s.Container, pod, object)
+			}
+		}
+		if name, push := parseImage(step.Image); push < count(c.imagePushes[name], pod.run.created.After) {
+			c.reportf("%s of %s runs %s, want the digest of the last push before its TaskRun", s.Container, pod, step.Image)
+		}
+	})
+}
+
 // expectedInputs computes from a TaskRun what a step must receive: its args followed by the words of its script, and its env. Both are nil for an unknown step.
 func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env map[string]string) {
 	steps := cmp.Or(run.Spec.TaskSpec, run.Status.TaskSpec, &crds.TaskSpec{}).Steps

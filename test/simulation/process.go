@@ -26,6 +26,7 @@ type Machine struct {
 	PodName    string
 	RestConfig *rest.Config
 	Listener   net.Listener
+	Registry   http.RoundTripper
 	Random     func(use string) rand.Source
 	// Handling must be called before the event handlers of a resource run, so that the simulation can stall them.
 	Handling func(resource string)
@@ -69,6 +70,7 @@ func (w *World) start(pod string) {
 			PodName:    pod,
 			RestConfig: &rest.Config{Host: "http://apiserver", Transport: transport},
 			Listener:   p.listener,
+			Registry:   imageRegistry{w},
 			Random:     func(use string) rand.Source { return w.Plan.Seed.Source("random", actor, use) },
 			Handling:   func(resource string) { w.handling(ctx, p, resource) },
 		})

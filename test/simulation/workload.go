@@ -25,10 +25,11 @@ type Workload struct {
 	podRisk   float64 // multiplies the probability of random pod faults; default: 1
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
-	brief    bool          // stop after Duration, without waiting for runs to complete
-	registry bool          // pass workspaces through an OCI registry, as if Plan.Registry were set
-	quick    bool          // deliver watch events with almost no latency
-	check    func(checker) // an extra check, in addition to the invariants
+	brief       bool          // stop after Duration, without waiting for runs to complete
+	registry    bool          // pass workspaces through an OCI registry, as if Plan.Registry were set
+	quick       bool          // deliver watch events with almost no latency
+	noWatchList bool          // the controller fills its caches from lists, so it gets no watch event for an unchanged object
+	check       func(checker) // an extra check, in addition to the invariants
 }
 
 // The randomized workloads.

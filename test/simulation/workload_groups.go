@@ -55,6 +55,23 @@ func queueWorkloads() []Workload {
 	}
 }
 
+// QueuedAcrossRestart names the scenario in which a restarted controller knows a queued run only from a list. It has a watch event
+// for an older run, which is still resolving when the group's slot becomes free.
+const QueuedAcrossRestart = "concurrency group: queued across a restart"
+
+func queuedAcrossRestart(w *World) {
+	member := func(work time.Duration) manifest {
+		return lasting(work).annotated(group(1, crds.ConcurrencyQueue)).expecting(Expect{Reason: succeeded, Work: 2 * time.Minute})
+	}
+	w.submits(soon, "blue", "holder", member(40*time.Second))
+	w.joinsAfterResolving(soon+2*time.Second, "blue", "old", slowRun{policy: crds.ConcurrencyQueue, inherits: true, delay: 55 * time.Second})
+	w.submits(soon+4*time.Second, "blue", "new", member(time.Second))
+	w.restarts(soon + 10*time.Second)
+	w.Agenda.After(soon+30*time.Second, func() {
+		w.run("taskruns", "blue", "old").patch(`{"metadata":{"annotations":{"example.com/note":"x"}}}`)
+	})
+}
+
 // group returns the annotations of the concurrency group with this limit and policy.
 func group(limit int, policy string) map[string]string {
 	return map[string]string{

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -20,6 +21,11 @@ func prestartWorkloads() []Workload {
 		{Name: "prestart: results", Users: one(chainOfResults)},
 		{Name: "prestart: a replaced pod", Users: one(resultWithReference)},
 		{Name: "prestart: a failure", Users: one(failureBeforeTwoTasks)},
+		{Name: "prestart: changed inputs", Users: func(w *World) {
+			for _, what := range deployments() {
+				w.deploysBeforeVerifying(soon, what, what)
+			}
+		}},
 		{Name: "prestart: quota", Users: func(w *World) { w.competesWithWaitingPod(time.Minute, w.limitsPods(true)) }},
 		{Name: "prestart: a full node", Users: func(w *World) { w.competesWithWaitingPod(time.Minute, w.limitsPods(false)) }},
 	}
@@ -59,8 +65,41 @@ func prestartUsers(w *World) {
 		w.prestartsInTight(at("tight")+time.Duration(i)*3*time.Second, name, w.drawn(tight, name, what), pods)
 	}
 	w.competesWithWaitingPod(prestartDuration-time.Second, pods)
+	w.deploysBeforeVerifying(at("deploy"), "deploys", pick(w.dice("deploy"), "what", deployments()...))
+	w.racesDeadline(at("deadline"), "deadlines", "race")
 	w.crashesNearWaitingPod(at("crash"), 0)
 	w.crashesNearWaitingPod(at("failover")/2, time.Minute)
+}
+
+// deployments returns what the first task of deploysBeforeVerifying can change.
+func deployments() []string { return []string{"configmaps", "secrets", "services", "image"} }
+
+// deploysBeforeVerifying creates a PipelineRun with the tasks "deploy" and "verify". While the pod of "verify" waits, it changes an
+// input of that pod, as "deploy" would.
+func (w *World) deploysBeforeVerifying(at time.Duration, ns, what string) {
+	app, verify := keyOf(ns, "app"), pipelineTask("verify").after("deploy")
+	step, ref := &verify.TaskSpec.Steps[0], corev1.LocalObjectReference{Name: app.Name}
+	step.Image = "registry.example.com/app-" + ns
+	step.EnvFrom = []corev1.EnvFromSource{
+		{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: ref}}, {SecretRef: &corev1.SecretEnvSource{LocalObjectReference: ref}},
+	}
+	w.configMap(ns, app.Name, nil)
+	w.provides(0, "secret", ns, "secrets", &corev1.Secret{ObjectMeta: named(ns, app.Name)})
+	const work = 6 * time.Second
+	w.submits(at, ns, "p", pipelineRun(pipelineTask("deploy", sleeping(work)), verify).annotated(prestarting()).
+		expecting(Expect{Reason: succeeded, Work: work, TaskWork: work, Runs: once("deploy", "verify")}))
+	waits := func(e apiserver.Exchange) bool { return podCreated(e) && e.Key.Namespace == ns && isWaiting(e.After) }
+	w.afterNext(waits, w.dice(ns).delay(0, work/2, "deployed"), func(apiserver.Exchange) {
+		switch what {
+		case "image":
+			w.pushImage("app-" + ns)
+		case "services":
+			spec := corev1.ServiceSpec{ClusterIP: "10.96.0.2", Ports: []corev1.ServicePort{{Port: 80}}}
+			_, _ = w.user.Create(what, &corev1.Service{ObjectMeta: named(ns, app.Name), Spec: spec})
+		default:
+			_, _ = w.user.Patch(what, "", app, `{"data":{"version":"Mg=="}}`)
+		}
+	})
 }
 
 // prestartsAndInterferes creates a PipelineRun, and often cancels, deletes or recreates it.
@@ -86,6 +125,14 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 		return e.Resource == "pods" && (isWaiting(e.Before) || isWaiting(e.After))
 	}
 	w.crashesAfter(kind, waits, at, w.dice("down for "+downtime.String()).delay(0, 3*time.Second, kind), downtime)
+}
+
+// LateQuota names the scenario in which a pod lacks quota just over recoveryTime after the controller's first writes. If a plan restarts the
+// controller at those, invariant I25 applies again only seconds before that pod arrives.
+const LateQuota = "prestart: quota after a late start"
+
+func lateQuota(w *World) {
+	w.competesWithWaitingPod(w.workload.Duration-10*time.Second, w.limitsPods(true))
 }
 
 // tight is the namespace in which only two pods can run at once.

@@ -116,7 +116,7 @@ func newWorld(p Plan, c Config) *World {
 		},
 		PodLog:      "retrying in 1s: the registry is slow\n",
 		PageCap:     5,
-		NoWatchList: p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
+		NoWatchList: w.workload.noWatchList || p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
 	})
 	w.kubelet = kubelet.New(kubelet.Config{
 		Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf, Files: w.newStorage(),

@@ -515,7 +515,7 @@ func Mutations() []Mutation {
 `,
 		},
 	}, slices.Concat(concurrencyMutations(), fileMutations(), rerunMutations(), trustMutations(), cleanupMutations(),
-		prestartMutations(), controlMutations(), quotaMutations())...)
+		prestartMutations(), controlMutations(), quotaMutations(), timeoutMutations(), edgeMutations())...)
 }
 
 // distinctPlans returns the simulation plans that the given mutations are tested with, without duplicates.

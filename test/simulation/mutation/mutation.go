@@ -18,6 +18,8 @@ type Mutation struct {
 	Dir, Old, New string
 	// Plans lists the simulations to run, in order, until one detects the bug.
 	Plans []simulation.Plan
+	// Compare also compares the outcomes of each plan with those of its workload without the plan's fault.
+	Compare bool
 	// CaughtBy is the invariant that must detect the mutation.
 	CaughtBy string
 }
@@ -35,6 +37,9 @@ func (m Mutation) String() string {
 func summarizePlan(p simulation.Plan) string {
 	if p.StaleRestart != nil {
 		return fmt.Sprintf("%s, and a restart with stale %s", p.Workload, p.StaleRestart.Resource)
+	}
+	if p.Crash != nil {
+		return p.Workload + ", and a crash"
 	}
 	if p.Sharded {
 		return p.Workload + ", with shards"

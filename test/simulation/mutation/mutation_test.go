@@ -88,8 +88,11 @@ func TestEachMutationIsCaught(t *testing.T) {
 	}
 	binary := buildMutatedBinary(t)
 	built := time.Since(start)
-	queue := make(chan func(), len(mutations)+1)
-	queue <- func() { runControl(t, binary, distinctPlans(mutations)) }
+	queue := make(chan func(), len(mutations)+2)
+	for _, compare := range []bool{false, true} {
+		plans := distinctPlans(slices.DeleteFunc(slices.Clone(mutations), func(m Mutation) bool { return m.Compare != compare }))
+		queue <- func() { runControl(t, binary, simulation.Batch{Plans: plans, Compare: compare}) }
+	}
 	var caught atomic.Int64
 	for _, m := range mutations {
 		queue <- func() {
@@ -114,9 +117,9 @@ func TestEachMutationIsCaught(t *testing.T) {
 }
 
 // runControl checks that the simulations violate no invariant while no mutation is active.
-func runControl(t *testing.T, binary string, all []simulation.Plan) {
+func runControl(t *testing.T, binary string, all simulation.Batch) {
 	t.Helper()
-	for _, result := range runPlans(t, binary, "", simulation.Batch{Plans: all}) {
+	for _, result := range runPlans(t, binary, "", all) {
 		if len(result.Violations) > 0 {
 			t.Errorf("with no mutation active:\n%s", describe(result))
 		}
@@ -125,7 +128,7 @@ func runControl(t *testing.T, binary string, all []simulation.Plan) {
 
 func isCaught(t *testing.T, binary string, m Mutation) bool {
 	t.Helper()
-	results := runPlans(t, binary, m.Name, simulation.Batch{Plans: m.Plans, Until: m.CaughtBy})
+	results := runPlans(t, binary, m.Name, simulation.Batch{Plans: m.Plans, Compare: m.Compare, Until: m.CaughtBy})
 	if len(results) > 0 && results[len(results)-1].Violates(m.CaughtBy) {
 		if testing.Verbose() {
 			fmt.Printf("%-24s %-4s plan %d of %d, %d violations\n", m.Name, m.CaughtBy, len(results), len(m.Plans), len(results[len(results)-1].Violations))

@@ -28,6 +28,16 @@ func prestartMutations() []Mutation {
 `,
 		},
 		{
+			Name: "old-objects-adopted", Description: "a waiting pod is adopted although a ConfigMap, Secret or Service has changed", CaughtBy: "I22b",
+			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: changed inputs"),
+			Old: `!ok || version != in[name] {`, New: `!ok || version != in[name] && !mutated("old-objects-adopted") {`,
+		},
+		{
+			Name: "old-image-adopted", Description: "a waiting pod is adopted although its image tag was pushed again", CaughtBy: "I22b",
+			Dir: "reconcile/internal/features/waiting", Plans: workloadOnly("prestart: changed inputs"),
+			Old: `&& !strings.HasSuffix(*u.image, "@"+digest) {`, New: `&& !strings.HasSuffix(*u.image, "@"+digest) && !mutated("old-image-adopted") {`,
+		},
+		{
 			Name: "no-sweep", Description: "a completed PipelineRun keeps its waiting pods", CaughtBy: "I24",
 			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: a failure"),
 			Old: `len(upcoming) == 0 && !m.HasPods(run.UID) {`,

@@ -1,0 +1,54 @@
+package mutation
+
+import (
+	"millrace/test/simulation"
+	"millrace/test/simulation/apiserver"
+)
+
+// edgeMutations returns bugs that lie just outside an exemption of their invariant. They go undetected if the exemption grows.
+func edgeMutations() []Mutation {
+	var crashes []simulation.Plan
+	for write := 20; write < 60; write++ { // one of these writes reserves the failed run for a retest
+		crashes = append(crashes, simulation.Plan{Seed: seed, Workload: "reuse key", Crash: &simulation.Crash{Write: write, When: apiserver.AfterResponse}})
+	}
+	return []Mutation{
+		{ // I6b allows one reconcile for each TaskRun that a quota rejects.
+			Name: "busy-over-quota", Description: "a run that a quota blocks is also reconciled between its tries", CaughtBy: "I6b",
+			Dir: "reconcile/internal/pipelinerun", Plans: workloadOnly(simulation.PartialMatrix),
+			Old: `	p, untrusted := r.newPass(key)
+`,
+			New: `	idle := mutationFirstValue([2]any{r, key}, new(int))
+	if mutated("busy-over-quota") && *idle > 0 {
+		*idle--
+		return reconcile.Result{RequeueAfter: time.Second / 4}, nil
+	}
+	p, untrusted := r.newPass(key)
+	defer func() { *idle = 2 * len(p.Rejected) }()
+`,
+		},
+		{ // I16 allows two simultaneous retests to swap their outcomes.
+			Name: "neither-reuses", Description: "after a crash, a retest takes its own reservation for the other retest's", CaughtBy: "I16",
+			Dir: "reconcile/internal/features/reuse", Plans: crashes, Compare: true,
+			Old: `continuedBy(source), "/"); `,
+			New: `continuedBy(source)+map[bool]string{true: "-other"}[mutated("neither-reuses") && continuedBy(source) != ""], "/"); `,
+		},
+		{ // I17b dates the arrival of a run that the process knows only from a list at the run's start.
+			Name: "listed-overtakes", Description: "a run that was queued before a restart does not wait for an older run that is resolving", CaughtBy: "I17b",
+			Dir: "reconcile/concurrency", Plans: workloadOnly(simulation.QueuedAcrossRestart),
+			Old: `	var older string
+	free := g.hasFreeSlotLocked(group, q, m)
+	if free {`,
+			New: `	var older string
+	free := g.hasFreeSlotLocked(group, q, m)
+	if listed := mutationFirstValue([2]any{g, m.UID}, m.conditionMessage != ""); free && !(listed && mutated("listed-overtakes")) {`,
+		},
+		{ // I25 gives a controller time to recover from a restart with a stale cache.
+			Name: "stale-never-gives-way", Description: "waiting pods do not give way after a restart, even when the cache has caught up", CaughtBy: "I25",
+			Dir: "reconcile/prestart", Plans: []simulation.Plan{
+				{Seed: seed, Workload: simulation.LateQuota, StaleRestart: &simulation.StaleRestart{Resource: "taskruns", Seen: 2, Lost: 4}},
+			},
+			Old: `	if m.caches.podsByRun.Len(key) == 0 {`,
+			New: `	if mutated("stale-never-gives-way") && mutationFirstValue("the first process", m) != m || m.caches.podsByRun.Len(key) == 0 {`,
+		},
+	}
+}
