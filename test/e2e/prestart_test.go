@@ -116,7 +116,7 @@ func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 func TestPrestartedTaskSeesWhatAnEarlierTaskDeployed(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
-	image := "registry.test/" + s.name + "/app:dev" // its pull policy is IfNotPresent, and no node has it yet
+	image := "registry.test/" + s.ns + "/app:dev" // its pull policy is IfNotPresent, and no node has it yet
 	push := func(version string) { testimage.Load(t, testimage.Debian(t, nil, map[string]string{"version": version}), image) }
 	push("good")
 	s.must("create", "configmap", "app", "--from-literal=CONFIG=good")

@@ -72,6 +72,7 @@ func targets(results benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("`chain`, relative to Tekton", toTekton("chain", total), 0.3),
 		benchmark.AtMost("`chain` with prestart, relative to Tekton", of("chain", prestart)/of("chain", tekton), 0.2),
 		benchmark.AtMost("`typical` with prestart, relative to Tekton", of("typical", prestart)/of("typical", tekton), 0.25),
+		benchmark.AtMost("`typical` with prestart, relative to the baseline", of("typical", prestart)/of("typical", baseline), 1),
 		benchmark.AtMost("`steps`, relative to the release", of("steps", current)/of("steps", released), 1),
 		benchmark.AtMost("`build`, etcd bytes relative to Tekton", toTekton("build", etcdTotal), 0.33),
 		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),
@@ -87,7 +88,7 @@ func report(measured benchmark.Results) string {
 	if len(measured) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s\n%s", medians(measured, bare, tekton, released, current, prestart), benchmark.Verdicts(targets(measured)))
+	return fmt.Sprintf("%s\n%s", medians(measured, bare, tekton, released, current, baseline, prestart), benchmark.Verdicts(targets(measured)))
 }
 
 func section() benchmark.Section {

@@ -131,7 +131,7 @@ func (c *Config) Rows() []Row {
 			"how pods get the entrypoint: auto, image-volume or init-container; " +
 				"auto prefers image volumes (Kubernetes 1.35 or later) and falls back to an init container"},
 		{"registry-mirror", "REGISTRY_MIRROR", "registryMirror", option.Text(&c.RegistryMirror, ""),
-			"http(s)://host:port of a registry to use for all image entrypoint lookups"},
+			"http(s)://host:port of a registry to use for all lookups of image entrypoints and digests"},
 		{"tracing-endpoint", "OTEL_EXPORTER_OTLP_ENDPOINT", "tracing.endpoint", option.Text(&c.Tracing.Endpoint, ""),
 			"http(s)://host:port of an OTLP/HTTP collector, without /v1/traces; empty disables tracing"},
 		{"tracing-traces-endpoint", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "tracing.tracesEndpoint", option.Text(&c.Tracing.TracesEndpoint, ""),

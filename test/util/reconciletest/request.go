@@ -40,7 +40,7 @@ func typeOfKind(word string) (reflect.Type, error) {
 	for _, object := range []any{
 		crds.PipelineRun{}, crds.TaskRun{}, crds.CustomRun{}, crds.Pipeline{}, crds.Task{}, crds.StepAction{}, crds.ResolutionRequest{},
 		corev1.Pod{}, corev1.PersistentVolumeClaim{}, corev1.Secret{}, corev1.ServiceAccount{}, corev1.LimitRange{}, corev1.Event{},
-		appsv1.StatefulSet{}, corev1.ConfigMap{}, corev1.Service{},
+		appsv1.StatefulSet{}, corev1.ConfigMap{}, corev1.Service{}, corev1.Node{},
 	} {
 		if t := reflect.TypeOf(object); strings.EqualFold(t.Name(), strings.TrimSuffix(word, "s")) {
 			return t, nil
@@ -75,7 +75,10 @@ func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 
 // parseRequest parses a request for /api/v1/namespaces/default/RESOURCE/NAME/SUBRESOURCE, or a similar path under /apis/GROUP.
 func parseRequest(in *http.Request) (*Request, error) {
-	prefix, suffix, _ := strings.Cut(in.URL.Path, "/namespaces/"+Namespace+"/")
+	prefix, suffix, namespaced := strings.Cut(in.URL.Path, "/namespaces/"+Namespace+"/")
+	if !namespaced { // such as a Node
+		suffix = strings.TrimPrefix(prefix, "/api/v1/")
+	}
 	resource, suffix, _ := strings.Cut(suffix, "/")
 	kind, err := typeOfKind(resource)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,18 @@ type imageUse struct {
 	by         string // the container or volume
 	image      *string
 	pullPolicy corev1.PullPolicy
+}
+
+func (u imageUse) withTag() string {
+	if strings.Contains(path.Base(*u.image), ":") {
+		return *u.image
+	}
+	return *u.image + ":latest"
+}
+
+// alwaysPulls applies Kubernetes' default for the pull policy.
+func (u imageUse) alwaysPulls() bool {
+	return u.pullPolicy == corev1.PullAlways || u.pullPolicy == "" && strings.HasSuffix(u.withTag(), ":latest")
 }
 
 func imageUses(p *corev1.Pod) (uses []imageUse) {
@@ -104,6 +117,31 @@ func compareInputs(ctx context.Context, p *taskrun.Pass, ordinary *corev1.Pod) (
 	for _, u := range imageUses(p.Waiting) {
 		if digest := digests[u.by]; digest != "" && !strings.HasSuffix(*u.image, "@"+digest) {
 			return "the image of " + u.by + " has changed", nil
+		}
+	}
+	return otherImageOnNode(ctx, p, ordinary, digests)
+}
+
+// otherImageOnNode returns a reason if the waiting pod's node has its own image under a tag, which the ordinary pod would use
+// instead of the registry's. "kind load" creates such images. An installation for one namespace may not read nodes.
+func otherImageOnNode(ctx context.Context, p *taskrun.Pass, ordinary *corev1.Pod, digests map[string]string) (because string, _ error) {
+	uses := slices.DeleteFunc(imageUses(ordinary), func(u imageUse) bool { return digests[u.by] == "" || u.alwaysPulls() })
+	if len(uses) == 0 || p.Waiting.Spec.NodeName == "" {
+		return "", nil
+	}
+	var node corev1.Node
+	err := p.API.Core.Get().MaxRetries(0).Resource("nodes").Name(p.Waiting.Spec.NodeName).Do(ctx).Into(&node)
+	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
+		return "", fmt.Errorf("get Node: %w", err)
+	}
+	for _, u := range uses {
+		for _, image := range node.Status.Images {
+			hasName := func(suffix string) bool {
+				return slices.ContainsFunc(image.Names, func(name string) bool { return strings.HasSuffix("/"+name, suffix) })
+			}
+			if hasName("/"+u.withTag()) && !hasName("@"+digests[u.by]) {
+				return fmt.Sprintf("node %q has another image under the name %q", node.Name, *u.image), nil
+			}
 		}
 	}
 	return "", nil
