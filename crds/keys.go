@@ -103,16 +103,25 @@ const (
 	AnnotationRerunOf = "millrace.dev/rerun-of"
 	// AnnotationReuseKey makes a new PipelineRun continue the latest run with the same key, if that run failed and had
 	// the same definitions and params. The tasks that succeeded in that run do not run again.
-	//   - Value: text that identifies the code under test, such as a commit. It may use string params.
+	//   - Value: text that contains the full hash of the commit under test. It may use string params.
 	//   - Default: every task runs, as with an empty value
 	//   - Set on: Pipeline, PipelineRun
 	//   - See: Rerun (docs/use/rerun.md)
 	AnnotationReuseKey = "millrace.dev/reuse-key"
 )
 
-// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
-// Package taskrun writes it, and package pipelinerun and "millrace rerun" read it.
-const AnnotationMountedBy = "millrace.dev/mounted-by"
+// Package features/reuse writes these keys, and package rerun decides from them whether tasks can be reused.
+const (
+	// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
+	AnnotationMountedBy = "millrace.dev/mounted-by"
+	// AnnotationLastRun is on such a PVC too. It holds NAME/UID of the latest run that took over the PVC with the tasks that it reused.
+	AnnotationLastRun = "millrace.dev/last-run"
+	// StatusReads holds the version of each ConfigMap, Secret, Task and StepAction that a child TaskRun has read, as JSON.
+	// On a PipelineRun, it holds the same for all reused tasks.
+	StatusReads = "millrace.dev/reads"
+	// StatusWrites reports whether an attempt of a child TaskRun has changed its pipeline's PVCs, with a line for each mount.
+	StatusWrites = "millrace.dev/writes"
+)
 
 // Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
 const (
@@ -120,7 +129,7 @@ const (
 	AnnotationContinuedBy = "millrace.dev/continued-by" // this run's UID, then "/NAME/UID" of the one run that may continue it
 	StatusReuseInputs     = "millrace.dev/reuse-inputs" // digests of the key, the definitions and the params, as JSON
 	StatusContinues       = "millrace.dev/continues"    // the name of the run whose tasks are reused
-	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs
+	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs; also on a rerun
 )
 
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.
@@ -369,6 +378,7 @@ const (
 const (
 	LabelWaiting         = "millrace.dev/waiting"     // "true" on a prestarted pod until its TaskRun adopts it; also read by prestart
 	AnnotationPodHash    = "millrace.dev/pod-hash"    // the hash of a waiting pod as the controller built it
+	AnnotationPodInputs  = "millrace.dev/pod-inputs"  // the versions of the objects that a waiting pod may have read, as JSON; written by prestart
 	AnnotationLateValues = "millrace.dev/late-values" // an adopted pod's final arguments and environment, which the entrypoint waits for
 	// AnnotationReleasedAt is the time at which the controller let the steps of a running pod start. The controller later removes it,
 	// so that the kubelet publishes the late values and AnnotationReady again.

@@ -62,10 +62,11 @@ type PinClient interface {
 	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
 }
 
-// ReuseClient reads what a run with crds.AnnotationReuseKey is compared with. *APIClient implements it.
+// ReuseClient reads what a run is compared with before it reuses tasks. *APIClient implements it.
 type ReuseClient interface {
 	SelectPipelineRuns(ctx context.Context, namespace, labelSelector string) ([]crds.PipelineRun, error)
 	GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error)
+	RESTClient() restclient.Interface
 }
 
 // APIClient implements Client with REST calls. It does not retry.
@@ -81,6 +82,8 @@ var _ Client = (*APIClient)(nil)
 func NewAPIClient(tekton, beta restclient.Interface, core typedcorev1.CoreV1Interface) *APIClient {
 	return &APIClient{tektonV1: tekton, tektonV1beta1: beta, coreV1: core.RESTClient()}
 }
+
+func (c *APIClient) coreClient() restclient.Interface { return c.coreV1 }
 
 func withResourceName(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
 	return request.Namespace(key.Namespace).Resource(resource).Name(key.Name)
@@ -146,6 +149,9 @@ func (c *APIClient) SelectPipelineRuns(ctx context.Context, namespace, labelSele
 	request := c.tektonV1.Get().Namespace(namespace).Resource(crds.ResourcePipelineRuns).Param("labelSelector", labelSelector)
 	return call.List[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 }
+
+// RESTClient returns a client for requests that set their own path.
+func (c *APIClient) RESTClient() restclient.Interface { return c.coreV1 }
 
 // GetStepAction reads a StepAction.
 func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
