@@ -17,8 +17,7 @@ type cancellableRun struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
-		Status    crds.PipelineRunSpecStatus `json:"status"`
-		ManagedBy string                     `json:"managedBy"`
+		Status crds.PipelineRunSpecStatus `json:"status"`
 	} `json:"spec"`
 	Status struct {
 		CompletionTime string `json:"completionTime"`
@@ -65,14 +64,9 @@ func needsSafeCancellation(run, old *cancellableRun) bool {
 	switch {
 	case run.Spec.Status != crds.PipelineRunSpecStatusCancelled, old.Spec.Status == crds.PipelineRunSpecStatusCancelled:
 		return false
-	case run.Spec.ManagedBy != "" && run.Spec.ManagedBy != crds.ManagedBy && run.Spec.ManagedBy != managedByMillrace:
-		return false // another controller would run the finally tasks
 	case old.Status.CompletionTime != "": // applying the same file again must not count as an edit of a completed run
 		return old.Spec.Status == crds.PipelineRunSpecStatusCancelledRunFinally && old.Annotations[crds.AnnotationSkipFinally] != ""
 	default:
 		return pac.Unreported(run.Labels, run.Annotations)
 	}
 }
-
-// managedByMillrace is the value of spec.managedBy that selects Millrace beside Tekton.
-const managedByMillrace = "millrace.dev/controller"

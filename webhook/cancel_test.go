@@ -21,8 +21,8 @@ func TestUnreportedRunIsNeverStoredAsCancelledAndUnfinished(t *testing.T) {
 		safe      = "CancelledRunFinally u"
 	)
 	for name, c := range map[string]struct {
-		metadata, managedBy, from, to, want string
-		create, completed                   bool
+		metadata, from, to, want string
+		create, completed        bool
 	}{
 		"running":                  {metadata: started, want: safe},
 		"pending":                  {metadata: queued, from: "PipelineRunPending", want: safe},
@@ -31,19 +31,17 @@ func TestUnreportedRunIsNeverStoredAsCancelledAndUnfinished(t *testing.T) {
 		"cancelled twice":          {metadata: rewritten, from: "CancelledRunFinally", want: safe},
 		"applied after the end":    {metadata: rewritten, from: "CancelledRunFinally", completed: true, want: safe},
 		"created as cancelled":     {metadata: started + `,"annotations":{"chains.tekton.dev/signed":"true"}`, create: true, want: "CancelledRunFinally new"},
-		"chosen for Millrace":      {metadata: started, managedBy: "millrace.dev/controller", want: safe},
 		"with finally tasks":       {metadata: started, to: "CancelledRunFinally", want: "CancelledRunFinally"},
 		"stopped":                  {metadata: started, to: "StoppedRunFinally", want: "StoppedRunFinally"},
 		"cancelled by a release":   {metadata: started, from: "Cancelled", want: "Cancelled"},
 		"completed":                {metadata: started, completed: true, want: "Cancelled"},
 		"reported":                 {metadata: reported, want: "Cancelled"},
-		"of another controller":    {metadata: started, managedBy: "example.com/other", want: "Cancelled"},
 		"not a pull request's":     {metadata: `"labels":{"a":"b"}`, want: "Cancelled"},
 		"nested in a pull request": {metadata: `"labels":{"pac.millrace.dev/state":"started"}`, want: "Cancelled"},
 	} {
 		object := func(specStatus string) string {
-			return fmt.Sprintf(`{"metadata":{"name":"ci","uid":"u",%s},"spec":{"pipelineRef":{"name":"p"},"managedBy":%q,"status":%q},"status":{%s}}`,
-				c.metadata, c.managedBy, specStatus, map[bool]string{true: `"completionTime":"2000-01-01T00:00:00Z"`}[c.completed])
+			return fmt.Sprintf(`{"metadata":{"name":"ci","uid":"u",%s},"spec":{"pipelineRef":{"name":"p"},"status":%q},"status":{%s}}`,
+				c.metadata, specStatus, map[bool]string{true: `"completionTime":"2000-01-01T00:00:00Z"`}[c.completed])
 		}
 		r := review{kind: "PipelineRun", object: object(cmp.Or(c.to, "Cancelled"))}
 		if !c.create {

@@ -20,8 +20,6 @@ spec:
   - name: cancels-the-run
     expression: >-
       object.?spec.?status.orValue('') == 'Cancelled' && (oldObject == null || oldObject.?spec.?status.orValue('') != 'Cancelled')
-  - name: not-for-a-third-controller
-    expression: object.?spec.?managedBy.orValue('') in ['', 'tekton.dev/pipeline', 'millrace.dev/controller']
   - name: not-by-the-controller # it cancels only nested runs in this way
     expression: "!request.userInfo.username.matches('^system:serviceaccount:.*:millrace-controller$')"
   variables:

@@ -3,8 +3,6 @@
 package restores
 
 import (
-	"context"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -19,20 +17,12 @@ import (
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{
-		Plan:    plan.Feature{Override: failTaskRun},
-		Observe: func(_ context.Context, p *taskrun.Pass) (held bool, _ error) { return mustFailTaskRun(p.Run), nil },
-	}
+	return taskrun.Feature{Plan: plan.Feature{Override: failTaskRun}, Observe: observeTaskRun}
 }
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
-	return pipelinerun.Feature{
-		Plan: planner.Feature{Override: failPipelineRun},
-		Observe: func(_ context.Context, p *pipelinerun.Pass) (held bool, _ error) {
-			return mustFailPipelineRun(p.Run), nil
-		},
-	}
+	return pipelinerun.Feature{Plan: planner.Feature{Override: failPipelineRun}, Observe: observePipelineRun}
 }
 
 func failTaskRun(pl *plan.Planner) (plan.Plan, bool) {
