@@ -90,7 +90,8 @@ func TestRerunReportsAnObstacleThatOnlyTheControllerSees(t *testing.T) {
 	c, _ := failedRun(t)
 	c.put("taskruns/a-clone", `status: {annotations: {millrace.dev/reads: '{"Secret/token": "1"}'}}`)
 	c.Forbid("/secrets")
-	reconcileNewRuns(c.Server, "pipelineruns", "status: {annotations: {millrace.dev/not-reused: the Secret has changed}}")
+	reconcileNewRuns(c.Server, "pipelineruns", "status: {annotations: {millrace.dev/not-reused: the Secret has changed}}",
+		"status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}")
 	want := rerunList + "Warning: you may not get Secret/token; if it has changed, every task runs again\n" +
 		"millrace: warning: every task runs again: the Secret has changed\n"
 	if code, out, errOut, _ := c.rerun(t, "--failed"); code != 0 || out != rerunName || errOut != want {

@@ -15,7 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/mounted"
+	"millrace/internal/base/mounted"
+	"millrace/internal/objectstate"
 	taskpod "millrace/reconcile/internal/taskrun/pod"
 )
 
@@ -38,13 +39,13 @@ func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inpu
 	spec := pod.Spec
 	spec.Volumes = slices.DeleteFunc(slices.Clone(spec.Volumes), func(v corev1.Volume) bool { return v.Name == taskpod.ClusterCAVolume }) // no step reads it
 	visible := slices.DeleteFunc(mounted.Objects(&spec), func(o mounted.Object) bool { return o == mounted.Object{Kind: mounted.ConfigMap, Name: clusterCA} })
-	others := []mounted.Object{{Kind: mounted.ServiceAccount, Name: cmp.Or(spec.ServiceAccountName, "default")}}
+	others := []mounted.Object{{Kind: "ServiceAccount", Name: cmp.Or(spec.ServiceAccountName, "default")}}
 	for _, secret := range spec.ImagePullSecrets {
 		others = append(others, mounted.Object{Kind: mounted.Secret, Name: secret.Name})
 	}
 	inputs := Inputs{}
 	for i, object := range slices.Concat(visible, others) {
-		state, err := mounted.Read(ctx, core, pod.Namespace, object)
+		state, err := objectstate.Read(ctx, core, pod.Namespace, object.Kind, object.Name)
 		if err != nil {
 			return nil, err
 		}

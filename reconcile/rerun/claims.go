@@ -55,7 +55,9 @@ func (c ownClaim) viewsOf(t *graph.Node) []volume {
 
 func (v *verifier) reusedTasksUse(c ownClaim) bool {
 	inherited := v.source.Status.Annotations[crds.StatusClaimOf+c.workspace] != ""
-	return slices.ContainsFunc(v.executions, func(e execution) bool { return e.verified && inherited || e.reused && !e.verified && len(e.views(c)) > 0 })
+	return slices.ContainsFunc(v.executions, func(e execution) bool {
+		return e.verified && inherited || e.reused && !e.verified && len(e.views(c)) > 0
+	})
 }
 
 // useByAnotherRun names a run that could write to the PVC after the source run.

@@ -2,7 +2,6 @@ package rerun
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,18 +9,14 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/mounted"
 	"millrace/internal/base/pac"
 	"millrace/internal/base/pure"
-	"millrace/internal/mounted"
-	"millrace/reconcile/call"
 )
 
-// Reads is the value of crds.StatusReads. It maps KIND/NAME to the version of that object, which is empty if the object did not exist.
+// Reads is the value of crds.StatusReads. It maps KIND/NAME to that object's objectstate.State.Digest, which is empty if the object did not exist.
 type Reads map[string]string
 
 // These versions stand for an object that the API server would not show.
@@ -41,38 +36,6 @@ func (r Reads) Record() map[string]string {
 	return map[string]string{crds.StatusReads: string(raw)}
 }
 
-// DefinitionVersion returns the version of a Task or StepAction.
-func DefinitionVersion(definition metav1.Object) string {
-	return fmt.Sprint(definition.GetUID(), "/", definition.GetGeneration())
-}
-
-// ReadVersion gets the version of an object in Reads from the API server. client may be for any API group.
-func ReadVersion(ctx context.Context, client rest.Interface, namespace, object string) (version string, err error) {
-	switch kind, name, _ := strings.Cut(object, "/"); kind {
-	case mounted.ConfigMap, mounted.Secret:
-		var state mounted.State
-		state, err = mounted.Read(ctx, client, namespace, mounted.Object{Kind: kind, Name: name})
-		version = state.Digest
-	case crds.KindTask, crds.KindStepAction:
-		apiVersion := map[string]string{crds.KindTask: crds.APIVersion, crds.KindStepAction: crds.Group + "/" + crds.VersionStepActions}[kind]
-		request := client.Get().AbsPath("/apis", apiVersion).Namespace(namespace).Resource(strings.ToLower(kind) + "s").Name(name)
-		var definition *metav1.PartialObjectMetadata
-		if definition, err = call.Get[metav1.PartialObjectMetadata](ctx, request, kind); err == nil {
-			version = DefinitionVersion(definition)
-		}
-	default:
-		return Unreadable, nil
-	}
-	switch {
-	case apierrors.IsNotFound(err):
-		return "", nil
-	case apierrors.IsForbidden(err):
-		return Unreadable, nil
-	default:
-		return version, err
-	}
-}
-
 // ObjectsOf returns the ConfigMaps and Secrets of a TaskRun's pod, as keys of Reads. It omits the git Secret of Pipelines-as-Code,
 // which is new in every run and only gives access to the commit.
 func ObjectsOf(run *crds.TaskRun, pod *corev1.PodSpec) []string {
@@ -89,14 +52,14 @@ func (v *verifier) checkReads() (all Reads, obstacle string, _ error) {
 			return nil, fmt.Sprintf("%s did not record which ConfigMaps and Secrets it read", e.name), nil
 		}
 		for _, object := range slices.Sorted(maps.Keys(reads)) {
+			kind, name, _ := strings.Cut(object, "/")
 			if _, known := all[object]; !known {
-				version, err := v.Version(object)
+				version, err := v.Version(kind, name)
 				if err != nil {
 					return nil, "", err
 				}
 				all[object] = version
 			}
-			kind, name, _ := strings.Cut(object, "/")
 			switch now := all[object]; {
 			case now == "" && (kind == crds.KindTask || kind == crds.KindStepAction): // no other version of it could run
 				all[object] = reads[object]

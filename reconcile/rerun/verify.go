@@ -18,7 +18,7 @@ type Facts struct {
 	// Claims holds the PVC of each workspace of the source run that has one, by the workspace's name.
 	Claims map[string]*metav1.PartialObjectMetadata
 	// Version returns the current version of an object in [Reads].
-	Version     func(object string) (string, error)
+	Version     func(kind, name string) (string, error)
 	PodTemplate *crds.PodTemplate // the cluster's default
 }
 

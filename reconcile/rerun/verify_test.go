@@ -82,7 +82,7 @@ func verifyWith(t *testing.T, patches ...string) string {
 	facts := Facts{
 		Run:     cmp.Or(cluster.Run, &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{UID: "new"}, Spec: cluster.Source.Spec}),
 		Claims:  map[string]*metav1.PartialObjectMetadata{"w": cluster.Claim},
-		Version: func(object string) (string, error) { return cluster.Versions[object], nil },
+		Version: func(kind, name string) (string, error) { return cluster.Versions[kind+"/"+name], nil },
 		Child: func(_, name string) (record *Record, _ error) {
 			if run := cluster.Children[name]; run != nil {
 				run.OwnerReferences = []metav1.OwnerReference{{UID: "src", Controller: new(true)}}

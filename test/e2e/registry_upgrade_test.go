@@ -26,13 +26,12 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/failed", "", "Failed")
 	s.untilReason("r-sibling", "Succeeded")
 	s.untilReason("r-during", "Running")
-	checkRecords := func() {}
+	records, checkRecords, checkReports := newRegistrySpace(newSpace(t), s.testRegistry), func() {}, func() {}
 	if os.Getenv("HAS_RECORDS") != "" {
-		checkRecords = newRegistrySpace(newSpace(t), s.testRegistry).holdRecords()
+		checkRecords = records.holdRecords()
 	}
-	checkReports := func() {}
 	if os.Getenv("HAS_REPORTS") != "" {
-		checkReports = newSpace(t).holdReports()
+		checkReports = records.holdReports()
 	}
 
 	if out, err := exec.CommandContext(t.Context(), "bash", "-c", os.Getenv("UPGRADE")).CombinedOutput(); err != nil {

@@ -31,7 +31,9 @@ func RollbackReleases() []string {
 	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, releaseWithSharedPins, previousRelease}
 }
 
-func finishesEveryRun(release string) bool { return release == releaseWithSharedPins || release == previousRelease }
+func finishesEveryRun(release string) bool {
+	return release == releaseWithSharedPins || release == previousRelease
+}
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
 type rollbackRun struct {

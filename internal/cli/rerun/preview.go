@@ -21,6 +21,7 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/objectstate"
 	"millrace/reconcile/call"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/rerun"
@@ -82,13 +83,13 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (plan rerun.Plan, verdict rerun.Verdict, err error) {
 	facts := rerun.Facts{Run: copyForRerun(source, true)}
 	facts.Child = rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) { return getChild(ctx, client, kind, name) })
-	facts.Version = func(object string) (string, error) {
-		version, err := rerun.ReadVersion(ctx, client.API, source.Namespace, object)
-		if version == rerun.Unreadable {
-			p.warnf("you may not get %s; if it has changed, every task runs again", object)
-			version = rerun.Unchecked
+	facts.Version = func(kind, name string) (string, error) {
+		state, err := objectstate.Read(ctx, client.API, source.Namespace, kind, name)
+		if apierrors.IsForbidden(err) {
+			p.warnf("you may not get %s/%s; if it has changed, every task runs again", kind, name)
+			return rerun.Unchecked, nil
 		}
-		return version, err
+		return state.Digest, err
 	}
 	if plan, err = rerun.Decide(source, facts.Child); err == nil {
 		facts.Claims, err = p.findClaims(ctx, client, source)

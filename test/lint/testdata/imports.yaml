@@ -53,7 +53,7 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 
 # The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
-internal/mounted: [reconcile/call, test/util/require]
+internal/objectstate: [crds, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 internal/stepusage: [crds]
@@ -103,11 +103,12 @@ reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcil
   reconcile/internal/taskrun/taskspec, test/util/fixture]
 reconcile/internal/features/restores: [crds, internal/base/velero, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure,
   reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan]
-reconcile/internal/features/reuse: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/privatevolume,
-  internal/base/pure, internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
+reconcile/internal/features/reuse: [crds, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/pure, internal/objectstate,
+  internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
   reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
   reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/placement,
-  reconcile/internal/taskrun, reconcile/internal/taskrun/taskspec, reconcile/rerun, reconcile/resolution]
+  reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod,
+  reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec, reconcile/rerun, reconcile/resolution]
 reconcile/internal/features/takeover: [crds, internal/base/notes, internal/base/pure, reconcile/internal/beside, reconcile/internal/legacy,
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
   reconcile/internal/placement, reconcile/internal/taskrun, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status,
@@ -183,10 +184,10 @@ reconcile/internal/taskrun/workspace: [crds, crds/validation, reconcile/internal
 reconcile/internal/taskrun_test: [reconcile/internal/features]
 reconcile/pipelinerun: [crds, indexer, reconcile, reconcile/call, reconcile/concurrency, reconcile/internal/features, reconcile/internal/pipelinerun,
   reconcile/internal/pipelinerun/planner, reconcile/prestart, reconcile/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
-reconcile/prestart: [crds, fifo, handler, indexer, internal/base/pure, reconcile, reconcile/call, reconcile/coschedule, test/util/reconciletest, wire,
-  workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/pure, reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo,
-  reconcile/variables]
+reconcile/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/objectstate, reconcile, reconcile/call,
+  reconcile/coschedule, reconcile/internal/taskrun/pod, test/util/reconciletest, wire, workqueue]
+reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/mounted, internal/base/pac, internal/base/pure,
+  reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo, reconcile/variables, test/util/require]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,
   reconcile/variables]
 reconcile/retrywait: [crds, internal/base/pure]
@@ -294,8 +295,8 @@ internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git,
   reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/privatevolume, internal/base/pure, internal/cli/cluster, internal/cli/command,
-  internal/cli/runspec, internal/cli/terminal, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
+internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec,
+  internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
   reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
@@ -342,7 +343,7 @@ internal/base/notes: []
 internal/base/pac: []
 internal/base/velero: []
 internal/base/cachespec: []
-internal/base/privatevolume: []
+internal/base/mounted: [test/util/require]
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
 internal/remote/resolver: [crds, crds/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,

@@ -29,8 +29,8 @@ type decision struct {
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
 func (r loader) decide(ctx context.Context, source *crds.PipelineRun) (d decision, problem string, err error) {
 	facts := rerun.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
-	facts.Version = func(object string) (string, error) {
-		return rerun.ReadVersion(ctx, r.API.Reuse.RESTClient(), r.Run.Namespace, object)
+	facts.Version = func(kind, name string) (string, error) {
+		return readVersion(ctx, r.API.Reuse.RESTClient(), r.Run.Namespace, kind, name)
 	}
 	if d.plan, err = rerun.Decide(source, facts.Child); err == nil {
 		facts.Claims, err = r.findClaims(ctx, source)

@@ -5,9 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/rest"
+
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/base/pure"
+	"millrace/internal/objectstate"
 	"millrace/internal/origin"
 	"millrace/reconcile/internal/taskrun"
 	"millrace/reconcile/internal/taskrun/plan"
@@ -32,12 +36,12 @@ func readsOf(pl *plan.Planner, note *newReads) rerun.Reads {
 	stored, _ := rerun.StoredReads(pl.Run.Status.Annotations)
 	definitions := rerun.Reads{}
 	if ref := pl.Run.Spec.TaskRef; pl.Task != nil && ref != nil && ref.Resolver == "" {
-		definitions[crds.KindTask+"/"+pl.Task.Name] = rerun.DefinitionVersion(pl.Task)
+		definitions[crds.KindTask+"/"+pl.Task.Name] = objectstate.DefinitionDigest(pl.Task)
 	}
 	if len(pl.StepActions) > 0 {
 		for _, name := range taskspec.ActionNames(taskspec.Written(pl.Run, pl.Task)) {
 			if action := pl.StepActions[name].Action; action != nil {
-				definitions[crds.KindStepAction+"/"+name] = rerun.DefinitionVersion(action)
+				definitions[crds.KindStepAction+"/"+name] = objectstate.DefinitionDigest(action)
 			}
 		}
 	}
@@ -79,10 +83,19 @@ func (a readVersions) String() string { return "read " + strings.Join(a, ", ") }
 func (a readVersions) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, err error) {
 	read := rerun.Reads{}
 	for _, object := range a {
-		if read[object], err = rerun.ReadVersion(ctx, p.API.Core, p.Run.Namespace, object); err != nil {
+		kind, name, _ := strings.Cut(object, "/")
+		if read[object], err = readVersion(ctx, p.API.Core, p.Run.Namespace, kind, name); err != nil {
 			return false, err
 		}
 	}
 	p.Notes.Put(&newReads{pure.Merged(notes.Get[*newReads](p.Notes).Reads, read)})
 	return true, nil
+}
+
+func readVersion(ctx context.Context, client rest.Interface, namespace, kind, name string) (string, error) {
+	state, err := objectstate.Read(ctx, client, namespace, kind, name)
+	if apierrors.IsForbidden(err) {
+		return rerun.Unreadable, nil
+	}
+	return state.Digest, err
 }

@@ -1,4 +1,4 @@
-package mounted
+package objectstate
 
 import (
 	"fmt"
@@ -6,39 +6,12 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
-	"sigs.k8s.io/yaml"
 
 	"millrace/test/util/require"
 )
-
-func TestObjectsFindsEveryKindOfReference(t *testing.T) {
-	var pod corev1.PodSpec
-	require.NoError(t, yaml.UnmarshalStrict([]byte(`
-imagePullSecrets: [{name: pull}]
-volumes:
-- {name: a, configMap: {name: volume}}
-- {name: b, secret: {secretName: volume, optional: true}}
-- {name: c, projected: {sources: [{configMap: {name: projected}}, {secret: {name: projected}}, {downwardAPI: {}}]}}
-- {name: d, emptyDir: {}}
-initContainers:
-- name: sidecar
-  envFrom: [{configMapRef: {name: all}}, {secretRef: {name: all}}, {secretRef: {name: volume}}]
-containers:
-- name: step
-  env:
-  - {name: A, value: a}
-  - {name: B, valueFrom: {configMapKeyRef: {name: key, key: k}}}
-  - {name: C, valueFrom: {secretKeyRef: {name: key, key: k}}}
-`), &pod))
-	const want = "[ConfigMap/all ConfigMap/key ConfigMap/projected ConfigMap/volume Secret/all Secret/key Secret/projected Secret/volume]"
-	if got := fmt.Sprint(Objects(&pod)); got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
 
 func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 	bodies := map[string]string{
@@ -57,7 +30,7 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 	defer server.Close()
 	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: server.URL, QPS: -1}).RESTClient()
 	read := func(name string) State {
-		state, err := Read(t.Context(), client, "ci", Object{ConfigMap, name})
+		state, err := Read(t.Context(), client, "ci", "ConfigMap", name)
 		require.NoError(t, err)
 		return state
 	}
@@ -71,7 +44,7 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 			t.Errorf("%q: got %v, want the zero value", name, got)
 		}
 	}
-	if _, err := Read(t.Context(), client, "ci", Object{Secret, "login"}); !apierrors.IsForbidden(err) {
+	if _, err := Read(t.Context(), client, "ci", "Secret", "login"); !apierrors.IsForbidden(err) {
 		t.Errorf("got %v, want Forbidden", err)
 	}
 }

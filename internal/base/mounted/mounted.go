@@ -1,29 +1,17 @@
-// Package mounted lists the ConfigMaps and Secrets that a pod reads, and identifies their content without revealing it.
+// Package mounted lists the ConfigMaps and Secrets that a pod reads.
 package mounted
 
 import (
 	"cmp"
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
-
-	"millrace/reconcile/call"
 )
 
 // The kinds of an Object.
 const (
 	ConfigMap = "ConfigMap"
 	Secret    = "Secret"
-
-	ServiceAccount = "ServiceAccount" // only for Read, and only State.ResourceVersion shows a change
 )
 
 // An Object is a ConfigMap or a Secret in the pod's namespace.
@@ -82,33 +70,4 @@ func inEnv(env []corev1.EnvVar, envFrom []corev1.EnvFromSource) (objects []Objec
 		}
 	}
 	return objects
-}
-
-// A State identifies one version of an Object. The zero value means that the object does not exist.
-type State struct {
-	ResourceVersion string // changes with every write
-	// Digest changes only with the data, or if the object is recreated. It covers the UID, so that
-	// a user who may not read a Secret cannot use it to test guesses of a password.
-	Digest string
-}
-
-// Read gets an object's State from the API server. client may be for any API group.
-func Read(ctx context.Context, client rest.Interface, namespace string, o Object) (State, error) {
-	if o.Name == "" || len(rest.IsValidPathSegmentName(o.Name)) > 0 {
-		return State{}, nil
-	}
-	type content struct {
-		Metadata   metav1.ObjectMeta `json:"metadata"`
-		Data       map[string]string `json:"data"`
-		BinaryData map[string]string `json:"binaryData"`
-	}
-	request := client.Get().AbsPath("/api/v1").Namespace(namespace).Resource(strings.ToLower(o.Kind) + "s").Name(o.Name)
-	c, err := call.Get[content](ctx, request, o.Kind)
-	if apierrors.IsNotFound(err) {
-		return State{}, nil
-	} else if err != nil {
-		return State{}, fmt.Errorf("get %s %q: %w", o.Kind, o.Name, err)
-	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q %q", c.Metadata.UID, c.Data, c.BinaryData)) // fmt sorts a map's keys
-	return State{ResourceVersion: c.Metadata.ResourceVersion, Digest: hex.EncodeToString(sum[:16])}, nil
 }
