@@ -65,11 +65,17 @@ func stepsSucceededAt(pod *corev1.Pod) (last time.Time) {
 	return last
 }
 
-// startedAllTasks reports whether every task of a PipelineRun has all of its children.
+// startedAllTasks reports whether every task of a PipelineRun is known to have all of its children.
 func (r *Run) startedAllTasks() bool {
 	counts := r.childCounts()
 	return !slices.ContainsFunc(tasksOf(r.spec()), func(t crds.PipelineTask) bool {
-		return counts[t.Name] < max(1, r.expect.Runs[t.Name]) || t.Matrix != nil && r.expect.Runs[t.Name] == 0
+		want := 1
+		if t.Matrix != nil {
+			for _, p := range t.Matrix.Params {
+				want *= len(p.Value.ArrayVal) // zero if a result supplies the values
+			}
+		}
+		return want == 0 || counts[t.Name] < want
 	})
 }
 
