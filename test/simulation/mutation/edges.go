@@ -43,12 +43,16 @@ func edgeMutations() []Mutation {
 	if listed := mutationFirstValue([2]any{g, m.UID}, m.conditionMessage != ""); free && !(listed && mutated("listed-overtakes")) {`,
 		},
 		{ // I25 gives a controller time to recover from a restart with a stale cache.
-			Name: "stale-never-gives-way", Description: "waiting pods do not give way after a restart, even when the cache has caught up", CaughtBy: "I25",
+			Name: "gives-way-late", Description: "waiting pods do not give way for three minutes after a restart", CaughtBy: "I25",
 			Dir: "reconcile/prestart", Plans: []simulation.Plan{
 				{Seed: seed, Workload: simulation.LateQuota, StaleRestart: &simulation.StaleRestart{Resource: "taskruns", Seen: 2, Lost: 4}},
 			},
 			Old: `	if m.caches.podsByRun.Len(key) == 0 {`,
-			New: `	if mutated("stale-never-gives-way") && mutationFirstValue("the first process", m) != m || m.caches.podsByRun.Len(key) == 0 {`,
+			New: `	restarted, left := mutationFirstValue("the first process", m) != m, 3*time.Minute-time.Since(mutationFirstValue(m, time.Now()))
+	if mutated("gives-way-late") && restarted && left > 0 {
+		return left
+	}
+	if m.caches.podsByRun.Len(key) == 0 {`,
 		},
 	}
 }
