@@ -9,7 +9,7 @@ import (
 )
 
 // TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, and then upgrades Millrace with the shell command in $UPGRADE.
-// $HAS_RECORDS is set if that release has caches, shared pins and reuse.
+// $HAS_RECORDS is set if that release has caches, shared pins and reuse, and $HAS_REPORTS if it has kept logs and usage figures.
 func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("UPGRADE") == "" {
 		t.Skip("run make e2e-install")
@@ -26,9 +26,12 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/failed", "", "Failed")
 	s.untilReason("r-sibling", "Succeeded")
 	s.untilReason("r-during", "Running")
-	checkRecords := func() {}
+	records, checkRecords, checkReports := newRegistrySpace(newSpace(t), s.testRegistry), func() {}, func() {}
 	if os.Getenv("HAS_RECORDS") != "" {
-		checkRecords = newRegistrySpace(newSpace(t), s.testRegistry).holdRecords()
+		checkRecords = records.holdRecords()
+	}
+	if os.Getenv("HAS_REPORTS") != "" {
+		checkReports = records.holdReports()
 	}
 
 	if out, err := exec.CommandContext(t.Context(), "bash", "-c", os.Getenv("UPGRADE")).CombinedOutput(); err != nil {
@@ -41,4 +44,5 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/"+rerun, "", "Succeeded")
 	s.wantOut(rerun+"-b", "failed-a")
 	checkRecords()
+	checkReports()
 }
