@@ -39,8 +39,6 @@ type realFiles struct {
 	faults map[types.UID]string
 	pulled map[types.UID]*layers.State
 	seen   map[string]map[string]string // seen[namespace][task] holds the files that the task's last attempt read
-
-	appendedToNewFile bool // whether a task in the namespace "registry" created a file by appending, and a parallel task also changes that file
 }
 
 func newRealFiles(t *testing.T, p *filePipeline) *realFiles {
@@ -153,13 +151,12 @@ func (f *realFiles) Step(s kubelet.StepStart) (ok bool) {
 	}
 	f.seen[s.Pod.Namespace][t.name] = seen
 	for _, w := range t.writes {
-		if _, missing := os.Stat(filepath.Join(dir, w.name)); missing != nil && w.op == "append" && s.Pod.Namespace == "registry" {
-			f.appendedToNewFile = f.appendedToNewFile || f.pipeline.parallelWrite(t, w.name, func(fileWrite) bool { return true })
-		}
 		f.check(w.apply(filepath.Join(dir, w.name), t.user))
 	}
 	return ok && strings.Count(seen, "FAIL") <= t.tolerated
 }
+
+func (w fileWrite) addsLine() bool { return w.op == "append" || w.op == "rewrite" }
 
 func (w fileWrite) apply(name string, user int) error {
 	flags, mode, text := os.O_TRUNC, fs.FileMode(0o666), w.line+"\n"
@@ -168,6 +165,9 @@ func (w fileWrite) apply(name string, user int) error {
 		return os.RemoveAll(name)
 	case "append":
 		flags = os.O_APPEND
+	case "rewrite": // adds the line without appending
+		old, _ := os.ReadFile(name) // a missing file is empty
+		text = string(old) + text
 	case "empty":
 		text = ""
 	case "private":
@@ -181,7 +181,7 @@ func (w fileWrite) apply(name string, user int) error {
 	if err != nil {
 		return err
 	}
-	if _, err = file.WriteString(text); w.op != "append" || missing != nil {
+	if _, err = file.WriteString(text); !w.addsLine() || missing != nil {
 		err = errors.Join(err, file.Chown(user, -1), file.Chmod(mode))
 	}
 	// Push detects a write by a changed ctime or mtime. Normally Pull waits for the kernel's clock to tick, so that the ctime

@@ -90,7 +90,7 @@ func drawFilePipeline(r *rand.Rand, users []int) *filePipeline {
 	// task changes that file in another way. A task also does not read a file that a parallel task writes.
 	for _, t := range p.leaves {
 		t.writes = slices.DeleteFunc(slices.Clone(t.writes), func(w fileWrite) bool {
-			return (w.op == "remove" || w.op == "append") && p.parallelWrite(t, w.name, func(other fileWrite) bool { return other.op != w.op })
+			return (w.op == "remove" || w.addsLine()) && p.parallelWrite(t, w.name, func(other fileWrite) bool { return other.op != w.op })
 		})
 	}
 	for _, t := range p.leaves {
@@ -131,8 +131,8 @@ func (t *fileTask) drawBehaviour(r *rand.Rand, users []int) {
 			continue
 		}
 		// A task with retries never appends. A shared volume keeps the line that a failed attempt appended, but a registry workspace may lose it.
-		op := pick(r, "write", "write", "write", "append", "append", "append", "empty", "private", "remove")
-		if op == "append" && t.retries > 0 {
+		op := pick(r, "write", "write", "write", "append", "append", "rewrite", "empty", "private", "remove")
+		if (op == "append" || op == "rewrite") && t.retries > 0 {
 			op = "write"
 		}
 		t.writes = append(t.writes, fileWrite{op, name, pick(r, "FAIL", "FAIL", "ok", t.name)})

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -72,11 +71,6 @@ func compareOutcomes(t *testing.T, p *filePipeline, seed schedule.Seed) (kind st
 		t.Fatalf("a run has not completed: %+v, %+v\n%s", volume, registry, p)
 	}
 	onVolume, inRegistry := volume.Status == corev1.ConditionTrue, registry.Status == corev1.ConditionTrue
-	// If parallel tasks append the same line to a new file, a registry workspace sees two identical files, and keeps the line only once.
-	// A shared volume would have the line twice. The test accepts this difference if the registry run warns about it.
-	if files.appendedToNewFile && warnsOfEqualChanges(server) {
-		return "equal appends to a new file, with a warning"
-	}
 	for _, task := range p.leaves {
 		got, ran := files.seen["registry"][task.name]
 		want, ranOnVolume := files.seen["volume"][task.name]
@@ -96,12 +90,6 @@ func compareOutcomes(t *testing.T, p *filePipeline, seed schedule.Seed) (kind st
 		t.Errorf("the run succeeds on a shared volume, but fails without a cause: %s", registry.Message)
 	}
 	return "only the registry fails"
-}
-
-func warnsOfEqualChanges(server *apiserver.Server) bool {
-	return slices.ContainsFunc(server.Objects("taskruns"), func(o *apiserver.Object) bool {
-		return strings.Contains(apiserver.As[crds.TaskRun](o).Status.Annotations[crds.StatusWorkspaceWarning], "wrote the same content")
-	})
 }
 
 func outcomeIn(server *apiserver.Server, namespace string) crds.Condition {

@@ -139,6 +139,13 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
 	AnnotationWorkspaceExclude = "millrace.dev/workspace-exclude"
+	// AnnotationWorkspaceIdentical lists the paths in a registry workspace to which parallel tasks may write the same content, as
+	// two runs of `npm ci` do. Later tasks get one copy. List only files that a task writes whole, without reading them first.
+	//   - Value: up to 4,096 bytes of `.gitignore` patterns, separated by commas or line breaks, such as `node_modules`
+	//   - Default: it is a conflict if parallel tasks write the same content to a file
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
+	AnnotationWorkspaceIdentical = "millrace.dev/workspace-identical"
 	// AnnotationReserveLargestStep makes a pod request the CPU and memory of its largest step, plus its sidecars. Without
 	// it, the pod requests the sum of all its steps, although they run one at a time.
 	//   - Value: `"true"` or `"false"`

@@ -93,7 +93,7 @@ func knownAnnotations() []string {
 		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
 		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets,
-		crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason)
+		crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason, crds.AnnotationWorkspaceIdentical)
 }
 
 // writtenByController reports whether name is an annotation that the controller or the CLI puts on runs. Validation does not warn
@@ -196,7 +196,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository:
 		r.warnAboutCache(kind, name, value, fldPath)
-	case crds.AnnotationWorkspaceExclude:
+	case crds.AnnotationWorkspaceExclude, crds.AnnotationWorkspaceIdentical:
 		r.validateExcludedPaths(fldPath, value)
 	case crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason:
 		r.warnAboutFailureReport(name, value, fldPath)

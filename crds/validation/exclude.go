@@ -13,7 +13,7 @@ const maxExcludedPathsBytes = 4096
 
 var excludeComment = regexp.MustCompile(`(^|[\s,])#.*`)
 
-// validateExcludedPaths rejects the patterns of crds.AnnotationWorkspaceExclude that could never match.
+// validateExcludedPaths rejects the patterns of crds.AnnotationWorkspaceExclude or crds.AnnotationWorkspaceIdentical that could never match.
 func (r *validationReport) validateExcludedPaths(fldPath *field.Path, value string) {
 	if len(value) > maxExcludedPathsBytes {
 		r.addInvalidf(fldPath, field.OmitValueType{}, "use at most %d bytes; wildcards such as *.pyc can shorten the list", maxExcludedPathsBytes)

@@ -47,6 +47,7 @@ type transfer struct {
 	oldSources     error                   // the result of checkSourceTimes; set while restoring
 	group          *layers.FSGroup
 	exclude        string
+	identical      string
 	allowConflicts bool
 	ignoreOwners   bool
 	lateValues     string
@@ -108,6 +109,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	flags.StringVar(&t.lateValues, "await", "", "the `file` in which a prestarted pod gets its digests")
 	flags.BoolVar(&t.early, "early", false, "restore the caches before that file has content")
 	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
+	flags.StringVar(&t.identical, "identical", "", "`patterns` of the paths to which parallel tasks may write the same content")
 	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
 	flags.BoolVar(&t.ignoreOwners, "ignore_owners", false, "take ownership of the files, unless run as root")
 	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
@@ -157,7 +159,8 @@ func assignedFSGroup(emptyDir string) int {
 func (t transfer) volume(i int) layers.Workspace {
 	return layers.Workspace{
 		Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()),
-		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), AllowConflicts: t.allowConflicts, IgnoreOwners: t.ignoreOwners,
+		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), Identical: layers.ParseExclusion(t.identical),
+		AllowConflicts: t.allowConflicts, IgnoreOwners: t.ignoreOwners,
 	}
 }
 

@@ -68,6 +68,7 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	})
 	for name, test := range map[string]func(registrySpace, string){
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
+		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -142,6 +143,18 @@ func (s registrySpace) conflictNamesThePathAndBothTasks(string) {
 	s.create(s.pipelineRun("r", "", fileTask("a", "", "echo a >file")+fileTask("b", "", "echo b >file")+fileTask("join", "runAfter: [a, b]", "true"), ""))
 	s.completes("pipelinerun/r", "", "Failed")
 	s.completes("taskrun/r-join", "", "WorkspacePullFailed", `"a (r-a)"`, `"b (r-b)"`, `changed "file" differently`)
+}
+
+// Two scans append the same finding to a new file, and a gate allows one finding. On a PVC, the gate fails.
+func (s registrySpace) equalFilesConflictUnlessDeclared(string) {
+	const twice = "matrix: {params: [{name: p, value: [api, web]}]}"
+	s.create(s.pipelineRun("lines", "", fileTask("scan", twice, "echo HIGH >>findings")+fileTask("gate", "runAfter: [scan]", "test $(wc -l <findings) -le 1"), ""))
+	s.create(s.pipelineRun("npm", "millrace.dev/workspace-identical: node_modules",
+		fileTask("install", twice, "mkdir node_modules; echo 1 >node_modules/lib")+fileTask("use", "runAfter: [install]", "cat node_modules/lib"), ""))
+	s.completes("pipelinerun/lines", "", "Failed")
+	s.completes("taskrun/lines-gate", "", "WorkspacePullFailed", `wrote the same content to "findings"`, "millrace.dev/workspace-identical")
+	s.completes("pipelinerun/npm", "", "Succeeded")
+	s.wantOut("npm-use", "1")
 }
 
 // rerunFailed runs "millrace rerun --failed" on a PipelineRun, and returns the name of the new PipelineRun.

@@ -11,7 +11,7 @@ import (
 const maxMarkedFiles = 1000
 
 // wasAppendedTo reports whether a file has grown in place and still starts with the content that Pull wrote. Appends are tracked so that Pull
-// can report a conflict if parallel tasks append the same lines. Their files are identical, but a shared volume would hold those lines twice.
+// can report a conflict if parallel tasks append the same lines, even to a file in Workspace.Identical. A shared volume would hold those lines twice.
 func wasAppendedTo(root *archive.Dir, name string, was, is stat, pulled checksum) bool {
 	if !was.isRegular() || !is.isRegular() || is.Inode != was.Inode || is.Size <= was.Size {
 		return false

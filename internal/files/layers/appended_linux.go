@@ -10,8 +10,8 @@ import (
 const markOffset = 1 << 40
 
 // markUntruncated marks a file by reserving a disk block far beyond its end. A rewrite (>) truncates the file, which frees that block.
-// An append (>>) keeps it. If the block cannot be reserved, an append looks like a rewrite, and identical appends by
-// parallel tasks cause a warning instead of a conflict.
+// An append (>>) keeps it. If the block cannot be reserved, an append looks like a rewrite, which
+// conflicts with a parallel one unless the file is in Workspace.Identical.
 func markUntruncated(file *os.File) {
 	_ = unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, markOffset, 1)
 }

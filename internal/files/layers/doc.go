@@ -11,8 +11,9 @@
 //  1. After Pull, a directory has the contents, deletions, modes, owners, modification times, holes and symlinks that the
 //     ancestors would have left on a shared volume, with the pod's FSGroup applied. Hard links become copies, and special
 //     files and extended attributes are lost.
-//  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It warns if they
-//     write the same content, and merges a directory that both created. The order of the inputs affects only two things:
+//  2. Pull fails if two parallel branches leave a path in different states, or append to the same file. It also fails if both
+//     give a file or symlink the same new content, unless the file is empty or in Workspace.Identical. It merges a directory
+//     that both created. The order of the inputs affects only two things:
 //     a modification time that both branches set, and the owner of a directory that both created with mode 777.
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
@@ -40,4 +41,8 @@ const (
 	appended = "appended" // the task appended to a file that it had pulled
 	created  = "created"  // the task created the directory, which a parallel task may have done too
 	touched  = "touched"  // the task did not choose the directory's mode and owner, so a parallel task may set them
+
+	written     = "written"      // the task gave the file or symlink new content, which may depend on the old content
+	repeatable  = "repeatable"   // the new content is empty, or the user has declared that it does not depend on the old content
+	sameContent = "same-content" // the file has the content that the task pulled
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// An Exclusion is a list of path patterns. A task does not push its changes to matching paths. The syntax is that of .gitignore, without
+// An Exclusion is a list of path patterns, such as those of the paths whose changes a task does not push. The syntax is that of .gitignore, without
 // negation, and with ** only at the start or end.
 type Exclusion []string
 
@@ -21,6 +21,16 @@ func ParseExclusion(text string) (e Exclusion) {
 		}
 	}
 	return e
+}
+
+// covers reports whether a pattern matches a file or a directory above it.
+func (e Exclusion) covers(file string) bool {
+	for name := file; name != "."; name = path.Dir(name) {
+		if e.matches(name, name != file) {
+			return true
+		}
+	}
+	return false
 }
 
 // matches reports whether a pattern matches name. It does not check name's parent directories, because the caller never enters a matching directory.

@@ -125,8 +125,9 @@ func TestChangeThatKeepsSizeAndTimeIsFound(t *testing.T) {
 	must(t, err)
 }
 
-func TestJoinFailsOnlyForDifferentChanges(t *testing.T) {
+func TestJoinOfIdenticalPathsFailsOnlyForDifferentChanges(t *testing.T) {
 	r := newTestRegistry(t)
+	r.options.Identical = Exclusion{"file"}
 	base := r.write("clone", "file", "0")
 	left, same, right := r.write("left", "file", "1", base...), r.write("same", "file", "1", base...), r.write("right", "file", "2", base...)
 	if _, err := r.task("join", func(string) {}, left[0], same[0], base[0]); err != nil {

@@ -18,6 +18,7 @@ type change struct {
 	layer                    int
 	isDir, touched, appended bool
 	created, hasContent      bool
+	record                   string   // the entry's changeRecord; layers up to release 0.7 have none for most files
 	sum                      checksum // the zero value for a deletion
 	err                      error    // why it could not be applied: its directory was missing
 }
@@ -32,7 +33,7 @@ func newChange(header *tar.Header, content checksum) change {
 	sum := sha256.Sum256(fmt.Appendf(content[:], "%d %o %d %d %s", kind, header.Mode, header.Uid, header.Gid, header.Linkname))
 	return change{
 		isDir: kind == tar.TypeDir, touched: record == touched, appended: record == appended, created: record == created,
-		hasContent: header.Size > 0, sum: checksum(sum[:]),
+		hasContent: header.Size > 0, record: record, sum: checksum(sum[:]),
 	}
 }
 
@@ -83,7 +84,7 @@ func (m *merge) recorder(layer int) func(string, change) error {
 }
 
 // check returns a ConflictError for the first path that cannot be merged. It also returns a warning if parallel tasks wrote the
-// same content to a path. Only one copy is kept, so lines are lost if both tasks meant to append to a new file.
+// same content to a path, and a layer does not say how. Such a layer is from an earlier release, whose runs must still complete.
 func (m *merge) check() (warning string, _ error) {
 	var conflicts, merged []ConflictError
 	var failed error
@@ -108,7 +109,9 @@ func (m *merge) check() (warning string, _ error) {
 			conflicts = append(conflicts, ConflictError{Path: name, First: m.task(a.layer), Second: m.task(b.layer), Appended: true})
 		} else if i := slices.IndexFunc(last, func(c change) bool { return !c.agreesWith(kept) }); i >= 0 {
 			conflicts = append(conflicts, ConflictError{Path: name, First: m.task(last[i].layer), Second: m.task(kept.layer)})
-		} else if len(last) > 1 && kept.hasContent && kept.layer > m.joined {
+		} else if a, b, found := m.parallelWrites(all); found {
+			conflicts = append(conflicts, ConflictError{Path: name, First: m.task(a.layer), Second: m.task(b.layer), Equal: true})
+		} else if len(last) > 1 && kept.hasContent && kept.layer > m.joined && slices.ContainsFunc(last, func(c change) bool { return c.record == "" }) {
 			merged = append(merged, ConflictError{Path: name, First: m.task(last[0].layer), Second: m.task(kept.layer)})
 		}
 	}
@@ -182,15 +185,19 @@ func (m *merge) parallelAppends(changes []change) (a, b change, found bool) {
 type ConflictError struct {
 	Path, First, Second string
 	Appended            bool
-	Others              int // the number of further paths that conflict
+	Equal               bool // both wrote the same content
+	Others              int  // the number of further paths that conflict
 }
 
 func (e ConflictError) Error() string {
-	what := "changed %s differently"
+	what := "changed %s differently; "
 	if e.Appended {
-		what = "both appended to %s, so lines would be lost"
+		what = "both appended to %s, so lines would be lost; "
+	} else if e.Equal {
+		what = "wrote the same content to %s, so a line or a count may be lost; if each writes the whole file, as npm ci does, " +
+			"list it or its directory in the annotation millrace.dev/workspace-identical; otherwise "
 	}
-	return fmt.Sprintf("the parallel tasks %q and %q "+what+"; order them with runAfter, give each its own path, "+
+	return fmt.Sprintf("the parallel tasks %q and %q "+what+"order them with runAfter, give each its own path, "+
 		"or, if no later task reads it, list it in the annotation millrace.dev/workspace-exclude", e.First, e.Second, quotePaths(e.Path, e.Others))
 }
 

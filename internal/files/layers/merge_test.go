@@ -1,11 +1,15 @@
 package layers
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/static"
 )
 
 // branches runs the shell script base as a task, and starts each branch from that task's files. A branch is a chain of
@@ -29,12 +33,14 @@ func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
 	const (
 		differently = `changed "f" differently`
 		lostLines   = `both appended to "f", so lines would be lost`
-		same        = `wrote the same content to "f", which was kept once`
+		same        = `wrote the same content to "f", so a line or a count may be lost`
 		config      = "git config user.name ci; git config user.email ci@example.com"
+		count       = "n=$(cat f); echo $((n+1)) >f"
+		install     = "mkdir -p m/lib m/.bin; echo 1 >m/lib/f; ln -s ../lib/f m/.bin/f"
 	)
-	for _, test := range []struct{ base, a, b, files, warning, conflict string }{
+	for _, test := range []struct{ base, a, b, identical, files, conflict string }{
 		{a: "echo a >f THEN rm f; touch a", b: "echo b >f THEN rm f; touch b", files: "a b"},
-		{a: "echo a >f THEN echo 1 >f", b: "echo 1 >f", files: "f:1", warning: same},
+		{a: "echo a >f THEN echo 1 >f", b: "echo 1 >f", conflict: same},
 		{a: "mkdir f; echo 1 >f/g THEN echo 2 >f/g THEN rm -r f", b: "echo b >f THEN rm f", files: ""},
 		{a: "mkdir f THEN rmdir f THEN mkdir f; touch f/g", b: "mkdir f; touch f/g", files: "f/g"},
 		{a: "echo a >f THEN rm f", b: "echo b >f", conflict: differently},
@@ -52,16 +58,36 @@ func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
 		{base: "echo 0 >f", a: "echo 1 >>f THEN echo 2 >>f", b: "echo 1 >>f; echo 2 >>f", conflict: lostLines},
 		{base: "echo 0 >f", a: "echo 1 >>f THEN rm f", b: "echo 1 >>f THEN rm f", files: ""},
 		{base: "echo 0 >f", a: "echo 1 >>f", b: "touch b", files: "b f:0,1"},
-		{base: ": >f", a: "echo ok >f", b: "echo ok >f", files: "f:ok", warning: same},
-		{base: "echo a >f", a: "printf 'a\\nb\\n' >f", b: "printf 'a\\nb\\n' >f", files: "f:a,b", warning: same},
-		{base: "echo a >f", a: "echo a >f; echo b >>f", b: "sed -i '$a b' f", files: "f:a,b", warning: same},
-		{base: "echo old >f", a: "echo newer >f", b: "echo newer >f", files: "f:newer", warning: same},
-		{a: "echo FAIL >>f", b: "echo FAIL >>f", files: "f:FAIL", warning: same},
-		{a: "echo 1 >f THEN echo 2 >>f", b: "echo 1 >f THEN echo 2 >>f", files: "f:1,2", warning: same},
-		{base: "git init -q", a: config, b: config, files: "", warning: `the same content to ".git/config"`},
-		{a: "truncate -s 1M f", b: "head -c 1048576 /dev/zero >f", files: "f", warning: same},
+
+		{a: "echo HIGH >>f", b: "echo HIGH >>f", conflict: same},
+		{base: "echo 0 >f", a: count, b: count, conflict: same},
+		{base: "echo 0 >f", a: count + ".new; mv f.new f", b: count + ".new; mv f.new f", conflict: same},
+		{base: "echo a >f", a: "echo b >>f", b: "sed -i '$a b' f", conflict: same},
+		{base: "seq 3 >f", a: "sed -i 1d f", b: "sed -i 1d f", conflict: same},
+		{base: "ln -s 0 f", a: "ln -sf $(($(readlink f)+1)) f", b: "ln -sf $(($(readlink f)+1)) f", conflict: same},
+		{a: "echo 1 >>f THEN touch f", b: "echo 1 >>f THEN chmod 600 f THEN chmod 644 f", conflict: same},
+		{a: "echo 1 >>g THEN mv g f", b: "echo 1 >>g THEN mv g f", conflict: same},
+		{a: "echo 1 >f THEN echo 2 >>f", b: "echo 1 >f THEN echo 2 >>f", conflict: same},
+		{base: "git init -q", a: config, b: config, conflict: `the same content to ".git/config"`},
+		{a: "truncate -s 1M f", b: "head -c 1048576 /dev/zero >f", conflict: same},
+		{a: install, b: install, conflict: `the same content to "m/.bin/f" (and 1 more)`},
+
+		{a: "touch f", b: "touch f", files: "f"},
+		{base: "echo 0 >f", a: ": >f", b: ": >f", files: "f"},
+		{base: "echo 0 >f", a: "chmod +x f", b: "chmod +x f", files: "f:0"},
+		{base: "echo 0 >f", a: "echo 0 >f", b: "rm f; echo 0 >f", files: "f:0"},
+		{base: "echo 0 >f", a: "echo 1 >f THEN echo 0 >f", b: "touch f", files: "f:0"},
+
+		{identical: "m", a: install, b: install, files: "m/lib/f:1"},
+		{identical: "lib/, .bin", a: install, b: install, files: "m/lib/f:1"},
+		{identical: "m", a: install + "; echo 1 >>f", b: install + "; echo 1 >>f", conflict: same},
+		{identical: "f/", a: "echo 1 >f", b: "echo 1 >f", conflict: same},
+		{identical: "f", a: "echo 1 >f", b: "echo 2 >f", conflict: differently},
+		{identical: "f", base: "echo 0 >f", a: "echo 1 >>f", b: "echo 1 >>f", conflict: lostLines},
+		{identical: "f", base: "echo a >f", a: "echo a >f; echo b >>f", b: "sed -i '$a b' f", files: "f:a,b"},
 	} {
 		r := newTestRegistry(t)
+		r.options.Identical = ParseExclusion(test.identical)
 		heads := r.branches(test.base, test.a, test.b)
 		for range 2 {
 			slices.Reverse(heads)
@@ -71,7 +97,7 @@ func TestJoinComparesTheLastStateOfEachBranch(t *testing.T) {
 				if test.conflict == "" || !strings.Contains(fmt.Sprint(err), test.conflict) {
 					t.Errorf("%+v: got the error %v", test, err)
 				}
-			} else if warning := r.pulled.Warning; files != test.files || !strings.Contains(warning, test.warning) || (warning == "") != (test.warning == "") {
+			} else if warning := r.pulled.Warning; files != test.files || warning != "" {
 				t.Errorf("%+v: got the files %q and the warning %q", test, files, warning)
 			}
 		}
@@ -111,12 +137,31 @@ func TestDirectoryThatParallelTasksCreateIsMerged(t *testing.T) {
 	}
 }
 
-func TestWarningIsNotRepeatedAfterTheJoin(t *testing.T) {
+// testdata/v7 holds the layers of two parallel tasks of release 0.7.0, which wrote the same content to node_modules/lib.
+func TestEqualFilesOfFormatVersion7AreMergedWithOneWarning(t *testing.T) {
 	r := newTestRegistry(t)
-	joined := r.write("join", "other", "text", r.branches("", "echo 1 >f", "echo 1 >f")...)
-	first := r.pulled.Warning
-	if r.write("later", "other", "new", joined...); first == "" || r.pulled.Warning != "" {
-		t.Errorf("got the warnings %q and %q, want only the first", first, r.pulled.Warning)
+	r.options.IgnoreOwners = true
+	var heads []string
+	for _, task := range []string{"left", "right"} {
+		manifest, err := os.ReadFile("testdata/v7/" + task + ".json")
+		layer, layerErr := os.ReadFile("testdata/v7/" + task + ".tar.zst")
+		must(t, errors.Join(err, layerErr))
+		digest, err := r.put(t.Context(), manifest, []v1.Layer{static.NewLayer(layer, layerType)})
+		must(t, err)
+		heads = append(heads, digest)
+	}
+	pairs := [][]string{heads}
+	if os.Geteuid() == 0 { // the stored files belong to root
+		pairs = append(pairs, append(r.branches("", "mkdir node_modules; echo 1 >node_modules/lib"), heads[0])) // one task ran after the upgrade
+	}
+	for _, pair := range pairs {
+		joined, got, err := r.script("join", "cat node_modules/lib; touch new", pair...)
+		if must(t, err); got != "1" || !strings.Contains(r.pulled.Warning, `the same content to "node_modules/lib", which was kept once`) {
+			t.Errorf("got %q and the warning %q", got, r.pulled.Warning)
+		}
+		if r.write("later", "other", "new", joined...); r.pulled.Warning != "" {
+			t.Errorf("the warning %q is repeated", r.pulled.Warning)
+		}
 	}
 }
 

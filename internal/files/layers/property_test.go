@@ -227,8 +227,8 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 		case kind == 4 && isFile:
 			do(name, func(file string) {
 				content, _ := os.ReadFile(file)
-				_ = os.WriteFile(file, fmt.Append(content, "+", index), 0)
-				touch(file, int64(index))
+				_ = os.WriteFile(file, append(content, '+'), 0)
+				touch(file, 1)
 			})
 		case kind == 5 && exists && chain:
 			do(name, func(file string) { _ = os.Rename(file, filepath.Join(filepath.Dir(file), "b")) })
@@ -238,6 +238,13 @@ func (task *randomTask) draw(t *testing.T, random *rand.Rand, dir string, index 
 					_ = os.Remove(file)
 					_ = os.Mkdir(file, 0o755)
 				}
+			})
+		case kind == 7 && (isFile || !exists):
+			do(name, func(file string) { // parallel tasks add the same line, but replace the file to do so
+				content, _ := os.ReadFile(file)
+				_ = os.Remove(file)
+				_ = os.WriteFile(file, append(content, '+'), 0o644)
+				touch(file, 1)
 			})
 		default:
 			do(name, func(file string) {

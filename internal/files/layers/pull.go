@@ -19,7 +19,8 @@ type State struct {
 	Heads     []string
 	Files     snapshot
 	Checksums map[string]checksum
-	// Warning names a path to which parallel tasks wrote the same content. Conflict is the error that Workspace.AllowConflicts suppressed.
+	// Warning names a path to which parallel tasks wrote the same content, in layers that do not say how.
+	// Conflict is the error that Workspace.AllowConflicts suppressed.
 	Warning, Conflict string
 }
 
@@ -30,6 +31,9 @@ type Workspace struct {
 	TempDir string
 	Group   *FSGroup // nil if the pod has none
 	Exclude Exclusion
+	// Identical lists the paths that the task writes without regard to their old content. A later Pull keeps one copy if a
+	// parallel task has written the same content.
+	Identical Exclusion
 	// AllowConflicts makes Pull succeed when parallel tasks' changes to a path conflict. Pull then keeps one task's version.
 	AllowConflicts bool
 	// IgnoreOwners lets a non-root user pull files that belong to other users. The pulled files then belong to the current user.

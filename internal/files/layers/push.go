@@ -1,6 +1,7 @@
 package layers
 
 import (
+	"archive/tar"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -66,8 +67,8 @@ func pack(before *State, w Workspace, file *os.File) (none v1.Descriptor, _ erro
 		return none, nil
 	}
 	for _, header := range entries {
-		if name := header.Name; wasAppendedTo(root, name, before.Files[name], after[name], before.Checksums[name]) {
-			header.PAXRecords = map[string]string{changeRecord: appended}
+		if is, exists := after[header.Name]; exists && header.Typeflag != tar.TypeDir {
+			header.PAXRecords = map[string]string{changeRecord: contentRecord(root, header.Name, before, is, w.Identical)}
 		}
 	}
 	out, hash := io.NewOffsetWriter(file, 0), sha256.New()

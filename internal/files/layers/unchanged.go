@@ -22,7 +22,7 @@ func restoreUnchanged(root *archive.Dir, before *State, after snapshot) {
 			continue
 		}
 		if isGitIndex(name) || was.Size == is.Size && was.Modified == is.Modified {
-			if sum, err := readChecksum(root, name, is.Size); err == nil && sum == before.Checksums[name] {
+			if hasChecksum(root, name, is.Size, before.Checksums[name]) {
 				after[name] = was
 			}
 		}

@@ -32,7 +32,7 @@ func TestJoinIgnoresWhatATaskDidNotChoose(t *testing.T) {
 		{"git status -s", "touch b; git add b", "git status -s", "A  b"},
 		{"git status -s", "git update-index --assume-unchanged file", "git ls-files -v", "h file"},
 		{"git status -s", "git update-index --split-index", "git rev-parse --shared-index-path | cut -c-16", ".git/sharedindex"},
-		{"touch a; git add a", "touch b; git add b", "", `changed ".git/index" differently`},
+		{"echo a >a; git add a", "echo b >b; git add b", "", `changed ".git/index" differently`},
 		{`ln file link; chown "$(id -u)" file`, "echo 1 >file", "cat file link | xargs", "1 0"},
 		{"echo 2 >file; touch -d @1000 file", "echo 1 >file", "", `changed "file" differently`},
 		{"mkdir -m 777 out; touch out/a", "mkdir -m 750 out; touch out/b", "stat -c %a out; ls out", "750\na\nb"},

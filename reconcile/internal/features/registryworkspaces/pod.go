@@ -51,6 +51,9 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 	}
 
 	push = transfer.AfterSteps(d, pull)
+	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
+		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
+	}
 	push.Name, push.Args = layout.PushContainer, append(push.Args, "-author", lostfiles.Author(d.Run), "push")
 
 	if registry.AllowIncomplete {

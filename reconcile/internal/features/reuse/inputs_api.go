@@ -59,7 +59,7 @@ func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
 	in.add("spec.taskRunTemplate", spec.TaskRunTemplate)
 	in.add("spec.taskRunSpecs", spec.TaskRunSpecs)
 	in.add("the workspace repository", q.Run.Status.Annotations[crds.AnnotationWorkspaceInputs])
-	for _, name := range []string{crds.AnnotationWorkspaceExclude, "experimental.tekton.dev/execution-mode"} {
+	for _, name := range []string{crds.AnnotationWorkspaceExclude, crds.AnnotationWorkspaceIdentical, "experimental.tekton.dev/execution-mode"} {
 		if value, ok := q.Run.Annotations[name]; ok {
 			in.add(name, value)
 		}
