@@ -189,9 +189,9 @@ const (
 
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
-	// AnnotationCache lists the directories that a task keeps between runs, in an OCI registry.
-	//   - Value: `NAME=DIRECTORY` entries, separated by commas or line breaks. A line can start with the pipeline tasks that it
-	//     applies to, as in `test, build: go-mod=/go/pkg/mod`.
+	// AnnotationCache lists the build tools and directories whose files a task keeps between runs, in an OCI registry.
+	//   - Value: entries, separated by commas or line breaks. An entry is a tool's name, such as `go` or `npm`, or `NAME=DIRECTORY`.
+	//     A line can start with the pipeline tasks that it applies to, as in `test, build: go`.
 	//   - Default: no cache
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)

@@ -43,7 +43,8 @@ func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		switch {
-		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/files/edits": // what they import is listed too
+		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/files/edits",
+			line == "foreign millrace/internal/base/buildtools": // what they import is listed too
 		case strings.HasPrefix(line, "foreign "), line == "net", line == "os/exec", line == "crypto/tls":
 			t.Errorf("imports %s", line)
 		}

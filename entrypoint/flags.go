@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"millrace/internal/base/buildtools"
 	"millrace/internal/files/edits"
 )
 
@@ -59,6 +60,9 @@ type stepRunner struct {
 	edits      []edits.File // the files of millrace run to check before and after the command
 	cgroupRoot string       // where the cgroups are mounted
 	maskArgs   []string     // the arguments of the log filter; nil turns masking off
+
+	caches    []string // the build caches that concern a tool, as NAME=DIRECTORY
+	cacheRoot string   // holds the directories that Millrace has chosen for them
 
 	credentials           credentialConfig
 	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
@@ -125,6 +129,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.cgroupRoot, "cgroup_dir", "/sys/fs/cgroup", "`directory` of the cgroups; if it is empty, the step's usage is not measured")
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
 	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "minimum time that the entrypoint keeps running, even if the command exits sooner")
+	f.Func("cache", "a build cache, as `NAME=DIRECTORY`, whose tool gets its settings; may be repeated", repeatedFlag(&s.caches))
+	f.StringVar(&s.cacheRoot, "cache_root", buildtools.Root, "`directory` of the caches at which tools are pointed")
 	c := &s.credentials
 	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to write credential files to, in addition to HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the credential Secrets are mounted")

@@ -101,6 +101,11 @@ func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error
 	if err != nil {
 		return stepExit{}, err
 	}
+	shareCaches, err := s.useCaches()
+	if err != nil {
+		return stepExit{}, err
+	}
+	defer shareCaches()
 	return s.execute(path, signals)
 }
 

@@ -1,6 +1,8 @@
 package validation
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,7 +14,7 @@ import (
 	"millrace/internal/base/cachespec"
 )
 
-// warnAboutCache rejects nothing, because earlier releases ran such objects, and a task also works without its cache.
+// warnAboutCache rejects only a misspelt tool. Earlier releases ran objects with the other mistakes, and a task also works without its cache.
 func (r *validationReport) warnAboutCache(kind, name, value string, fldPath *field.Path) {
 	switch {
 	case name == crds.AnnotationCache:
@@ -38,11 +40,13 @@ var (
 
 func (r *validationReport) warnAboutCacheEntries(value string, fldPath *field.Path) {
 	caches, err := cachespec.Parse(value)
-	if err != nil {
+	if errors.As(err, new(cachespec.UnknownToolError)) {
+		r.addInvalidf(fldPath, field.OmitValueType{}, "%v", err)
+	} else if err != nil {
 		r.warnf(fldPath, "%v", err)
 	}
 	for _, c := range caches {
-		switch entry := c.Name + "=" + c.Dir; {
+		switch entry := c.Entry(); {
 		case severalDirs.MatchString(c.Dir):
 			r.warnf(fldPath, "%q is read as one directory: give each directory its own NAME=, separated by commas", entry)
 		case globDir.MatchString(c.Dir):
@@ -60,11 +64,11 @@ func CacheTasks(annotations map[string]string, spec *crds.PipelineSpec) (warning
 		for _, name := range c.Tasks {
 			mayBe := func(t crds.PipelineTask) bool { return t.Name == name || t.PipelineRef != nil || t.PipelineSpec != nil }
 			if !slices.ContainsFunc(spec.Tasks, mayBe) && !slices.ContainsFunc(spec.Finally, mayBe) {
-				warnings = append(warnings, fmt.Sprintf("the cache %q is for the task %q, which the pipeline lacks: correct the name", c.Name, name))
+				warnings = append(warnings, fmt.Sprintf("the cache %q is for the task %q, which the pipeline lacks: correct the name", cmp.Or(c.Tool, c.Name), name))
 			}
 		}
 	}
-	return warnings
+	return slices.Compact(warnings) // a tool can have several caches
 }
 
 func (r *validationReport) warnAboutCacheTasks(annotations map[string]string, spec *crds.PipelineSpec) {

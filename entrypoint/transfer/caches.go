@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
+	"millrace/internal/base/buildtools"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
 )
@@ -48,7 +49,7 @@ var errOccupied = errors.New("the directory already has files, so it is not save
 func (t transfer) cache(job cachespec.Job) layers.Cache {
 	return layers.Cache{
 		Dir: filepath.Join(job.Volume, job.Path), Index: filepath.Join(t.dir, "state", job.Name+".index"),
-		Platform: job.PlatformOn(runtime.GOARCH), Group: t.group, Room: t.rooms[job.Name],
+		Platform: job.PlatformOn(runtime.GOARCH), Group: t.group, Room: t.rooms[job.Name], AnyUser: job.Chosen,
 	}
 }
 
@@ -125,6 +126,11 @@ func (t transfer) fill(ctx context.Context, job cachespec.Job, digest string) (s
 		f := filling{job: job}
 		c.BeforeExtract = func() error { return f.start(ctx) }
 		state, err = t.repository.Impatient().RestoreCache(ctx, digest, c)
+		if err == nil {
+			if err = buildtools.Sweep(job.Name, c.Dir, job.Chosen); err != nil {
+				state = layers.CacheState{}
+			}
+		}
 		if discardErr = f.finish(err == nil); discardErr != nil || !errors.Is(err, layers.ErrDamaged) {
 			break
 		}
@@ -156,11 +162,14 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 			t.noteOutcome(&before.Report, start, problem, oldSources)
 			return before.Report, nil
 		}
-		if err == nil && (failed || job.ReadOnly || !before.Usable) {
+		if err == nil && (failed || job.ReadOnly || !before.Usable || job.Chosen && !hasFiles(c.Dir)) { // a task need not run the tool
 			return before.Report, nil
 		}
 		var saved layers.CacheState
 		c.Room, c.BeforeUpload = before.Room, func() error { return scanner.check(ctx, c.Dir) }
+		if err == nil && job.Chosen { // no later task sees the directory, so leave out what each restore would remove
+			err = buildtools.Sweep(job.Name, c.Dir, true)
+		}
 		if err = cmp.Or(err, checkSavable(job), sharers[job.Name].checkAlone()); err == nil {
 			saved, err = t.repository.Impatient().SaveCache(ctx, before.State, c)
 		}

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"time"
 
+	"millrace/internal/base/buildtools"
 	"millrace/internal/base/cachespec"
 )
 
@@ -68,7 +69,11 @@ func (t transfer) updateCache(ctx context.Context, job cachespec.Job) (cachespec
 	start, c, digest := time.Now(), t.cache(job), job.StoredFor(runtime.GOARCH).Digest
 	result, err := readRestored(c, job)
 	if err == nil && result.Report.Hit && digest != "" && t.oldSources == nil {
-		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, digest, c); err == nil {
+		changed := digest != result.State.Digest
+		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, digest, c); err == nil && changed {
+			err = buildtools.Sweep(job.Name, c.Dir, job.Chosen)
+		}
+		if err == nil {
 			if published, err := os.Stat(t.lateValues); err == nil { // only the time after adoption has delayed the task
 				result.Report.Seconds = min(result.Report.Seconds, max(0, start.Sub(published.ModTime()).Seconds()))
 			}

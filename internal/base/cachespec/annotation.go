@@ -11,13 +11,19 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"millrace/internal/base/buildtools"
 )
 
-// A Cache is one NAME=DIRECTORY in the annotation millrace.dev/cache.
+// A Cache is one NAME=DIRECTORY in the annotation millrace.dev/cache, or one directory of a tool that the annotation names.
 type Cache struct {
 	Name, Dir string
 	Tasks     []string // the pipeline tasks that get it; nil means all
+	Tool      string   // set if Millrace has chosen the directory, which CheckDir would reject
 }
+
+// Entry returns the cache as the annotation has it.
+func (c Cache) Entry() string { return cmp.Or(c.Tool, c.Name+"="+c.Dir) }
 
 // AppliesTo reports whether a pipeline task gets the cache.
 func (c Cache) AppliesTo(task string) bool { return c.Tasks == nil || slices.Contains(c.Tasks, task) }
@@ -25,7 +31,8 @@ func (c Cache) AppliesTo(task string) bool { return c.Tasks == nil || slices.Con
 var (
 	comment  = regexp.MustCompile(`(^|\s)#.*`)
 	name     = regexp.MustCompile(`^[a-z0-9]([a-z0-9._-]{0,38}[a-z0-9])?$`)
-	taskList = regexp.MustCompile(`^([^=]*):\s+(.*=.*)`)
+	taskList = regexp.MustCompile(`^([^=]*):\s+(\S.*)`)
+	toolName = regexp.MustCompile(`^\w[\w.:+ -]*$`)
 	param    = regexp.MustCompile(`\$\(params\.([\w.-]+)\)`)
 	nonWord  = regexp.MustCompile(`[^a-z0-9]+`)
 	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
@@ -57,12 +64,17 @@ func (c Cache) NameFor(params map[string]string) string {
 	return strings.TrimLeft(fmt.Sprintf("%.30s-%.4x", nonWord.ReplaceAllString(text, "-"), sha256.Sum256([]byte(text))), "-")
 }
 
-// Parse reads lines of the form "[TASK, ...:] NAME=DIRECTORY, ...". It returns the valid entries even with an error, which names the others.
+// An UnknownToolError is the error of Parse if an entry can only have been meant as a tool's name.
+type UnknownToolError struct{ error }
+
+// Parse reads lines of the form "[TASK, ...:] ENTRY, ...", where an entry is a tool's name or NAME=DIRECTORY. It returns the
+// valid entries even with an error, which names the others.
 func Parse(text string) (caches []Cache, _ error) {
 	if len(text) > 4096 {
 		return nil, errors.New("use at most 4096 bytes")
 	}
 	invalid := map[string][]string{} // by advice, which would not fit in a pod's annotation if each entry repeated it
+	unknownTool := false
 	for line := range strings.Lines(comment.ReplaceAllString(text, "$1")) {
 		var tasks []string
 		if match := taskList.FindStringSubmatch(line); match != nil {
@@ -72,10 +84,11 @@ func Parse(text string) (caches []Cache, _ error) {
 			if entry = strings.TrimSpace(entry); entry == "" {
 				continue
 			}
-			if c, err := parseEntry(entry, tasks); err != nil {
+			if parsed, err := parseEntry(entry, tasks); err != nil {
 				invalid[err.Error()] = append(invalid[err.Error()], strconv.Quote(entry))
+				unknownTool = unknownTool || toolName.MatchString(entry)
 			} else {
-				caches = append(caches, c)
+				caches = append(caches, parsed...)
 			}
 		}
 	}
@@ -86,16 +99,28 @@ func Parse(text string) (caches []Cache, _ error) {
 	for _, advice := range slices.Sorted(maps.Keys(invalid)) {
 		problems = append(problems, strings.Join(invalid[advice], ", ")+": "+advice)
 	}
-	return caches, errors.New(strings.Join(problems, "; "))
+	err := errors.New(strings.Join(problems, "; "))
+	if unknownTool {
+		err = UnknownToolError{err}
+	}
+	return caches, err
 }
 
-func parseEntry(entry string, tasks []string) (Cache, error) {
-	left, right, found := strings.Cut(entry, "=")
-	c := Cache{strings.TrimSpace(left), strings.TrimSpace(right), tasks}
-	if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
-		return c, errors.New("use NAME=DIRECTORY with a short name in lower case, such as go-mod=/go/pkg/mod, separated by commas or lines")
+func parseEntry(entry string, tasks []string) (caches []Cache, _ error) {
+	if tool, known := buildtools.Find(entry); known {
+		for _, c := range tool.Caches {
+			caches = append(caches, Cache{Name: c.Name, Dir: path.Join(buildtools.Root, c.Name), Tasks: tasks, Tool: tool.Name})
+		}
+		return caches, nil
+	} else if toolName.MatchString(entry) {
+		return nil, fmt.Errorf("unknown tool; use one of %s, or NAME=DIRECTORY, separated by commas", buildtools.Names())
 	}
-	return c, CheckDir(variable.ReplaceAllString(c.Dir, "/x"))
+	left, right, found := strings.Cut(entry, "=")
+	c := Cache{Name: strings.TrimSpace(left), Dir: strings.TrimSpace(right), Tasks: tasks}
+	if !found || !name.MatchString(param.ReplaceAllString(c.Name, "x")) || strings.Contains(c.Dir, "=") {
+		return nil, errors.New("use NAME=DIRECTORY with a short name in lower case, such as go-mod=/go/pkg/mod, separated by commas or lines")
+	}
+	return []Cache{c}, CheckDir(variable.ReplaceAllString(c.Dir, "/x"))
 }
 
 // CheckDir returns an error if a directory, without variables, cannot be a cache.

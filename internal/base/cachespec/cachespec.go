@@ -33,7 +33,8 @@ type Job struct {
 	Filled   bool     `json:"filled,omitempty"`
 	Others   []Stored `json:"others,omitempty"`
 
-	Users       string `json:"users,omitempty"` // the steps' runAsUser values
+	Chosen      bool   `json:"chosen,omitempty"` // the entry is a tool's name, so Millrace has chosen the directory
+	Users       string `json:"users,omitempty"`  // the steps' runAsUser values
 	InWorkspace bool   `json:"inWorkspace,omitempty"`
 	Shared      bool   `json:"shared,omitempty"` // other pods may mount the volume
 	ReadOnly    bool   `json:"readOnly,omitempty"`

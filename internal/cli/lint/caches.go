@@ -180,7 +180,7 @@ func (a cacheAnnotation) check(tasks ...cacheTask) {
 			unfit = ""
 		}
 		if problem := cmp.Or(conflict, unfit); problem != "" {
-			a.warnf("%q is not used%s", c.Name+"="+c.Dir, problem)
+			a.warnf("%q is not used%s", c.Entry(), problem)
 		}
 	}
 }
@@ -190,7 +190,9 @@ type placedCaches []struct{ entry, name, dir string }
 
 func (p *placedCaches) add(c cachespec.Cache, name, dir string) error {
 	for _, other := range *p {
-		if other.name == name {
+		if other.name == name && (c.Tool != "" || !strings.Contains(other.entry, "=")) {
+			return fmt.Errorf("%q already gives the task the cache %q; remove one", other.entry, name)
+		} else if other.name == name {
 			return fmt.Errorf("%q has the same name; rename one", other.entry)
 		} else if cachespec.Within(dir, other.dir) || cachespec.Within(other.dir, dir) {
 			return fmt.Errorf("it overlaps %q; remove one", other.entry)
@@ -199,6 +201,6 @@ func (p *placedCaches) add(c cachespec.Cache, name, dir string) error {
 	if len(*p) == cachespec.MaxCaches {
 		return fmt.Errorf("a task can have %d caches; start each line with the tasks that need it", cachespec.MaxCaches)
 	}
-	*p = append(*p, placedCaches{{c.Name + "=" + c.Dir, name, dir}}...)
+	*p = append(*p, placedCaches{{c.Entry(), name, dir}}...)
 	return nil
 }

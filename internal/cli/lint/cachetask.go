@@ -136,6 +136,9 @@ func (t cacheTask) describe(problem error) string {
 
 // directory returns a cache's directory, or why the task cannot use the cache. It returns neither if lint cannot tell.
 func (t cacheTask) directory(c cachespec.Cache) (string, error) {
+	if c.Tool != "" {
+		return c.Dir, nil
+	}
 	dir, err := t.expand(c)
 	if err != nil && t.partial {
 		return "", nil

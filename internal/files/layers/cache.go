@@ -42,6 +42,7 @@ type Cache struct {
 	Platform string   // the CPU architecture and the users; files from another platform are not restored
 	Group    *FSGroup // nil if the pod has none
 	Room     Space    // the most that the files may take
+	AnyUser  bool     // all users get the owner's access to the restored files
 
 	// MaxStagedBytes is for a directory that other pods can see. If the layers are no larger, RestoreCache downloads and verifies
 	// them beside Index before it changes Dir.
@@ -155,7 +156,8 @@ func extractCache(c Cache, state *CacheState, added []v1.Descriptor, open func(v
 	}
 	defer files.Close()
 	e := &cacheExtractor{
-		Extractor: files, group: c.Group, sums: map[uint64]uint64{}, size: state.Size, room: c.Room, buffer: make([]byte, archive.BufferSize),
+		Extractor: files, group: c.Group, anyUser: c.AnyUser, sums: map[uint64]uint64{}, size: state.Size, room: c.Room,
+		buffer: make([]byte, archive.BufferSize),
 	}
 	if len(added) < len(state.Layers) {
 		if err := e.readIndex(c); err != nil {
@@ -179,6 +181,7 @@ type cacheExtractor struct {
 	*archive.Extractor
 
 	group      *FSGroup
+	anyUser    bool
 	sums       map[uint64]uint64 // the hash of each file's content, by the hash of its name
 	size       int64
 	used, room Space
@@ -227,6 +230,9 @@ func (e *cacheExtractor) add(header *tar.Header, content io.Reader) error {
 	header.ModTime = RestoredTime(header.Name)
 	if e.group != nil { // as if a step had created the file
 		header.Gid = e.group.ID
+	}
+	if e.anyUser {
+		header.Mode |= (header.Mode & 0o700 >> 6) * 0o011
 	}
 	if header.Typeflag != tar.TypeReg {
 		return e.Add(header, content)

@@ -34,11 +34,11 @@ crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/retrymemory,
   test/util/cputime]
-entrypoint: [internal/files/edits, test/util/race, test/util/require]
+entrypoint: [internal/base/buildtools, internal/files/edits, test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
 entrypoint/mask: [test/util/require]
-entrypoint/transfer: [crds, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins, internal/network/plainhttp,
+entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins, internal/network/plainhttp,
   test/util/filetest, test/util/require]
 internal/files/archive: [test/util/filetest]
 internal/files/edits: []
@@ -69,7 +69,7 @@ reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/fe
   reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces, reconcile/internal/features/reserve, reconcile/internal/features/reuse,
   reconcile/internal/features/takeover, reconcile/internal/features/usage, reconcile/internal/features/waiting, reconcile/internal/pipelinerun,
   reconcile/internal/taskrun]
-reconcile/internal/features/caches: [crds, crds/validation, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
+reconcile/internal/features/caches: [crds, crds/validation, internal/base/buildtools, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
   internal/origin, reconcile/call, reconcile/internal/features/masking, reconcile/internal/rejection, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, test/util/fixture, test/util/require]
@@ -335,7 +335,8 @@ internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/caches
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
-internal/base/cachespec: []
+internal/base/buildtools: [test/util/filetest, test/util/require]
+internal/base/cachespec: [internal/base/buildtools]
 internal/base/privatevolume: []
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
@@ -379,7 +380,7 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
-test/cachetools: [internal/base/cachespec, internal/files/layers, test/util/require]
+test/cachetools: [internal/base/buildtools, internal/base/cachespec, internal/files/layers, test/util/require]
 test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/stepusage, test/util/audit, test/util/cgroup, test/util/fixture,
   test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]

@@ -60,6 +60,7 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	all := notes.Get[[]cache](p.Notes)
 	for _, c := range listed {
 		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, p.Run.Namespace), c.NameFor(params), time.Now())
+		use.Chosen = c.Tool != ""
 		all = append(all, cache{
 			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
 		})

@@ -44,7 +44,7 @@ func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition
 type cache struct {
 	buildcache.Use
 
-	Dir       string   // as written in the annotation
+	Dir       string   // as written in the annotation, unless Use.Chosen is set
 	Params    []string // those in its name and directory
 	EveryTask bool     // the annotation gives it to all tasks of a pipeline
 	Untrusted string   // why the run may not save, if Use.ReadOnly is set

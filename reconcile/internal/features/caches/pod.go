@@ -41,7 +41,10 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 	var warnings []cachespec.Report
 	for _, c := range all {
 		dir := path.Clean(vars.Text(c.Dir))
-		err := cmp.Or(c.Problem, checkParams(d, c), cachespec.CheckDir(dir))
+		err := c.Problem
+		if !c.Chosen {
+			err = cmp.Or(err, checkParams(d, c), cachespec.CheckDir(dir))
+		}
 		if d.Run.Annotations[layout.AnnotationExecutionMode] == "hermetic" {
 			err = errors.New("the steps are hermetic")
 		}
@@ -67,6 +70,7 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 	if len(p.uses) > 0 {
 		p.limitCaches()
 		p.addContainers(scan)
+		p.configureTools()
 	}
 	return p.added
 }

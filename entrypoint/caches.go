@@ -1,0 +1,29 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"millrace/internal/base/buildtools"
+)
+
+// useCaches adds the variables for the step's build caches. Call the returned function after the command.
+func (s stepRunner) useCaches() (share func(), _ error) {
+	step := buildtools.Step{Root: s.cacheRoot, Lasting: slices.Concat(s.workspaceDirs, s.lastingDirs)}
+	var chosen []string
+	for _, entry := range s.caches {
+		name, dir, _ := strings.Cut(entry, "=")
+		if err := step.Use(name, dir); err != nil {
+			return nil, fmt.Errorf("setting up the cache %q: %w", name, err)
+		}
+		if step.Chose(dir) {
+			chosen = append(chosen, dir)
+		}
+	}
+	return func() {
+		for _, dir := range chosen {
+			buildtools.Share(dir)
+		}
+	}, nil
+}

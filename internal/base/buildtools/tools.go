@@ -1,0 +1,137 @@
+// Package buildtools knows the build tools whose name is an entry of the annotation millrace.dev/cache. This file has their table.
+//
+//	the controller: a volume for each Cache ─▶ restore, Sweep ─▶ each step: Step.Use, the command, Share ─▶ Sweep, save
+//
+// A tool's cache holds files that the tool checks by content or version, and files that could hide a change, such as a test's result or
+// a list of versions. Sweep removes the second kind. A variable such as GOFLAGS would do less, because a script or a Makefile can replace
+// it. So a tool gets a setting only where no file can be removed, and a script that replaces any other variable loses only speed.
+//
+// The package is part of the entrypoint, so it imports only the standard library.
+package buildtools
+
+import (
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// Root holds a volume for each cache of a named tool, and the volume HomesDir.
+const Root = "/tekton/caches"
+
+// HomesDir, below Root, holds the files that tools write beside their caches, for each user. It is not saved.
+const HomesDir = "homes"
+
+// A Tool is a program that keeps downloads or compiled files.
+type Tool struct {
+	Name   string
+	Caches []Cache
+
+	// configure sets the variables that keep the tool from trusting the cache in dir too much. It may be nil.
+	configure func(dir string) error
+}
+
+// A Cache is one directory of a tool.
+type Cache struct {
+	Name string
+
+	usual string                         // where the tool keeps it by default, relative to the home directory
+	point func(s Step, dir string) error // makes the tool use dir
+	sweep func(dir string) error         // removes what could hide a change
+	// recognize reports whether a directory that the user chose holds this cache. If it is nil, such a directory is not swept.
+	recognize func(dir string) bool
+}
+
+// Tools returns the table of tools, sorted by name. The tests in test/cachetools run each of them.
+func Tools() []Tool {
+	return []Tool{
+		{Name: "cargo", Caches: []Cache{{
+			Name: "cargo", usual: ".cargo/registry", point: pointCargo,
+			sweep: remove("src"), // Cargo does not check the sources that it has unpacked, and a build can edit them
+		}}},
+		{Name: "ccache", configure: configureCcache, Caches: []Cache{{
+			Name: "ccache", usual: ".cache/ccache", point: variable("CCACHE_DIR"),
+			sweep: remove("ccache.conf"), // "ccache --set-config" would outlive its commit
+		}}},
+		{Name: "go", Caches: []Cache{{
+			Name: "go-build", usual: ".cache/go-build", point: variable("GOCACHE"), sweep: sweepGoBuild, recognize: has("README", "00", "ff"),
+		}, {
+			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules,
+			sweep: remove("cache/vcs"), // these clones keep a tag that has moved
+		}}},
+		{Name: "gradle", Caches: []Cache{{
+			Name: "gradle", usual: ".gradle/caches/modules-2", point: pointGradle, sweep: sweepGradle, recognize: has("files-2.1"),
+		}}},
+		{Name: "maven", configure: configureMaven, Caches: []Cache{{
+			Name: "maven", usual: ".m2/repository", point: pointMaven, sweep: sweepMaven, recognize: isMavenRepository,
+		}}},
+		{Name: "npm", configure: configureNpm, Caches: []Cache{{
+			Name: "npm", usual: ".npm/_cacache", point: pointNpm, sweep: sweepNpm, recognize: has("index-v5"),
+		}}},
+		{Name: "pip", configure: configurePip, Caches: []Cache{{
+			Name: "pip", usual: ".cache/pip", point: variable("PIP_CACHE_DIR"),
+			sweep: remove("wheels", "selfcheck"), // pip keeps the wheel of a source archive whose content has changed
+		}}},
+	}
+}
+
+// Find returns the tool with this name.
+func Find(name string) (Tool, bool) {
+	tools := Tools()
+	if i := slices.IndexFunc(tools, func(t Tool) bool { return t.Name == name }); i >= 0 {
+		return tools[i], true
+	}
+	return Tool{}, false
+}
+
+// Names lists the tools for a message.
+func Names() string {
+	var names []string
+	for _, t := range Tools() {
+		names = append(names, t.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// NeedsSettings reports whether a step must pass the user's entry NAME=DIRECTORY to Step.Use.
+func NeedsSettings(name, dir string) bool {
+	return slices.ContainsFunc(Tools(), func(t Tool) bool { return t.configure != nil && t.mayUse(name, dir) })
+}
+
+// mayUse reports whether the entry NAME=DIRECTORY mentions the tool, or overlaps one of its usual directories in any home directory.
+// A wrong guess costs little, because the settings change only how the tool uses its cache.
+func (t Tool) mayUse(name, dir string) bool {
+	words := strings.FieldsFunc(name+"/"+dir, func(r rune) bool { return !unicode.IsLetter(r) })
+	return slices.Contains(words, t.Name) || slices.ContainsFunc(t.Caches, func(c Cache) bool {
+		return strings.Contains(dir+"/", "/"+c.usual+"/") || strings.HasPrefix(c.usual, path.Base(dir)+"/")
+	})
+}
+
+// configureCcache turns off two shortcuts. In direct mode, ccache misses a new header that hides another one. And by default it
+// identifies the compiler by its size and time.
+func configureCcache(string) error {
+	if slices.Contains([]string{"", "mtime", "none"}, os.Getenv("CCACHE_COMPILERCHECK")) {
+		if err := os.Setenv("CCACHE_COMPILERCHECK", "content"); err != nil {
+			return err
+		}
+	}
+	if err := os.Unsetenv("CCACHE_DIRECT"); err != nil {
+		return err
+	}
+	return os.Setenv("CCACHE_NODIRECT", "1")
+}
+
+// configureMaven makes Maven 3.9 use a directory that holds only the downloaded half of a split repository.
+func configureMaven(dir string) error {
+	if path.Base(dir) != "cached" {
+		return nil
+	}
+	return prependWords("MAVEN_ARGS", "-U", "-Daether.enhancedLocalRepository.split=true")
+}
+
+// configureNpm makes npm ask whether a package's URL still serves the cached file.
+func configureNpm(string) error { return setNpmConfig("prefer_online", "true") }
+
+// configurePip makes pip ask for each package's versions.
+func configurePip(string) error { return os.Setenv("PIP_REFRESH_PACKAGE", ":all:") }
