@@ -1,4 +1,4 @@
-# A task keeps a directory between runs.
+# A task keeps a build tool's files between runs.
 # page: docs/use/caches.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -6,8 +6,7 @@ metadata:
   generateName: cached-
   annotations:
     millrace.dev/cache-repository: registry.example.com/ci/caches
-    millrace.dev/cache: |
-      build: downloads=/root/downloads
+    millrace.dev/cache: ccache
 spec:
   pipelineSpec:
     tasks:
@@ -17,8 +16,7 @@ spec:
         - name: build
           image: busybox
           script: |
-            mkdir -p /root/downloads
-            cd /root/downloads
+            cd "${CCACHE_DIR:-/tmp}"
             if [ -e library ]; then echo "Found the library"; exit; fi
-            echo "Downloading the library"
+            echo "Compiling the library"
             seq 1000 > library

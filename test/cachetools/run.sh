@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make e2e WHAT=cache-tools: tests the table in docs/use/caches.md with the real build tools. It needs no cluster.
+# make e2e WHAT=cache-tools: tests the table in internal/base/buildtools with the real build tools. It needs root, but no cluster.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh

@@ -22,8 +22,9 @@ type realBuild struct {
 
 	Name, Edit string
 	Tasks      []buildTask
-	Dirs       map[string]string // the directories to cache, by name
-	Settings   map[string]string // the variables that docs/use/caches.md requires for them
+	Entries    string            // the annotation millrace.dev/cache
+	Dirs       map[string]string // the directories to keep on a volume instead, by name
+	Settings   map[string]string // the variables that make them safe there
 	Mounts     map[string]string // directories of the host, by their name in the steps' root directory
 
 	Repository, Mirror string
@@ -38,6 +39,7 @@ type buildTask struct{ Name, Script string }
 // A setUp says how a run is made faster.
 type setUp struct {
 	Cache, Prestart bool
+	Released        bool   // the controller may not know the tools' names, so the run caches Dirs
 	Volume          string // the directory of the host that keeps the caches
 }
 
@@ -47,6 +49,7 @@ func realBuilds(b *testing.B) []realBuild {
 	const goEdit = `echo "func init() { println(\"$EDIT\") }" >>`
 	return []realBuild{{
 		Name: "go", Edit: goEdit + "examples/pods/main.go", sharedEdit: goEdit + "wire/doc.go",
+		Entries:  "go",
 		Dirs:     map[string]string{"go-build": "/root/.cache/go-build", "go-mod": "/go/pkg/mod"},
 		Settings: map[string]string{"GOFLAGS": "-count=1"},
 		Mounts:   map[string]string{"goroot": benchShell(b, "", "go env GOROOT"), "proxy": benchShell(b, "", "go env GOMODCACHE") + "/cache/download"},
@@ -55,16 +58,18 @@ func realBuilds(b *testing.B) []realBuild {
 		},
 	}, {
 		Name: "npm", Edit: `sed -i s/MIRROR/$MIRROR/g package-lock.json; echo "console.log('$EDIT')" >>main.ts`,
-		Dirs: map[string]string{"npm": "/root/.npm/_cacache", "tsc": "/root/tsc"}, Mounts: host,
+		Entries: "npm, tsc=/root/tsc",
+		Dirs:    map[string]string{"npm": "/root/.npm/_cacache", "tsc": "/root/tsc"}, Mounts: host,
 		Settings: map[string]string{"npm_config_prefer_online": "true"},
 		Tasks: []buildTask{{"build", `npm ci --registry=http://$MIRROR --no-audit --no-update-notifier; PATH=node_modules/.bin:$PATH
 tsc --strict --target es2022 --moduleResolution node --noEmit --incremental --tsBuildInfoFile /root/tsc/state main.ts
 esbuild --bundle --outfile=app main.ts; grep -qF $EDIT app`}},
 	}, {
 		Name: "make", Edit: `echo "char *edit = \"$EDIT\";" >>main.c`,
-		Dirs: map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
+		Entries: "ccache",
+		Dirs:    map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
 		Settings: map[string]string{"CCACHE_NODIRECT": "1", "CCACHE_COMPILERCHECK": "content"},
-		Tasks:    []buildTask{{"build", `CC=gcc; test ! -d /root/.cache/ccache || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
+		Tasks:    []buildTask{{"build", `CC=gcc; test ! -d ${CCACHE_DIR:-/root/.cache/ccache} || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
 	}}
 }
 
@@ -147,7 +152,7 @@ func (build realBuild) sides(b *testing.B, dir string) (sides []side) {
 		sides = append(sides, side{"tekton-volume", newBuildCluster(b, kubeconfig, dir), setUp{Volume: volume}})
 	}
 	if kubeconfig := os.Getenv("RELEASED"); kubeconfig != "" {
-		sides = append(sides, side{"released-caches-prestart", newBuildCluster(b, kubeconfig, dir), setUp{Cache: true, Prestart: true}})
+		sides = append(sides, side{"released-caches-prestart", newBuildCluster(b, kubeconfig, dir), setUp{Cache: true, Prestart: true, Released: true}})
 	}
 	return append(sides, side{"volume-prestart", ours, setUp{Volume: volume, Prestart: true}},
 		side{"caches", ours, setUp{Cache: true}}, side{"caches-prestart", ours, setUp{Cache: true, Prestart: true}})

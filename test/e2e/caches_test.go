@@ -2,7 +2,10 @@
 
 package e2e
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // A cache in a workspace reaches later tasks, and one outside is restored by them. A failed attempt
 // saves nothing, and a pull request that claims to be the default branch changes only its own caches.
@@ -49,4 +52,48 @@ spec:
 	s.create(`{apiVersion: v1, kind: LimitRange, metadata: {name: two-containers},
   spec: {limits: [{type: Container, default: {memory: 128Mi}}, {type: Pod, max: {memory: 256Mi}}]}}`)
 	s.expectParts(run("limited"), "Cache fine of limited: not used: the API server rejects the pod")
+}
+
+// Under the Pod Security level restricted, two users without a home directory share the caches of named tools. The steps stand in for
+// the tools, which test/cachetools runs.
+func (s registrySpace) toolNamesWorkForAnyUser(cli string) {
+	s.must("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
+	s.must("create", "configmap", "options", "--from-literal=maven=-Xmx1g")
+	manifest := func(name, entries string) string {
+		return `
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: ` + name + `, annotations: {millrace.dev/cache-repository: ` + s.host + `/` + s.ns + `, millrace.dev/cache: "` + entries + `"}}
+spec:
+  podTemplate: {securityContext: {runAsNonRoot: true, runAsUser: 54321, seccompProfile: {type: RuntimeDefault}}}
+  taskSpec:
+    results: [{name: out}]
+    stepTemplate:
+      image: busybox
+      env: [{name: HOME, value: /missing}, {name: GOFLAGS, value: -race}, {name: MAVEN_OPTS, valueFrom: {configMapKeyRef: {name: options, key: maven}}}]
+    steps:
+    - securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+      script: |
+        umask 077
+        mkdir -p $GOCACHE/00 $GRADLE_USER_HOME/caches/modules-2/metadata-2
+        echo ` + name + ` | tee -a $GOCACHE/00/log $GRADLE_USER_HOME/caches/modules-2/log $GRADLE_USER_HOME/caches/modules-2/metadata-2/log
+    - securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true, runAsUser: 54322}
+      script: |
+        echo other >>$GOCACHE/00/log
+        cd $GRADLE_USER_HOME/caches/modules-2
+        echo $GOFLAGS $MAVEN_OPTS, $(cat $GOCACHE/00/log), $(cat log), $(cat metadata-2/log) >$(results.out.path)
+`
+	}
+	const settings = "-race -Dmaven.repo.local=/tekton/caches/maven -Xmx1g, "
+	for _, run := range [][2]string{{"cold", "cold other, cold, cold"}, {"warm", "cold other warm other, cold warm, warm"}} {
+		s.create(manifest(run[0], "go, gradle, maven"))
+		s.completes("taskrun/"+run[0], "", "Succeeded")
+		s.wantOut(run[0], settings+run[1])
+	}
+	summary := s.cliOutput(cli, 0, "describe", "warm")
+	if s.expectParts(summary, "Cache go-build of warm: hit", "Cache gradle of warm: hit"); strings.Contains(summary, "not saved") {
+		s.t.Errorf("the summary has a warning:\n%s", summary)
+	}
+	out, err := s.try(manifest("typo", "golang"), "create", "-f", "-")
+	s.expectParts(fmt.Sprint(out, err), "is invalid", `"golang": unknown tool; use one of cargo, ccache, go,`)
 }

@@ -68,7 +68,7 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	})
 	for name, test := range map[string]func(registrySpace, string){
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
-		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared,
+		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared, "Tools": registrySpace.toolNamesWorkForAnyUser,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

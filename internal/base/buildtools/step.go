@@ -74,6 +74,11 @@ func pointGoModules(s Step, dir string) error {
 	return os.Setenv("GOMODCACHE", dir)
 }
 
+// pointCcache also sets a missing HOME, without which ccache does not start.
+func pointCcache(s Step, dir string) error {
+	return errors.Join(os.Setenv("CCACHE_DIR", dir), os.Setenv("HOME", cmp.Or(os.Getenv("HOME"), homeInPasswd(), s.ownHome("ccache"))))
+}
+
 // pointMaven uses MAVEN_OPTS, which every version reads. If the step names a repository there, that one wins: it may hold the
 // modules that an earlier task has installed.
 func pointMaven(_ Step, dir string) error {
@@ -124,6 +129,9 @@ func (h toolHome) use(s Step, dir string) error {
 	lasting := slices.ContainsFunc(s.Lasting, func(volume string) bool { return strings.HasPrefix(home+"/", volume+"/") })
 	if !lasting && link(dir, home, h.cache) == nil {
 		return os.Setenv(h.variable, home)
+	}
+	if files, _ := os.ReadDir(h.userHome); isDefault && len(files) > 0 { // an empty directory must stay empty for git clone
+		_ = os.Mkdir(home, 0o777) // so that the command can write through the links
 	}
 	err = link(dir, own, h.cache)
 	for _, name := range slices.Concat(h.files, h.dirs) {

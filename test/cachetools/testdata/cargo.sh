@@ -1,4 +1,4 @@
-export CARGO_HOME=$ROOT/usr/local/cargo CARGO_REGISTRIES_TEST_INDEX=sparse+$URL/
+export CARGO_REGISTRIES_TEST_INDEX=sparse+$URL/
 
 version() { cargo --version; }
 
@@ -20,13 +20,13 @@ project() {
 new_version() {
   release "1.0.$V" "$V"
   project dep::V
-  expect cargo run $ARGS
+  expect cargo run
 }
 
 replaced_release() {
   release 1.0.1 "$V"
   project dep::V
-  expect cargo run $ARGS
+  expect cargo run
 }
 
 moved_tag() {
@@ -35,12 +35,23 @@ moved_tag() {
   put "$REPO/git/src/lib.rs" "pub const V: i32 = $V;"
   tag "$REPO/git"
   project tagged::V "tagged = {git = \"file://$REPO/git\", tag = \"v1\"}"
-  expect cargo run $ARGS
+  expect cargo run
 }
 
 old_sources() {
   release 1.0.1 1
   project "$V"
   touch -d @1 Cargo.toml src/main.rs
-  expect cargo run $ARGS
+  expect cargo run
 }
+
+# Before the edit, the build patches a dependency.
+removed_patch() {
+  release 1.0.1 2
+  project dep::V
+  cargo fetch
+  [ "$V" = 2 ] || sed -i 's/= 2/= 1/' "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/dep-1.0.1/src/lib.rs
+  expect cargo run
+}
+
+reuse() { replaced_release; }

@@ -4,7 +4,7 @@ version() { ccache --version | sed -n 1p; }
 build() {
   put main.c $'#include "value.h"\nint printf(const char *, ...);\nint main(void) { printf("%d", VALUE); }'
   put Makefile $'app: main.o\n\tgcc -o app main.o'
-  make CC="ccache $1" CFLAGS='-Ifirst -Isecond' $ARGS
+  make CC="ccache $1" CFLAGS='-Ifirst -Isecond'
   expect ./app
 }
 
@@ -28,4 +28,10 @@ case \"\$*\" in *-E*) ;; *) [ $V = 1 ] || { echo got $V >&2; exit 1; } ;; esac
 exec gcc \"\$@\""
   chmod +x compile
   build ./compile
+}
+
+reuse() {
+  ccache --zero-stats
+  same_size_and_time
+  ! $WARM || ccache --print-stats | grep -x 'preprocessed_cache_hit.1'
 }

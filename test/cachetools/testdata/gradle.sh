@@ -1,5 +1,3 @@
-export JAVA_OPTS="-Duser.home=$HOME -Xmx512m -XX:TieredStopAtLevel=1"
-
 version() { gradle --version | grep ^Gradle; }
 
 release() {
@@ -10,8 +8,8 @@ release() {
 
 # build VERSION runs a task that is cacheable, as tests are. It does not declare the file "value" as an input.
 build() {
-  put ~/.gradle/gradle.properties "repoPassword=$SECRET"
-  put gradle.properties 'org.gradle.caching=true'
+  put "${GRADLE_USER_HOME:-$HOME/.gradle}/gradle.properties" "repoPassword=$SECRET"
+  put gradle.properties $'org.gradle.caching=true\norg.gradle.jvmargs=-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx512m'
   put settings.gradle ''
   put build.gradle "
     repositories { maven { url = '$URL'; allowInsecureProtocol = true } }
@@ -23,7 +21,7 @@ build() {
       outputs.cacheIf { true }
       commandLine 'sh', '-c', 'if grep -h 2 value \$0 >report; then echo got 2; exit 1; fi', configurations.lib.singleFile
     }"
-  gradle --no-daemon $ARGS verify
+  gradle --no-daemon verify
 }
 
 new_snapshot() {
@@ -49,3 +47,5 @@ child_process() {
   put value "$V"
   build 1.1
 }
+
+reuse() { replaced_release; }

@@ -1,7 +1,8 @@
 # Each other script has one function for each edit. The function publishes the dependencies, writes the sources and builds them.
 #   V      1 before the edit, and 2 after it. With 2, the build must fail.
 #   REPO   an empty directory, which is served at URL
-#   ARGS   the arguments from the manual's row
+#   WARM   true if caches were restored
+# The function reuse builds a project with a dependency. If WARM is true, it must download no package.
 set -eu
 
 # put FILE TEXT writes a file. All files have the same time, so that an edit changes neither size nor time.

@@ -1,5 +1,3 @@
-export MAVEN_OPTS="-Duser.home=$HOME -XX:TieredStopAtLevel=1"
-
 version() { mvn --version | sed -n 1p; }
 
 pom() {
@@ -17,7 +15,7 @@ maven() {
     <mirror><id>team</id><mirrorOf>team</mirrorOf><url>$URL</url></mirror>
     <mirror><id>debian</id><mirrorOf>*</mirrorOf><url>file:///usr/share/maven-repo</url></mirror>
   </mirrors></settings>"
-  mvn -B -q -s settings.xml $ARGS "$@"
+  mvn -B -q -s settings.xml "$@"
 }
 
 use_bom() {
@@ -39,10 +37,14 @@ replaced_release() {
   use_bom 1
 }
 
-# The edit renames a module that the project installs, and still uses.
-installed_module() {
+# use_installed VERSION installs a module, and uses it. The edit renames the module.
+use_installed() {
   local plugin=(/usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin/*/*.jar)
-  put module/pom.xml "$(bom 1-SNAPSHOT 1 | if [ "$V" = 1 ]; then cat; else sed 's/>bom</>new</'; fi)"
+  put module/pom.xml "$(bom "$1" 1 | if [ "$V" = 1 ]; then cat; else sed 's/>bom</>new</'; fi)"
   maven -f module "org.apache.maven.plugins:maven-install-plugin:$(basename "$(dirname "${plugin[-1]}")"):install"
-  use_bom 1-SNAPSHOT
+  use_bom "$1"
 }
+
+installed_snapshot() { use_installed 1-SNAPSHOT; }
+installed_release() { use_installed 1; }
+reuse() { replaced_release; }

@@ -12,7 +12,7 @@ release() {
 
 use_library() {
   put package.json "{\"dependencies\": {\"lib\": \"$1\"}}"
-  npm install $ARGS
+  npm install
   expect node_modules/.bin/lib
 }
 
@@ -28,7 +28,7 @@ replaced_release() {
 
 replaced_npx_command() {
   release 1.0.1 "$V"
-  expect npx --yes $ARGS lib@1.0.1
+  expect npx --yes lib@1.0.1
 }
 
 moved_tag() {
@@ -37,3 +37,18 @@ moved_tag() {
   tag "$REPO/git"
   use_library "git+file://$REPO/git#v1"
 }
+
+prefer_offline() {
+  export npm_config_prefer_offline=true
+  new_version
+}
+
+wrong_url_in_lockfile() {
+  release 1.0.1 1
+  put package.json '{"dependencies": {"lib": "1.0.1"}}'
+  npm install --package-lock-only
+  [ "$V" = 1 ] || sed -i 's|/lib-1.0.1.tgz|/missing.tgz|' package-lock.json
+  npm ci
+}
+
+reuse() { replaced_release; }

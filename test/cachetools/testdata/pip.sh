@@ -17,13 +17,13 @@ release() {
 
 new_version() {
   release "1.$V" "$V"
-  pip install $ARGS --target site lib
+  pip install --target site lib
   expect python3 site/lib.py
 }
 
 replaced_release() {
   release 1.1 "$V"
-  pip install $ARGS --target site lib==1.1
+  pip install --target site lib==1.1
   expect python3 site/lib.py
 }
 
@@ -35,6 +35,8 @@ source_archive() {
   put app-1.0/backend.py 'import os, shutil
 def build_wheel(to, *args, **options): return os.path.basename(shutil.copy("app-1.0-py3-none-any.whl", to))'
   tar czf app-1.0.tar.gz app-1.0
-  pip install $ARGS --no-build-isolation --target site lib "app @ file://$PWD/app-1.0.tar.gz"
+  pip install --no-build-isolation --target site lib "app @ file://$PWD/app-1.0.tar.gz"
   expect python3 site/app.py
 }
+
+reuse() { replaced_release; }
