@@ -110,9 +110,18 @@ const (
 	AnnotationReuseKey = "millrace.dev/reuse-key"
 )
 
-// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
-// Package taskrun writes it, and package pipelinerun and "millrace rerun" read it.
-const AnnotationMountedBy = "millrace.dev/mounted-by"
+// Package features/reuse writes these keys, and package rerun decides from them whether tasks can be reused.
+const (
+	// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
+	AnnotationMountedBy = "millrace.dev/mounted-by"
+	// AnnotationLastRun is on such a PVC too. It holds NAME/UID of the latest run that took over the PVC with the tasks that it reused.
+	AnnotationLastRun = "millrace.dev/last-run"
+	// StatusReads holds the version of each ConfigMap, Secret, Task and StepAction that a child TaskRun has read, as JSON.
+	// On a PipelineRun, it holds the same for all reused tasks.
+	StatusReads = "millrace.dev/reads"
+	// StatusWrites reports whether an attempt of a child TaskRun has changed its pipeline's PVCs, with a line for each mount.
+	StatusWrites = "millrace.dev/writes"
+)
 
 // Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
 const (
@@ -120,7 +129,7 @@ const (
 	AnnotationContinuedBy = "millrace.dev/continued-by" // this run's UID, then "/NAME/UID" of the one run that may continue it
 	StatusReuseInputs     = "millrace.dev/reuse-inputs" // digests of the key, the definitions and the params, as JSON
 	StatusContinues       = "millrace.dev/continues"    // the name of the run whose tasks are reused
-	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs
+	StatusNotReused       = "millrace.dev/not-reused"   // why every task runs; also on a rerun
 )
 
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun, and the first by pipelinerun.
@@ -205,7 +214,7 @@ const (
 	// AnnotationCacheBranch names the branch whose caches a run replaces. On a run of Pipelines-as-Code, it cannot
 	// name another branch than the event does.
 	//   - Value: a name without variables, such as `main`, or `pr-12` for a pull request. With an empty value, the run saves nothing.
-	//   - Default: the namespace's default, or else `main`. A run of Tekton Triggers has no default, and saves nothing.
+	//   - Default: the namespace's default. Without one, runs that name no branch share caches only with each other. A run of Tekton Triggers has no default, and saves nothing.
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheBranch = "millrace.dev/cache-branch"
@@ -310,8 +319,10 @@ const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
 	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
-	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" writes it, and package pipelinerun reads it.
+	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" and the webhook write it, and package pipelinerun reads it.
 	AnnotationSkipFinally = "millrace.dev/skip-finally"
+	// AnnotationCopied marks a user's copy of a run of Tekton Triggers, which keeps that run's labels. Package origin writes and reads it.
+	AnnotationCopied = "millrace.dev/copied"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
 	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"

@@ -1,0 +1,20 @@
+package validation
+
+import (
+	"strings"
+	"testing"
+
+	"millrace/crds"
+)
+
+func TestOnlyAMisspeltToolMakesTheCacheAnnotationInvalid(t *testing.T) {
+	for value, want := range map[string]string{
+		"go": "", "test: npm, a=/a": "", "npm=~/.npm": "",
+		"go, mvn": `"mvn": unknown tool; use one of cargo, ccache, go, gradle, maven, npm, pip`,
+	} {
+		got := Annotations(crds.KindPipelineRun, map[string]string{crds.AnnotationCache: value})
+		if (len(got) == 0) != (want == "") || want != "" && !strings.Contains(got[0].Error(), want) {
+			t.Errorf("%q: got %v, want %q", value, got, want)
+		}
+	}
+}
