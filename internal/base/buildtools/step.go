@@ -26,7 +26,7 @@ func (s Step) Use(name, dir string) (err error) {
 	for _, t := range Tools() {
 		i := slices.IndexFunc(t.Caches, func(c Cache) bool { return c.Name == name && s.Chose(dir) })
 		if i >= 0 {
-			err = errors.Join(err, t.Caches[i].point(s, dir))
+			err = errors.Join(err, s.ensureHome(), t.Caches[i].point(s, dir))
 		}
 		if t.configure != nil && (i >= 0 || t.mayUse(name, dir)) {
 			err = errors.Join(err, t.configure(dir))
@@ -59,24 +59,26 @@ func (s Step) ownHome(tool string) string {
 	return filepath.Join(s.Root, HomesDir, tool+"-"+strconv.Itoa(os.Geteuid()))
 }
 
+// ensureHome sets an empty HOME, without which npm and ccache do not start.
+func (s Step) ensureHome() error {
+	if os.Getenv("HOME") != "" {
+		return nil
+	}
+	return os.Setenv("HOME", cmp.Or(homeInPasswd(), s.ownHome("home")))
+}
+
 func variable(name string) func(Step, string) error {
 	return func(_ Step, dir string) error { return os.Setenv(name, dir) }
 }
 
 // pointGoModules also gives Go a GOPATH if it cannot create the default one, because it keeps the state of the checksum database there.
 func pointGoModules(s Step, dir string) error {
-	home := os.Getenv("HOME")
-	if os.Getenv("GOPATH") == "" && (home == "" || !canCreate(filepath.Join(home, "go"))) {
+	if os.Getenv("GOPATH") == "" && !canCreate(filepath.Join(os.Getenv("HOME"), "go")) {
 		if err := os.Setenv("GOPATH", s.ownHome("go")); err != nil {
 			return err
 		}
 	}
 	return os.Setenv("GOMODCACHE", dir)
-}
-
-// pointCcache also sets a missing HOME, without which ccache does not start.
-func pointCcache(s Step, dir string) error {
-	return errors.Join(os.Setenv("CCACHE_DIR", dir), os.Setenv("HOME", cmp.Or(os.Getenv("HOME"), homeInPasswd(), s.ownHome("ccache"))))
 }
 
 // pointMaven uses MAVEN_OPTS, which every version reads. If the step names a repository there, that one wins: it may hold the
@@ -92,7 +94,7 @@ func pointNpm(s Step, dir string) error {
 
 func pointCargo(s Step, dir string) error {
 	return toolHome{
-		tool: "cargo", variable: "CARGO_HOME", userHome: cmp.Or(os.Getenv("HOME"), homeInPasswd()), cache: "registry",
+		tool: "cargo", variable: "CARGO_HOME", userHome: os.Getenv("HOME"), cache: "registry",
 		files: []string{"config", "config.toml", "credentials", "credentials.toml"}, dirs: []string{"bin"},
 	}.use(s, dir)
 }
@@ -117,9 +119,7 @@ type toolHome struct {
 func (h toolHome) use(s Step, dir string) error {
 	home, own := os.Getenv(h.variable), s.ownHome(h.tool)
 	isDefault := home == ""
-	if isDefault && h.userHome == "" {
-		home = own
-	} else if isDefault {
+	if isDefault {
 		home = filepath.Join(h.userHome, "."+h.tool)
 	}
 	home, err := filepath.Abs(home)

@@ -51,7 +51,7 @@ func Tools() []Tool {
 			sweep: remove("src"), // Cargo does not check the sources that it has unpacked, and a build can edit them
 		}}},
 		{Name: "ccache", configure: configureCcache, Caches: []Cache{{
-			Name: "ccache", usual: ".cache/ccache", point: pointCcache,
+			Name: "ccache", usual: ".cache/ccache", point: variable("CCACHE_DIR"),
 			sweep: remove("ccache.conf"), // "ccache --set-config" would outlive its commit
 		}}},
 		{Name: "go", Caches: []Cache{{
