@@ -148,6 +148,13 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
 	AnnotationWorkspaceExclude = "millrace.dev/workspace-exclude"
+	// AnnotationWorkspaceIdentical lists the paths in a registry workspace to which parallel tasks may write the same content, as
+	// two runs of `npm ci` do. Later tasks get one copy. List only files that a task writes whole, without reading them first.
+	//   - Value: up to 4,096 bytes of `.gitignore` patterns, separated by commas or line breaks, such as `node_modules`
+	//   - Default: it is a conflict if parallel tasks write the same content to a file
+	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
+	//   - See: Registry workspaces (docs/use/registry-workspaces.md)
+	AnnotationWorkspaceIdentical = "millrace.dev/workspace-identical"
 	// AnnotationReserveLargestStep makes a pod request the CPU and memory of its largest step, plus its sidecars. Without
 	// it, the pod requests the sum of all its steps, although they run one at a time.
 	//   - Value: `"true"` or `"false"`
@@ -191,9 +198,9 @@ const (
 
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
-	// AnnotationCache lists the directories that a task keeps between runs, in an OCI registry.
-	//   - Value: `NAME=DIRECTORY` entries, separated by commas or line breaks. A line can start with the pipeline tasks that it
-	//     applies to, as in `test, build: go-mod=/go/pkg/mod`.
+	// AnnotationCache lists the build tools and directories whose files a task keeps between runs, in an OCI registry.
+	//   - Value: entries, separated by commas or line breaks. An entry is a tool's name, such as `go` or `npm`, or `NAME=DIRECTORY`.
+	//     A line can start with the pipeline tasks that it applies to, as in `test, build: go`.
 	//   - Default: no cache
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)
