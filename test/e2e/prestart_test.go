@@ -117,7 +117,9 @@ func TestPrestartedTaskSeesWhatAnEarlierTaskDeployed(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	image := "registry.test/" + s.ns + "/app:dev" // its pull policy is IfNotPresent, and no node has it yet
-	push := func(version string) { testimage.Load(t, testimage.Debian(t, nil, map[string]string{"version": version}), image) }
+	push := func(version string) {
+		testimage.Load(t, testimage.Debian(t, []string{"/usr/bin/true"}, map[string]string{"version": version}), image)
+	}
 	push("good")
 	s.must("create", "configmap", "app", "--from-literal=CONFIG=good")
 	s.must("create", "secret", "generic", "app", "--from-literal=LOGIN=good")
