@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -16,21 +17,31 @@ import (
 	"millrace/test/util/require"
 )
 
-// storedRecords has the objects that release 0.6.0 stored on a real cluster during holdRecords of test/e2e. Do not edit the file.
-const storedRecords = "testdata/released/358f4840.json"
+// These files have the objects that a release stored on a real cluster during holdRecords of test/e2e. Do not edit them.
+const (
+	storedBy060 = "testdata/released/358f4840.json"
+	storedBy070 = "testdata/released/aaca8846.json"
+)
 
-// A restoredNamespace is the namespace of storedRecords in an installation.
+// A restoredNamespace is the namespace of such a file in an installation.
 type restoredNamespace struct {
 	*installation
 
 	name string
 }
 
-// withStoredRecords starts the controller on the objects of storedRecords, a minute after the last was created.
-func withStoredRecords(t *testing.T, test func(restoredNamespace)) {
+func withEachRelease(t *testing.T, test func(restoredNamespace)) {
+	t.Helper()
+	for _, file := range []string{storedBy060, storedBy070} {
+		t.Run(filepath.Base(file), func(t *testing.T) { withStoredRecords(t, file, test) })
+	}
+}
+
+// withStoredRecords starts the controller on the objects of a file, a minute after the last was created.
+func withStoredRecords(t *testing.T, file string, test func(restoredNamespace)) {
 	t.Helper()
 	var list unstructured.UnstructuredList
-	require.NoError(t, list.UnmarshalJSON([]byte(require.ReadFile(t, storedRecords))))
+	require.NoError(t, list.UnmarshalJSON([]byte(require.ReadFile(t, file))))
 	namespace := list.Items[0].GetNamespace()
 	installWith(t, apiserver.Config{}, func(i *installation) {
 		i.host.Registry = unreachable{}
@@ -72,7 +83,7 @@ func (n restoredNamespace) wantInPod(name, text string) {
 
 // The Tasks were edited after the run had pinned them.
 func TestReleasedSharedPinsAreUsed(t *testing.T) {
-	withStoredRecords(t, func(n restoredNamespace) {
+	withEachRelease(t, func(n restoredNamespace) {
 		_, err := n.actor.Patch("customruns", "status", n.key("pinned-gate"), `{"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
 		require.NoError(n.t, err)
 		time.Sleep(time.Minute)
@@ -82,7 +93,7 @@ func TestReleasedSharedPinsAreUsed(t *testing.T) {
 }
 
 func TestReleasedReuseRecordIsContinued(t *testing.T) {
-	withStoredRecords(t, func(n restoredNamespace) {
+	withStoredRecords(t, storedBy070, func(n restoredNamespace) {
 		claim := n.server.Objects("persistentvolumeclaims")[0].GetName()
 		n.copyRun("tested", "retest")
 		n.wantInPod("retest-test-pod", `"claimName":"`+claim+`"`)
@@ -92,8 +103,18 @@ func TestReleasedReuseRecordIsContinued(t *testing.T) {
 	})
 }
 
+// The stored run's key has no commit, and its failed task could write to the PVC.
+func TestReleasedReuseRecordWithoutEvidenceRunsEveryTask(t *testing.T) {
+	withStoredRecords(t, storedBy060, func(n restoredNamespace) {
+		n.copyRun("tested", "retest")
+		n.wantInPod("retest-build-pod", "retest-build")
+		run, _ := n.server.Object(crds.ResourcePipelineRuns, n.key("retest"))
+		require.Contains(n.t, apiserver.As[crds.PipelineRun](run).Status.Annotations[crds.StatusNotReused], "commit")
+	})
+}
+
 func TestReleasedCacheRecordIsRestored(t *testing.T) {
-	withStoredRecords(t, func(n restoredNamespace) {
+	withEachRelease(t, func(n restoredNamespace) {
 		record, _ := n.server.Object("resolutionrequests", n.key("millrace-caches"))
 		var entry struct{ Digest string }
 		for _, value := range apiserver.As[crds.ResolutionRequest](record).Status.Annotations {

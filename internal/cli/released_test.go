@@ -3,16 +3,38 @@ package cli
 import (
 	"maps"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/project"
+	"millrace/test/simulation/apiserver"
 	"millrace/test/util/released"
 	"millrace/test/util/require"
 )
+
+// The file has the objects that release 0.7.0 stored on a real cluster during holdReports of test/e2e. The pod is gone.
+func TestReleasedLogAndUsageAreShown(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	t.Setenv("KUBECONFIG", kubeconfig)
+	var list unstructured.UnstructuredList
+	require.NoError(t, list.UnmarshalJSON([]byte(require.ReadFile(t, "../../testdata/released/aaca8846.json"))))
+	for _, object := range list.Items {
+		object.SetResourceVersion("")
+		server.Put(strings.ToLower(object.GetKind())+"s", object.Object)
+	}
+	run := list.Items[0].GetNamespace() + "/reported"
+	_, out, _ := runCLI(t, nil, "describe", run)
+	require.Contains(t, out, "│ 2 of 9 tests failed\n")
+	_, out, _ = runCLI(t, nil, "logs", run)
+	require.Contains(t, out, "[test : check] 2 of 9 tests failed\n")
+	_, out, _ = runCLI(t, nil, "resources", run)
+	require.Contains(t, strings.Join(strings.Fields(out), " "), "test : build (1) 3Mi - - 8m")
+}
 
 func TestReleasedFlagsStillExist(t *testing.T) {
 	var entries []string

@@ -27,11 +27,15 @@ func trustUsers(w *World) {
 		d := w.dice(fmt.Sprint("build-", i))
 		// Most builds start after the previous one has completed.
 		at += pick(d, "pause", 0, 25*time.Second, 30*time.Second, 30*time.Second, 40*time.Second) + d.delay(0, 8*time.Second, "created")
-		if breaks := d.happens(0.15, "breaks the settings"); t.setup.other.name == settingsName && breaks != brokenSettings {
+		t.next(at, d)
+		odds := 0.05
+		if b := t.builds[i]; b.first != b || b.reruns != nil { // a change matters most between a run and its retest
+			odds = 0.5
+		}
+		if breaks := d.happens(odds, "breaks the settings"); t.setup.other.name == settingsName && breaks != brokenSettings {
 			t.changesSettings(at-2*time.Second, d.name, breaks)
 			brokenSettings = breaks
 		}
-		t.next(at, d)
 	}
 	w.record(func(f *Facts) { f.builds = t.builds })
 }
@@ -145,7 +149,7 @@ func (t *team) recent(d dice, matches func(*build) bool) *build {
 
 // next draws a build and schedules it. Users mostly come back to the builds that fail.
 func (t *team) next(at time.Duration, d dice) {
-	b := &build{team: t, name: d.name, flaky: d.happens(0.12, "flaky"), shares: !t.setup.clone.isTemplate()}
+	b := &build{team: t, name: d.name, flaky: d.happens(0.2, "flaky"), shares: !t.setup.clone.isTemplate()}
 	anyVerdict := d.happens(0.15, "any verdict")
 	earlier := t.recent(d, func(b *build) bool { return !b.visits && (anyVerdict || b.flaky || isBroken(b.commit)) })
 	b.first = b

@@ -162,9 +162,8 @@ reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, in
   internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
   reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
   reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
-  reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture, test/util/golden,
-  test/util/reconciletest,
-  test/util/require, test/util/transcript, test/util/verdicts]
+  reconcile/internal/taskrun/workspace, reconcile/prestart, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture,
+  test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
 reconcile/internal/taskrun/failure: [crds]
 reconcile/internal/taskrun/layout: [crds, internal/base/pure]
 reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
@@ -213,7 +212,7 @@ test/simulation: [crds, internal/base/pac, test/simulation/apiserver, test/simul
 test/simulation/apiserver: [crds, wire]
 test/simulation/conformance: [test/simulation/apiserver, test/util/golden]
 test/simulation/kubelet: [test/simulation/apiserver, test/simulation/schedule]
-test/simulation/mutation: [test/simulation, test/simulation/schedule, test/util/golden]
+test/simulation/mutation: [test/simulation, test/simulation/apiserver, test/simulation/schedule, test/util/golden]
 test/simulation/schedule: []
 test/stagetest: [crds, fifo, handler, indexer, internal/controller/inspect, predicate, reconcile, reflector, test/simulation/apiserver, test/util/transcript,
   transform, wire, workqueue]
@@ -345,7 +344,6 @@ internal/base/buildtools: [test/util/filetest, test/util/require]
 internal/base/cachespec: [internal/base/buildtools]
 internal/base/velero: []
 internal/base/mounted: [test/util/require]
-internal/base/privatevolume: []
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
 internal/remote/resolver: [crds, crds/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,
