@@ -27,12 +27,12 @@ func TestReleasedLogAndUsageAreShown(t *testing.T) {
 		object.SetResourceVersion("")
 		server.Put(strings.ToLower(object.GetKind())+"s", object.Object)
 	}
-	run := list.Items[0].GetNamespace() + "/reported"
-	_, out, _ := runCLI(t, nil, "describe", run)
+	namespace := list.Items[0].GetNamespace()
+	_, out, _ := runCLI(t, nil, "describe", "reported", "-n", namespace)
 	require.Contains(t, out, "│ 2 of 9 tests failed\n")
-	_, out, _ = runCLI(t, nil, "logs", run)
+	_, out, _ = runCLI(t, nil, "logs", "reported", "-n", namespace)
 	require.Contains(t, out, "[test : check] 2 of 9 tests failed\n")
-	_, out, _ = runCLI(t, nil, "resources", run)
+	_, out, _ = runCLI(t, nil, "resources", "reported", "-n", namespace)
 	require.Contains(t, strings.Join(strings.Fields(out), " "), "test : build (1) 3Mi - - 8m")
 }
 
