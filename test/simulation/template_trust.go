@@ -88,7 +88,7 @@ type setup struct {
 
 func drawSetup(d dice) setup {
 	s := setup{
-		clone: volume{name: "source", route: viaWorkspace}, testWrites: d.happens(0.5, "test writes"), byBranch: d.happens(0.5, "by branch"),
+		clone: volume{name: "source", route: viaWorkspace}, testWrites: d.happens(0.5, "test writes"), byBranch: d.happens(0.4, "by branch"),
 		finally:    pick(d, "finally", noFinally, noFinally, noFinally, cleans, cleans, onlyReads, mountsNoFile),
 		suppliedOn: pick(d, "supplied on", onDefinition, onDefinition, onDefinition, onPipelineTask, onTaskRunSpec),
 		supplied: pick(d, "supplied", annotated(crds.AnnotationCacheBranch, mainBranch), annotated(crds.AnnotationCacheBranch, mainBranch),

@@ -154,6 +154,10 @@ func (t *team) next(at time.Duration, d dice) {
 	earlier := t.recent(d, func(b *build) bool { return !b.visits && (anyVerdict || b.flaky || isBroken(b.commit)) })
 	b.first = b
 	switch action := d.below(100, "action"); {
+	case earlier != nil && earlier.byBranch && action < 16: // the author pushes a fix, and the same run is created again
+		b.event = earlier.event
+		b.commit = newCommit(pick(d, "fix", goodCommit, brokenCommit), d.name)
+		t.submits(at, b)
 	case earlier != nil && action < 28:
 		b.event, b.first = earlier.event, earlier.first
 		t.submits(at, b)
