@@ -151,8 +151,11 @@ func compile(ctx context.Context, c buildConfig, pkg string, p v1.Platform) ([]b
 	defer func() { _ = os.RemoveAll(dir) }()
 	file := filepath.Join(dir, "program")
 
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false",
-		"-ldflags", "-s -w -X main.version="+c.version, "-o", file, pkg)
+	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X main.version=" + c.version, "-o", file}
+	if pkg == "./entrypoint" { // see "Size" in its package documentation
+		args = append(args, "-gcflags=all=-l")
+	}
+	cmd := exec.CommandContext(ctx, "go", append(args, pkg)...)
 	cmd.Dir = c.moduleDir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOOS="+p.OS, "GOARCH="+p.Architecture)
 	if output, err := cmd.CombinedOutput(); err != nil {

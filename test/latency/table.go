@@ -88,7 +88,11 @@ func report(measured benchmark.Results) string {
 	if len(measured) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s\n%s", medians(measured, bare, tekton, released, current, baseline, prestart), benchmark.Verdicts(targets(measured)))
+	sides := []string{bare, tekton, released, current, prestart}
+	if slices.ContainsFunc(measured, func(r benchmark.Result) bool { return r.Side == baseline }) {
+		sides = append(sides, baseline)
+	}
+	return fmt.Sprintf("%s\n%s", medians(measured, sides...), benchmark.Verdicts(targets(measured)))
 }
 
 func section() benchmark.Section {

@@ -14,17 +14,17 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "leftovers-reused", Description: "a retest finds what its failed task wrote", CaughtBy: "I33",
-			Dir: "reconcile/rerun", Plans: history(4),
+			Dir: "reconcile/rerun", Plans: history(1),
 			Old: `v.leftovers(claim),`, New: `map[bool]string{false: v.leftovers(claim)}[mutated("leftovers-reused")],`,
 		},
 		{
 			Name: "changed-secret-reused", Description: "a retest reuses a task whose settings have changed", CaughtBy: "I33",
-			Dir: "reconcile/rerun", Plans: history(4),
+			Dir: "reconcile/rerun", Plans: history(27),
 			Old: `case now != reads[object]:`, New: `case now != reads[object] && !mutated("changed-secret-reused"):`,
 		},
 		{
 			Name: "key-without-commit", Description: "a run reuses the clone of a branch that has moved", CaughtBy: "I33",
-			Dir: "reconcile/internal/features/reuse", Plans: history(4),
+			Dir: "reconcile/internal/features/reuse", Plans: history(70),
 			Old: `return commitHash.MatchString(key) &&`, New: `return (commitHash.MatchString(key) || mutated("key-without-commit")) &&`,
 		},
 		{
@@ -39,7 +39,7 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "own-pvc-distrusted", Description: "a retest never reuses the files in its source's PVC", CaughtBy: "I35",
-			Dir: "reconcile/rerun", Plans: history(1),
+			Dir: "reconcile/rerun", Plans: history(3),
 			Old: `v.isOwnClaim(vol):`, New: `v.isOwnClaim(vol) && !mutated("own-pvc-distrusted"):`,
 		},
 	}

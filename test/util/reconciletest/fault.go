@@ -138,8 +138,12 @@ func playWithFaultAtEachRequest(t *testing.T, steps []*transcript.Step, start fu
 				}
 			}
 			for _, step := range steps {
+				injectedBefore := injected
 				if got, err := c.Play(step.Command); err != nil || got != step.Output && !c.Commands[step.Verb].Reconciles {
 					t.Fatalf("%s, with %s: got the error %v and the output:\n%s\nwant:\n%s", step.Position, situation, err, got, step.Output)
+				}
+				if injected != injectedBefore { // the request may have been made outside a reconcile
+					c.resumeCaches()
 				}
 			}
 		})
