@@ -17,7 +17,7 @@ ensure_configmap() { system get configmap "$1" 2>/dev/null || system create conf
 ensure_configmap feature-flags
 system patch configmap feature-flags --patch '{"data": {"enable-api-fields": "alpha", "require-mask-secrets": "masked-*"}}'
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
-system auth can-i get configmap/tekton-pruner-default-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
+system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
 kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "20"}}' >/dev/null
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s
