@@ -35,7 +35,16 @@ func TestRetestAfterFinallyCleanedThePVC(t *testing.T) {
 	p := scenario(t)
 	p.script("clean", "rm /workspace/source/bug")
 	commit := p.brokenCommit("    finally: [" + task("clean", withSource) + "]")
-	p.expectFullRetest(commit, "/retest", `finally task "clean"`, "a", "b", "clean")
+	p.expectFullRetest(commit, "/retest", `in the workspace "source" changed while task "clean" ran`, "a", "b", "clean")
+}
+
+func TestRetestAfterAFormatterCorrectedAFile(t *testing.T) {
+	p := scenario(t)
+	p.script("a", "echo unformatted >/workspace/source/code")
+	p.script("b", "grep -x formatted /workspace/source/code || { echo formatted >/workspace/source/code; exit 1; }")
+	commit := p.open(pipelineRun(reuse, task("a", withSource), task("b", withSource+"runAfter: [a]")))
+	p.expectCheck(commit, "pending failure")
+	p.expectFullRetest(commit, "/retest", `"/workspace/source/code" in the workspace "source" changed while task "b" ran`, "a", "b")
 }
 
 func TestRetestAfterADeletedRunEditedThePVC(t *testing.T) {
