@@ -109,9 +109,11 @@ func (h *history) play(files map[string]string) {
 	h.restores("merge", "branch")
 	h.expect("branch with a tag's name", h.commit(h.owner, "main", "v1", nil), green, all...)
 
-	h.script("build", hold)
+	// The task has changed its cache by the time that it is cancelled.
+	h.script("wait", hold)
+	h.script("build", h.expand("echo cancelled >/cache/by; wget -qO- http://SERVER/wait"))
 	cancelled := h.commit(h.owner, "main", "", nil)
-	h.expectStarted("build")
+	h.expectStarted("build", "wait")
 	runs := h.expectRuns(append(slices.Clone(h.reasons), "Running")...)
 	out, err := h.tkn("pipelinerun", "cancel", runs[len(runs)-1].Name)
 	if err != nil {
