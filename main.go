@@ -214,7 +214,8 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 	a.pipelineRuns.Live = a.runOrOwnerActive
 	a.pipelineRuns.Handlers = []func(indexer.Change){a.recordChildExists(crds.KindPipelineRun), a.forgetCompletedPipelineRun}
 	a.pipelineRuns.LeaderHandlers = []func(indexer.Change){
-		handler.WhenElse(predicate.Or(predicate.GenerationChanged, runs.WaitChanged, runs.SkipsFinally, a.activePipelineRuns.Reopened, a.completedWithRunningChild),
+		handler.WhenElse(predicate.Or(predicate.GenerationChanged, runs.WaitChanged, runs.SkipsFinally,
+			a.activePipelineRuns.Reopened, a.completedWithRunningChild),
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
 			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed"))),
 		a.enqueueParent(resource, a.pipelineRunFacets),

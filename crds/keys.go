@@ -214,7 +214,8 @@ const (
 	// AnnotationCacheBranch names the branch whose caches a run replaces. On a run of Pipelines-as-Code, it cannot
 	// name another branch than the event does.
 	//   - Value: a name without variables, such as `main`, or `pr-12` for a pull request. With an empty value, the run saves nothing.
-	//   - Default: the namespace's default. Without one, runs that name no branch share caches only with each other. A run of Tekton Triggers has no default, and saves nothing.
+	//   - Default: the namespace's default. Without one, runs that name no branch share caches only with each other. A run of Tekton
+	//     Triggers has no default, and saves nothing.
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheBranch = "millrace.dev/cache-branch"

@@ -84,7 +84,7 @@ func (c *changeSearch) searchVolume(root string) (changedPath string, _ error) {
 	if err := syscall.Statfs(root, &volume); err != nil {
 		return "", fmt.Errorf("%s: %w", root, err)
 	}
-	if !slices.Contains(local, uint32(volume.Type)) { //nolint:gosec // the types have 32 bits
+	if !slices.Contains(local, uint32(volume.Type)) {
 		return "", errors.New("its file system may use another clock than the node")
 	}
 	info, err := os.Stat(root)

@@ -64,7 +64,8 @@ func CacheTasks(annotations map[string]string, spec *crds.PipelineSpec) (warning
 		for _, name := range c.Tasks {
 			mayBe := func(t crds.PipelineTask) bool { return t.Name == name || t.PipelineRef != nil || t.PipelineSpec != nil }
 			if !slices.ContainsFunc(spec.Tasks, mayBe) && !slices.ContainsFunc(spec.Finally, mayBe) {
-				warnings = append(warnings, fmt.Sprintf("the cache %q is for the task %q, which the pipeline lacks: correct the name", cmp.Or(c.Tool, c.Name), name))
+				warnings = append(warnings, fmt.Sprintf("the cache %q is for the task %q, which the pipeline lacks: correct the name",
+					cmp.Or(c.Tool, c.Name), name))
 			}
 		}
 	}

@@ -101,7 +101,8 @@ func TestRerunReportsAnObstacleThatOnlyTheControllerSees(t *testing.T) {
 
 func TestRerunRefusesAnUploadThatAFailedTaskHasChanged(t *testing.T) {
 	c, _ := failedRun(t)
-	c.put("pipelineruns/a", "{metadata: {annotations: {millrace.dev/local-source: w}}, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}")
+	c.put("pipelineruns/a",
+		"{metadata: {annotations: {millrace.dev/local-source: w}}, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}")
 	c.put("taskruns/a-deploy", "status: {annotations: {millrace.dev/writes: pvc changed /code}}")
 	const want = `millrace: PipelineRun ci/a cannot be rerun: "/code" in the workspace "w" changed while task "deploy" ran; ` +
 		"use millrace run to upload your files again\n"
@@ -177,7 +178,8 @@ func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
 	c, _ := failedRun(t)
 	c.Forbid("/taskruns")
 	code, out, errOut, _ := c.rerun(t, "--failed")
-	if want := "Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: no RBAC rule\n"; code != 0 || out != rerunName || errOut != want {
+	if want := "Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: no RBAC rule\n"; code != 0 ||
+		out != rerunName || errOut != want {
 		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }

@@ -24,7 +24,9 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/api/v1/namespaces/ci/secrets/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 	for name, body := range bodies {
-		mux.HandleFunc("/api/v1/namespaces/ci/configmaps/"+name, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"kind":"ConfigMap",%s}`, body) })
+		mux.HandleFunc("/api/v1/namespaces/ci/configmaps/"+name, func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprintf(w, `{"kind":"ConfigMap",%s}`, body)
+		})
 	}
 	server := httptest.NewServer(mux)
 	defer server.Close()

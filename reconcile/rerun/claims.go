@@ -130,7 +130,7 @@ func (v *verifier) viewsAndStart(t *graph.Node, c ownClaim) (views []volume, sta
 		}
 	}
 	if len(starts) == 0 {
-		views, starts = c.viewsOf(t), append(failures, timeOf(v.source.Status.CompletionTime))
+		return c.viewsOf(t), slices.MinFunc(append(failures, timeOf(v.source.Status.CompletionTime)), time.Time.Compare)
 	}
 	return views, slices.MinFunc(starts, time.Time.Compare)
 }

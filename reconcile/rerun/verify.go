@@ -108,9 +108,11 @@ func (v *verifier) sharedVolume() string {
 			switch {
 			case !e.reused, vol.isPrivate(), v.isOwnClaim(vol):
 			case vol.CSI != nil:
-				return fmt.Sprintf("a CSI driver may have changed the files of task %q in %s; use a volumeClaimTemplate or a Secret", e.task.Name, vol.description)
+				return fmt.Sprintf("a CSI driver may have changed the files of task %q in %s; use a volumeClaimTemplate or a Secret",
+					e.task.Name, vol.description)
 			default:
-				return fmt.Sprintf("other runs may have changed the files of task %q in %s; use a workspace with a volumeClaimTemplate", e.task.Name, vol.description)
+				return fmt.Sprintf("other runs may have changed the files of task %q in %s; use a workspace with a volumeClaimTemplate",
+					e.task.Name, vol.description)
 			}
 		}
 	}

@@ -106,7 +106,8 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		reuse    = "reuse with [w] [ConfigMap/flags Task/clone]"
 		readOnly = "; if the task only reads, declare its workspace readOnly"
 		upload   = "source: {metadata: {annotations: {millrace.dev/local-source: w}}, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}"
-		isRerun  = `source: {status: {annotations: {millrace.dev/origin: old/old, millrace.dev/pvc.w: pvc, millrace.dev/reused: '{"clone": [{"name": "gone"}]}'},
+		isRerun  = `source: {status: {annotations: {millrace.dev/origin: old/old, millrace.dev/pvc.w: pvc,
+  millrace.dev/reused: '{"clone": [{"name": "gone"}]}'},
   childReferences: [{kind: TaskRun, name: test, pipelineTaskName: test}]}}`
 	)
 	child := func(name, fields string) string { return "children: {" + name + ": " + fields + "}" }
@@ -155,7 +156,8 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 			reports("lint", "pvc changed /code"), child("lint", `{status: {completionTime: "2026-01-01T00:00:09Z"}}`),
 		}},
 
-		{"a PVC that other runs share", `other runs may have changed the files of task "clone" in the workspace "w"; use a workspace with a volumeClaimTemplate`,
+		{"a PVC that other runs share",
+			`other runs may have changed the files of task "clone" in the workspace "w"; use a workspace with a volumeClaimTemplate`,
 			[]string{"source: {spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}"}},
 		{"a shared volume that only the failed task has", reuse, []string{child("test", "{spec: {podTemplate: {volumes: [{name: v, hostPath: {path: /}}]}}}")}},
 		{"a secret from a CSI driver", `a CSI driver may have changed the files of task "lint" in the volume "v"; use a volumeClaimTemplate or a Secret`,
@@ -190,7 +192,8 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 			"run: {spec: {workspaces: [{name: w, volumeClaimTemplate: {}}, {name: settings, configMap: {name: other}}]}}",
 		}},
 
-		{"a rerun of a rerun", "reuse with [w] [Task/clone]", []string{isRerun, `source: {status: {annotations: {millrace.dev/reads: '{"Task/clone": "1"}'}}}`}},
+		{"a rerun of a rerun", "reuse with [w] [Task/clone]",
+			[]string{isRerun, `source: {status: {annotations: {millrace.dev/reads: '{"Task/clone": "1"}'}}}`}},
 		{"a rerun of a rerun by an earlier release", `PipelineRun "src" reused tasks without recording what they had read`, []string{isRerun}},
 		{"an upload", "reuse with [] [ConfigMap/flags Task/clone]", []string{upload}},
 		{"an upload that the failed task has changed", "refused: " + changedBy("test") + "; use millrace run to upload your files again", []string{

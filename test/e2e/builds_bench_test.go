@@ -69,7 +69,8 @@ esbuild --bundle --outfile=app main.ts; grep -qF $EDIT app`}},
 		Entries: "ccache",
 		Dirs:    map[string]string{"ccache": "/root/.cache/ccache"}, Mounts: host,
 		Settings: map[string]string{"CCACHE_NODIRECT": "1", "CCACHE_COMPILERCHECK": "content"},
-		Tasks:    []buildTask{{"build", `CC=gcc; test ! -d ${CCACHE_DIR:-/root/.cache/ccache} || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
+		Tasks: []buildTask{
+			{"build", `CC=gcc; test ! -d ${CCACHE_DIR:-/root/.cache/ccache} || CC="ccache gcc"; make -sj2 CC="$CC"; strings app | grep -F $EDIT`}},
 	}}
 }
 

@@ -38,7 +38,8 @@ func (s registrySpace) holdRecords() (check func()) {
 			fileTask("build", "", "echo $(context.taskRun.name) | tee file")+test, "")
 	}
 	cached := func(name string) string {
-		return s.pipelineRun(name, `millrace.dev/cache: "c=/cache", millrace.dev/cache-branch: main`, fileTask("a", "", "echo $(context.taskRun.name) >>/cache/log; cat /cache/log"), "")
+		return s.pipelineRun(name, `millrace.dev/cache: "c=/cache", millrace.dev/cache-branch: main`,
+			fileTask("a", "", "echo $(context.taskRun.name) >>/cache/log; cat /cache/log"), "")
 	}
 	s.create(tested("tested"))
 	s.create(cached("saves"))

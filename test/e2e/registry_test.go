@@ -148,7 +148,8 @@ func (s registrySpace) conflictNamesThePathAndBothTasks(string) {
 // Two scans append the same finding to a new file, and a gate allows one finding. On a PVC, the gate fails.
 func (s registrySpace) equalFilesConflictUnlessDeclared(string) {
 	const twice = "matrix: {params: [{name: p, value: [api, web]}]}"
-	s.create(s.pipelineRun("lines", "", fileTask("scan", twice, "echo HIGH >>findings")+fileTask("gate", "runAfter: [scan]", "test $(wc -l <findings) -le 1"), ""))
+	s.create(s.pipelineRun("lines", "", fileTask("scan", twice, "echo HIGH >>findings")+
+		fileTask("gate", "runAfter: [scan]", "test $(wc -l <findings) -le 1"), ""))
 	s.create(s.pipelineRun("npm", "millrace.dev/workspace-identical: node_modules",
 		fileTask("install", twice, "mkdir node_modules; echo 1 >node_modules/lib")+fileTask("use", "runAfter: [install]", "cat node_modules/lib"), ""))
 	s.completes("pipelinerun/lines", "", "Failed")

@@ -108,7 +108,8 @@ func TestRetestHasTheVerdictOfAFullRun(t *testing.T) {
 func TestRerunBuildsAgainIfAnotherRunSharesItsPVC(t *testing.T) {
 	t.Parallel()
 	s := registrySpace{space: newSpace(t)}
-	s.create("{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: shared}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}")
+	s.create(
+		"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: shared}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}")
 	for _, commit := range []string{"release", "unreviewed"} {
 		s.create(runOnPVC(commit, "", "persistentVolumeClaim: {claimName: shared}", fileTask("build", "", "echo "+commit+" >app")+
 			fileTask("deploy", "runAfter: [build]", "cat app; test $(context.taskRun.name) != "+commit+"-deploy"), ""))

@@ -52,5 +52,6 @@ func (w *World) racesDeadline(at time.Duration, ns, name string) {
 	d := w.dice(name)
 	w.allowNestedPipelines()
 	w.submits(at, ns, name, pick(d, "shape", racingDeadline(d.delay(nearDeadline/2, nearDeadline*3/2, "work"))...))
-	w.crashesAfter("killed before a deadline", func(e apiserver.Exchange) bool { return podCreated(e) && e.Key.Namespace == ns }, at, time.Second, 2*nearDeadline)
+	w.crashesAfter("killed before a deadline", func(e apiserver.Exchange) bool { return podCreated(e) && e.Key.Namespace == ns },
+		at, time.Second, 2*nearDeadline)
 }

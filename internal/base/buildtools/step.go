@@ -47,7 +47,7 @@ func Share(dir string) {
 		}
 		if info, err := entry.Info(); err == nil {
 			if shared := info.Mode() | (info.Mode()&0o700>>6)*0o011; shared != info.Mode() {
-				_ = os.Chmod(file, shared)
+				_ = os.Chmod(file, shared) //nolint:gosec // it has only the step's own permissions
 			}
 		}
 		return nil

@@ -19,7 +19,8 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 		{"GOFLAGS", "go-build=@/caches/go-build", "GOFLAGS=-race GOCACHE=/own", "", "echo $GOFLAGS $GOCACHE", "-race @/caches/go-build"},
 		{"a usable GOPATH", "go-mod=@/caches/go-mod", "HOME=@/new", "", "echo $GOPATH $GOMODCACHE", "@/caches/go-mod"},
 		{"no usable GOPATH", "go-mod=@/caches/go-mod", "HOME=@/file", "touch file", "echo ${GOPATH%-*}", "@/caches/homes/go"},
-		{"MAVEN_OPTS", "maven=@/caches/maven", "MAVEN_OPTS=-Xmx1g MAVEN_ARGS=-B", "", "echo $MAVEN_OPTS $MAVEN_ARGS", "-Dmaven.repo.local=@/caches/maven -Xmx1g -B"},
+		{"MAVEN_OPTS", "maven=@/caches/maven", "MAVEN_OPTS=-Xmx1g MAVEN_ARGS=-B", "", "echo $MAVEN_OPTS $MAVEN_ARGS",
+			"-Dmaven.repo.local=@/caches/maven -Xmx1g -B"},
 		{"Maven's split repository", "m=/root/.m2/repository/cached", "MAVEN_ARGS=-B", "", "echo $MAVEN_OPTS $MAVEN_ARGS", "-U " + split + " -B"},
 		{"a setting that is there", "maven=/r/cached", "MAVEN_ARGS=-U", "", "echo $MAVEN_ARGS", split + " -U"},
 		{

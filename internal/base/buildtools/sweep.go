@@ -63,7 +63,7 @@ func removeFiles(dir string, unsafe func(file string) bool) error {
 		case file == dir && errors.Is(err, fs.ErrNotExist):
 			return nil
 		case err == nil && !entry.IsDir() && (!entry.Type().IsRegular() || unsafe(file)):
-			return os.Remove(file)
+			return os.Remove(file) //nolint:gosec // no step runs during a sweep
 		default:
 			return err
 		}
@@ -86,7 +86,8 @@ func sweepGradle(dir string) error {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), "metadata-") {
-			err = errors.Join(err, removeFiles(filepath.Join(dir, entry.Name()), func(file string) bool { return filepath.Base(file) != "resource-at-url.bin" }))
+			isResolution := func(file string) bool { return filepath.Base(file) != "resource-at-url.bin" }
+			err = errors.Join(err, removeFiles(filepath.Join(dir, entry.Name()), isResolution))
 		}
 	}
 	return err

@@ -20,7 +20,7 @@ import (
 // Root holds a volume for each cache of a named tool, and the volume HomesDir.
 const Root = "/tekton/caches"
 
-// HomesDir, below Root, holds the files that tools write beside their caches, for each user. It is not saved.
+// HomesDir is below Root, and holds the files that tools write beside their caches, for each user. It is not saved.
 const HomesDir = "homes"
 
 // A Tool is a program that keeps downloads or compiled files.
@@ -87,9 +87,10 @@ func Find(name string) (Tool, bool) {
 
 // Names lists the tools for a message.
 func Names() string {
-	var names []string
-	for _, t := range Tools() {
-		names = append(names, t.Name)
+	tools := Tools()
+	names := make([]string, len(tools))
+	for i, t := range tools {
+		names[i] = t.Name
 	}
 	return strings.Join(names, ", ")
 }

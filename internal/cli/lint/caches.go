@@ -190,11 +190,12 @@ type placedCaches []struct{ entry, name, dir string }
 
 func (p *placedCaches) add(c cachespec.Cache, name, dir string) error {
 	for _, other := range *p {
-		if other.name == name && (c.Tool != "" || !strings.Contains(other.entry, "=")) {
+		switch {
+		case other.name == name && (c.Tool != "" || !strings.Contains(other.entry, "=")):
 			return fmt.Errorf("%q already gives the task the cache %q; remove one", other.entry, name)
-		} else if other.name == name {
+		case other.name == name:
 			return fmt.Errorf("%q has the same name; rename one", other.entry)
-		} else if cachespec.Within(dir, other.dir) || cachespec.Within(other.dir, dir) {
+		case cachespec.Within(dir, other.dir) || cachespec.Within(other.dir, dir):
 			return fmt.Errorf("it overlaps %q; remove one", other.entry)
 		}
 	}

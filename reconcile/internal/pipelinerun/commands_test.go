@@ -100,7 +100,9 @@ func (h *harness) setStepTimes(name, start, end string) error {
 	at := func(sinceMidnight string) metav1.Time {
 		return metav1.NewTime(time.Now().Truncate(24 * time.Hour).Add(must(time.ParseDuration(sinceMidnight))))
 	}
-	step := crds.StepState{Name: "s", ContainerState: crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)}}}
+	step := crds.StepState{Name: "s", ContainerState: crds.ContainerState{
+		Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)},
+	}}
 	status := crds.TaskRunStatus{StartTime: &h.taskRun(name).CreationTimestamp, CompletionTime: new(metav1.Now()), Steps: []crds.StepState{step}}
 	return h.Patch(crds.KindTaskRun, name, `{"status":`+text(status)+`}`)
 }

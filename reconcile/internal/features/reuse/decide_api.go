@@ -63,7 +63,7 @@ func (r loader) newChildGetter(ctx context.Context) rerun.Getter {
 	return rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) {
 		c, err := r.GetChild(ctx, kind, name)
 		if apierrors.IsNotFound(err) {
-			return nil, nil //nolint:nilnil // see rerun.Getter
+			return nil, nil // see rerun.Getter
 		} else if err != nil {
 			return nil, err
 		}
