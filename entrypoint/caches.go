@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -14,8 +15,10 @@ func (s stepRunner) useCaches() (share func(), _ error) {
 	var chosen []string
 	for _, entry := range s.caches {
 		name, dir, _ := strings.Cut(entry, "=")
-		if err := step.Use(name, dir); err != nil {
+		if kept, err := step.Use(name, dir); err != nil {
 			return nil, fmt.Errorf("setting up the cache %q: %w", name, err)
+		} else if kept != "" {
+			logf("warning: this step does not use the cache %q, because %s is %q; remove that variable to use the cache", name, kept, os.Getenv(kept))
 		}
 		if step.Chose(dir) {
 			chosen = append(chosen, dir)

@@ -20,8 +20,8 @@ import (
 // A State identifies one version of an object. The zero value means that the object does not exist.
 type State struct {
 	ResourceVersion string // changes with every write
-	// Digest changes only with the data or the spec, or if the object is recreated. It covers the UID, so that
-	// a user who may not read a Secret cannot use it to test guesses of a password.
+	// Digest changes only with the data, the spec or the list of Secrets, or if the object is recreated. It covers the UID, so
+	// that a user who may not read a Secret cannot use it to test guesses of a password.
 	Digest string
 }
 
@@ -46,6 +46,9 @@ func Read(ctx context.Context, client rest.Interface, namespace, kind, name stri
 		Metadata   metav1.ObjectMeta `json:"metadata"`
 		Data       map[string]string `json:"data"`
 		BinaryData map[string]string `json:"binaryData"`
+		Secrets    []struct {
+			Name string `json:"name"`
+		} `json:"secrets"` // of a ServiceAccount
 	}
 	err := result.Error()
 	if apierrors.IsNotFound(err) {
@@ -59,6 +62,10 @@ func Read(ctx context.Context, client rest.Interface, namespace, kind, name stri
 	case isDefinition:
 		return State{object.Metadata.ResourceVersion, DefinitionDigest(&object.Metadata)}, nil
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q %q", object.Metadata.UID, object.Data, object.BinaryData)) // fmt sorts a map's keys
+	content := fmt.Appendf(nil, "%s %q %q", object.Metadata.UID, object.Data, object.BinaryData) // fmt sorts a map's keys
+	for _, secret := range object.Secrets {
+		content = fmt.Append(content, " ", secret.Name)
+	}
+	sum := sha256.Sum256(content)
 	return State{object.Metadata.ResourceVersion, hex.EncodeToString(sum[:16])}, nil
 }

@@ -19,6 +19,7 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 		"labelled":  `"metadata":{"uid":"1","resourceVersion":"2","labels":{"l":"v"}},"data":{"b":"y","a":"x"}`,
 		"edited":    `"metadata":{"uid":"1","resourceVersion":"3"},"data":{"a":"x","b":"z"}`,
 		"binary":    `"metadata":{"uid":"1","resourceVersion":"4"},"data":{"a":"x","b":"y"},"binaryData":{"c":"AA=="}`,
+		"linked":    `"metadata":{"uid":"1","resourceVersion":"6"},"data":{"a":"x","b":"y"},"secrets":[{"name":"git"}]`,
 		"recreated": `"metadata":{"uid":"2","resourceVersion":"5"},"data":{"a":"x","b":"y"}`,
 	}
 	mux := http.NewServeMux()

@@ -110,7 +110,11 @@ func (v *verifier) earlyFiles(c ownClaim) string {
 				continue
 			}
 			visible := slices.ContainsFunc(e.views(c), func(written volume) bool { return slices.ContainsFunc(views, written.overlaps) })
-			if change := e.describeChange(c); visible && change != "" {
+			switch change := e.describeChange(c); {
+			case !visible || change == "":
+			case e.task == t:
+				return "the combinations of a matrix do not wait for each other, and " + change
+			default:
 				return fmt.Sprintf("task %q does not wait for task %q, and %s", t.Name, e.task.Name, change)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
+	"millrace/internal/base/velero"
 	"millrace/reconcile/internal/lostfiles"
 	"millrace/reconcile/variables"
 )
@@ -96,6 +97,8 @@ func Check(source *crds.PipelineRun) error {
 	switch {
 	case source.DeletionTimestamp != nil:
 		return UnavailableError("it is being deleted" + RerunAll)
+	case velero.Restored(source):
+		return UnavailableError("Velero has restored it, so its tasks and files may be incomplete" + RerunAll)
 	case !source.IsDone():
 		return UnavailableError("it has not completed; wait for it or cancel it")
 	case parent != nil && parent.Kind == crds.KindPipelineRun:

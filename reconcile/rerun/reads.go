@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -133,3 +134,30 @@ func (v *verifier) reboundWorkspace() string {
 	}
 	return ""
 }
+
+// otherPodSettings names a reused task to which the new run gives another ServiceAccount or pod template.
+func (v *verifier) otherPodSettings() string {
+	for _, e := range v.executions {
+		if e.reused && podSettings(v.source, e.task.Name) != podSettings(v.Run, e.task.Name) {
+			return fmt.Sprintf("task %q had another ServiceAccount or pod template; use taskRunSpecs to change only those of the remaining tasks", e.task.Name)
+		}
+	}
+	return ""
+}
+
+// podSettings returns a text that identifies the ServiceAccount and the pod templates that a run gives to a task.
+func podSettings(run *crds.PipelineRun, task string) string {
+	account, templates := run.Spec.TaskRunTemplate.ServiceAccountName, []*crds.PodTemplate{cmp.Or(run.Spec.TaskRunTemplate.PodTemplate, &crds.PodTemplate{})}
+	for _, spec := range run.Spec.TaskRunSpecs {
+		if spec.PipelineTaskName != task {
+			continue
+		}
+		if account = cmp.Or(spec.ServiceAccountName, account); spec.PodTemplate != nil {
+			templates = append(templates, spec.PodTemplate)
+		}
+	}
+	raw, _ := json.Marshal(templates) //nolint:errchkjson // they were decoded from JSON
+	return cmp.Or(account, "default") + gitSecretName.ReplaceAllString(string(raw), "")
+}
+
+var gitSecretName = regexp.MustCompile(pac.GitSecretPrefix + `[a-z0-9]+`)

@@ -38,7 +38,8 @@ type Verdict struct {
 //  1. No other run can have changed the volumes of the reused tasks.
 //  2. The PVCs of the reused tasks hold what those tasks left there. No failed, cancelled or finally task has changed them.
 //  3. No remaining task finds changes that a reused task made beside it or after it.
-//  4. The ConfigMaps, Secrets, Tasks and StepActions that the reused tasks read are unchanged.
+//  4. The ConfigMaps, Secrets, Tasks and StepActions that the reused tasks read are unchanged, and so are their
+//     ServiceAccounts and pod templates.
 //
 // A full run cannot replace files that "millrace run" has uploaded. If those may have changed, the error is an [UploadError].
 func Verify(source *crds.PipelineRun, plan Plan, facts Facts) (Verdict, error) {
@@ -63,7 +64,7 @@ func Verify(source *crds.PipelineRun, plan Plan, facts Facts) (Verdict, error) {
 			changedFiles, verdict.Claims[claim.workspace] = cmp.Or(changedFiles, change), claim.PartialObjectMetadata
 		}
 	}
-	if obstacle := cmp.Or(v.uncheckedSource(), v.sharedVolume(), changedFiles, v.reboundWorkspace()); obstacle != "" {
+	if obstacle := cmp.Or(v.uncheckedSource(), v.sharedVolume(), changedFiles, v.reboundWorkspace(), v.otherPodSettings()); obstacle != "" {
 		return Verdict{Obstacle: obstacle}, nil
 	}
 	reads, obstacle, err := v.checkReads()

@@ -117,6 +117,10 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 	mounts := func(name, fields string) string {
 		return child(name, "{spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}, "+fields+"}]}}")
 	}
+	const onlyRemaining = "; use taskRunSpecs to change only those of the remaining tasks"
+	withSpec := func(fields string) string {
+		return "run: {spec: {workspaces: [{name: w, volumeClaimTemplate: {}}, {name: settings, configMap: {name: flags}}], " + fields + "}}"
+	}
 	changedBy := func(task string) string { return `"/code" in the workspace "w" changed while task "` + task + `" ran` }
 	silent := func(task string) string {
 		return `task "` + task + `" may have changed the workspace "w": TaskRun "` + task + `" did not report its changes` + readOnly
@@ -191,6 +195,15 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		{"another ConfigMap in a workspace", `task "clone" had another binding of the workspace "settings"`, []string{
 			"run: {spec: {workspaces: [{name: w, volumeClaimTemplate: {}}, {name: settings, configMap: {name: other}}]}}",
 		}},
+
+		{"a variable for all tasks", `task "clone" had another ServiceAccount or pod template` + onlyRemaining, []string{
+			withSpec("taskRunTemplate: {podTemplate: {env: [{name: STRICT, value: a}]}}"),
+		}},
+		{"another ServiceAccount for a reused task", `task "lint" had another ServiceAccount or pod template` + onlyRemaining, []string{
+			withSpec("taskRunSpecs: [{pipelineTaskName: lint, serviceAccountName: other}]"),
+		}},
+		{"a variable for the failed task", reuse, []string{withSpec("taskRunSpecs: [{pipelineTaskName: test, podTemplate: {env: [{name: A}]}}]")}},
+		{"more time for a reused task", reuse, []string{withSpec("taskRunSpecs: [{pipelineTaskName: lint, timeout: 2h}]")}},
 
 		{"a rerun of a rerun", "reuse with [w] [Task/clone]",
 			[]string{isRerun, `source: {status: {annotations: {millrace.dev/reads: '{"Task/clone": "1"}'}}}`}},

@@ -80,7 +80,7 @@ func mayIncludeHeaders(archive *os.File) bool {
 		case name == "_go_.o":
 			goObject = offset
 		case name != "__.PKGDEF" && size > 0 && !isDownloadedAssembly(readAt(archive, offset, min(size, 4096))):
-			return !isStandardLibrary(readAt(archive, goObject, 4096))
+			return !isStandardLibrary(readAt(archive, goObject, 1<<16)) // the header follows the cgo directives
 		}
 		offset += size + size%2
 	}

@@ -22,18 +22,50 @@ type Step struct {
 }
 
 // Use adds the settings for the cache NAME=DIRECTORY. If Millrace has chosen the directory, Use also points its tool at it.
-func (s Step) Use(name, dir string) (err error) {
+// The exception is a variable of the step that must keep its value. Use then returns that variable's name.
+func (s Step) Use(name, dir string) (kept string, err error) {
 	for _, t := range Tools() {
 		i := slices.IndexFunc(t.Caches, func(c Cache) bool { return c.Name == name && s.Chose(dir) })
 		if i >= 0 {
+			if kept = s.adoptOwnDir(t.Caches[i], dir); kept != "" {
+				return kept, nil
+			}
 			err = errors.Join(err, s.ensureHome(), t.Caches[i].point(s, dir))
 		}
 		if t.configure != nil && (i >= 0 || t.mayUse(name, dir)) {
 			err = errors.Join(err, t.configure(dir))
 		}
 	}
-	return err
+	return "", err
 }
+
+// adoptOwnDir handles a step whose variable names a directory for the cache, because a script or another task may look for the
+// files there. It replaces that directory with a link to dir. If that would hide files, it returns the variable's name instead.
+func (s Step) adoptOwnDir(c Cache, dir string) (kept string) {
+	for _, name := range c.variables {
+		own := os.Getenv(name)
+		if own == "" || isWithin(own, s.Root) {
+			continue
+		}
+		if !filepath.IsAbs(own) || s.isLasting(own) {
+			return name
+		}
+		place := filepath.Join(own, c.below)
+		if link(dir, filepath.Dir(place), filepath.Base(place)) == nil {
+			continue
+		}
+		if files, _ := os.ReadDir(place); len(files) > 0 || canCreate(place) { // otherwise the tool could not have used it
+			return name
+		}
+	}
+	return ""
+}
+
+func (s Step) isLasting(dir string) bool {
+	return slices.ContainsFunc(s.Lasting, func(volume string) bool { return isWithin(dir, volume) })
+}
+
+func isWithin(dir, parent string) bool { return strings.HasPrefix(filepath.Clean(dir)+"/", parent+"/") }
 
 // Chose reports whether Millrace has chosen a cache's directory.
 func (s Step) Chose(dir string) bool { return filepath.Dir(dir) == s.Root }
@@ -126,8 +158,7 @@ func (h toolHome) use(s Step, dir string) error {
 	if err != nil {
 		return err
 	}
-	lasting := slices.ContainsFunc(s.Lasting, func(volume string) bool { return strings.HasPrefix(home+"/", volume+"/") })
-	if !lasting && link(dir, home, h.cache) == nil {
+	if !s.isLasting(home) && link(dir, home, h.cache) == nil {
 		return os.Setenv(h.variable, home)
 	}
 	if files, _ := os.ReadDir(h.userHome); isDefault && len(files) > 0 { // an empty directory must stay empty for git clone

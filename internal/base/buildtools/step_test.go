@@ -16,7 +16,11 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 	const split = "-Daether.enhancedLocalRepository.split=true"
 	const showGradle = `cd $GRADLE_USER_HOME; pwd | sed 's/-[0-9]*$//'; readlink caches/modules-2; cat gradle.properties`
 	for _, test := range []struct{ name, entry, env, setUp, show, want string }{
-		{"GOFLAGS", "go-build=@/caches/go-build", "GOFLAGS=-race GOCACHE=/own", "", "echo $GOFLAGS $GOCACHE", "-race @/caches/go-build"},
+		{"GOFLAGS", "go-build=@/caches/go-build", "GOFLAGS=-race GOCACHE=@/own", "", "echo $GOFLAGS $GOCACHE", "-race @/caches/go-build"},
+		{"a script that names the directory", "go-mod=@/caches/go-mod", "GOMODCACHE=@/own/mod", "", "readlink own/mod", "@/caches/go-mod"},
+		{"modules for a later task", "go-mod=@/caches/go-mod", "GOMODCACHE=@/source/mod", "", "echo $GOMODCACHE", "@/source/mod"},
+		{"a relative directory", "pip=@/caches/pip", "PIP_CACHE_DIR=.cache/pip", "", "echo $PIP_CACHE_DIR", ".cache/pip"},
+		{"Gradle's home in a workspace", gradle, "GRADLE_USER_HOME=@/source/g", "mkdir source", "echo $GRADLE_USER_HOME; ls -A source", "@/source/g"},
 		{"a usable GOPATH", "go-mod=@/caches/go-mod", "HOME=@/new", "", "echo $GOPATH $GOMODCACHE", "@/caches/go-mod"},
 		{"no usable GOPATH", "go-mod=@/caches/go-mod", "HOME=@/file", "touch file", "echo ${GOPATH%-*}", "@/caches/homes/go"},
 		{"MAVEN_OPTS", "maven=@/caches/maven", "MAVEN_OPTS=-Xmx1g MAVEN_ARGS=-B", "", "echo $MAVEN_OPTS $MAVEN_ARGS",
@@ -24,7 +28,7 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 		{"Maven's split repository", "m=/root/.m2/repository/cached", "MAVEN_ARGS=-B", "", "echo $MAVEN_OPTS $MAVEN_ARGS", "-U " + split + " -B"},
 		{"a setting that is there", "maven=/r/cached", "MAVEN_ARGS=-U", "", "echo $MAVEN_ARGS", split + " -U"},
 		{
-			"npm in upper case", "npm=@/caches/npm", "NPM_CONFIG_CACHE=/own", "",
+			"npm in upper case", "npm=@/caches/npm", "NPM_CONFIG_CACHE=@/own", "",
 			"echo $NPM_CONFIG_CACHE $npm_config_prefer_online; readlink $npm_config_cache/_cacache", "true @/caches/npm",
 		},
 		{"npm's directory", "deps=/home/node/.npm/_cacache", "", "", "echo $npm_config_cache $npm_config_prefer_online", "true"},
@@ -35,7 +39,11 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 		{"Gradle's own home", gradle, "GRADLE_USER_HOME=@/g", "w g/gradle.properties a=1", showGradle, "@/g @/caches/gradle a=1"},
 		{"user.home", gradle, "HOME=/other JAVA_OPTS=-Duser.home=@/u", "w u/.gradle/gradle.properties a=1", showGradle, "@/u/.gradle @/caches/gradle a=1"},
 		{
-			"modules in the image", gradle, "GRADLE_USER_HOME=@/g", "w g/gradle.properties a=1; w g/caches/modules-2/old 1",
+			"modules in the image", gradle, "GRADLE_USER_HOME=@/g", "w g/caches/modules-2/old 1",
+			"cat $GRADLE_USER_HOME/caches/modules-2/old", "1",
+		},
+		{
+			"modules in the default home", gradle, "JAVA_OPTS=-Duser.home=@/u", "w u/.gradle/gradle.properties a=1; w u/.gradle/caches/modules-2/old 1",
 			showGradle, "@/caches/homes/gradle @/caches/gradle a=1",
 		},
 		{
@@ -53,7 +61,8 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 			}
 			name, cacheDir, _ := strings.Cut(expand(test.entry), "=")
 			for range 2 { // two steps may share a home directory
-				require.NoError(t, Step{Root: dir + "/caches", Lasting: []string{dir + "/source"}}.Use(name, cacheDir))
+				_, err := Step{Root: dir + "/caches", Lasting: []string{dir + "/source"}}.Use(name, cacheDir)
+				require.NoError(t, err)
 			}
 			require.Equal(t, strings.Join(strings.Fields(filetest.Shell(t, dir, test.show)), " "), expand(test.want))
 		})
@@ -62,7 +71,7 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 
 // variablesOfTools are cleared for each case, and restored after it.
 const variablesOfTools = "GOPATH GOCACHE GOMODCACHE MAVEN_OPTS MAVEN_ARGS npm_config_cache npm_config_prefer_online PIP_REFRESH_PACKAGE " +
-	"CCACHE_NODIRECT CCACHE_COMPILERCHECK GRADLE_USER_HOME GRADLE_OPTS CARGO_HOME "
+	"CCACHE_NODIRECT CCACHE_COMPILERCHECK GRADLE_USER_HOME GRADLE_OPTS CARGO_HOME PIP_CACHE_DIR "
 
 func TestShareGivesEveryUserTheOwnersAccess(t *testing.T) {
 	dir := t.TempDir()

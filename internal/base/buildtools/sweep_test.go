@@ -74,6 +74,7 @@ func TestGoOutputIsKeptOnlyIfGoKnowsItsInputs(t *testing.T) {
 		"downloaded assembly":   {archive("_go_.o", object(0, ""), "a.o", downloaded), false},
 		"downloaded cgo":        {archive("_go_.o", object(0, ""), "a.o", downloaded, "_x001.o", Root+"/go-mod/"), true},
 		"the standard library":  {archive("_go_.o", object(standard, ""), "_x001.o", "ELF"), false},
+		"runtime/cgo":           {archive("_go_.o", strings.Repeat("cgo_ldflag ", 600)+object(standard, ""), "_x001.o", "ELF"), false},
 		"an unknown format":     {archive("_go_.o", strings.Replace(object(standard, ""), "120", "199", 1), "_x001.o", "ELF"), true},
 		"a package's index":     {"go index v2\n\x00\x00\x00\x00\x01\x00\x00\x00", true},
 		"a module's index":      {"go index v2\n\x00\x00\x00\x00\x02\x00\x00\x00", false},

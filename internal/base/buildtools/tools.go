@@ -36,7 +36,11 @@ type Tool struct {
 type Cache struct {
 	Name string
 
-	usual string                         // where the tool keeps it by default, relative to the home directory
+	usual string // where the tool keeps it by default, relative to the home directory
+	// With one of the variables, a step chooses a directory of its own. The tool keeps the cache at the path below in it.
+	variables []string
+	below     string
+
 	point func(s Step, dir string) error // makes the tool use dir
 	sweep func(dir string) error         // removes what could hide a change
 	// recognize reports whether a directory that the user chose holds this cache. If it is nil, such a directory is not swept.
@@ -47,30 +51,33 @@ type Cache struct {
 func Tools() []Tool {
 	return []Tool{
 		{Name: "cargo", Caches: []Cache{{
-			Name: "cargo", usual: ".cargo/registry", point: pointCargo,
+			Name: "cargo", usual: ".cargo/registry", point: pointCargo, variables: []string{"CARGO_HOME"}, below: "registry",
 			sweep: remove("src"), // Cargo does not check the sources that it has unpacked, and a build can edit them
 		}}},
 		{Name: "ccache", configure: configureCcache, Caches: []Cache{{
-			Name: "ccache", usual: ".cache/ccache", point: variable("CCACHE_DIR"),
+			Name: "ccache", usual: ".cache/ccache", point: variable("CCACHE_DIR"), variables: []string{"CCACHE_DIR"},
 			sweep: remove("ccache.conf"), // "ccache --set-config" would outlive its commit
 		}}},
 		{Name: "go", Caches: []Cache{{
-			Name: "go-build", usual: ".cache/go-build", point: variable("GOCACHE"), sweep: sweepGoBuild, recognize: has("README", "00", "ff"),
+			Name: "go-build", usual: ".cache/go-build", point: variable("GOCACHE"), variables: []string{"GOCACHE"},
+			sweep: sweepGoBuild, recognize: has("README", "00", "ff"),
 		}, {
-			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules,
+			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules, variables: []string{"GOMODCACHE"},
 			sweep: remove("cache/vcs"), // these clones keep a tag that has moved
 		}}},
 		{Name: "gradle", Caches: []Cache{{
-			Name: "gradle", usual: ".gradle/caches/modules-2", point: pointGradle, sweep: sweepGradle, recognize: has("files-2.1"),
+			Name: "gradle", usual: ".gradle/caches/modules-2", point: pointGradle, variables: []string{"GRADLE_USER_HOME"}, below: "caches/modules-2",
+			sweep: sweepGradle, recognize: has("files-2.1"),
 		}}},
 		{Name: "maven", configure: configureMaven, Caches: []Cache{{
 			Name: "maven", usual: ".m2/repository", point: pointMaven, sweep: sweepMaven, recognize: isMavenRepository,
 		}}},
 		{Name: "npm", configure: configureNpm, Caches: []Cache{{
-			Name: "npm", usual: ".npm/_cacache", point: pointNpm, sweep: sweepNpm, recognize: has("index-v5"),
+			Name: "npm", usual: ".npm/_cacache", point: pointNpm, variables: []string{"npm_config_cache", "NPM_CONFIG_CACHE"}, below: "_cacache",
+			sweep: sweepNpm, recognize: has("index-v5"),
 		}}},
 		{Name: "pip", configure: configurePip, Caches: []Cache{{
-			Name: "pip", usual: ".cache/pip", point: variable("PIP_CACHE_DIR"),
+			Name: "pip", usual: ".cache/pip", point: variable("PIP_CACHE_DIR"), variables: []string{"PIP_CACHE_DIR"},
 			sweep: remove("wheels", "selfcheck"), // pip keeps the wheel of a source archive whose content has changed
 		}}},
 	}

@@ -32,7 +32,7 @@ var (
 	comment  = regexp.MustCompile(`(^|\s)#.*`)
 	name     = regexp.MustCompile(`^[a-z0-9]([a-z0-9._-]{0,38}[a-z0-9])?$`)
 	taskList = regexp.MustCompile(`^([^=]*):\s+(\S.*)`)
-	toolName = regexp.MustCompile(`^\w[\w.:+ -]*$`)
+	toolName = regexp.MustCompile(`^[^=/$]+$`)
 	param    = regexp.MustCompile(`\$\(params\.([\w.-]+)\)`)
 	nonWord  = regexp.MustCompile(`[^a-z0-9]+`)
 	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
@@ -113,7 +113,7 @@ func parseEntry(entry string, tasks []string) (caches []Cache, _ error) {
 		}
 		return caches, nil
 	} else if toolName.MatchString(entry) {
-		return nil, fmt.Errorf("unknown tool; use one of %s, or NAME=DIRECTORY, separated by commas", buildtools.Names())
+		return nil, fmt.Errorf(`unknown tool; use one of %s, or NAME=DIRECTORY, as in "go, npm" or "build: go"`, buildtools.Names())
 	}
 	left, right, found := strings.Cut(entry, "=")
 	c := Cache{Name: strings.TrimSpace(left), Dir: strings.TrimSpace(right), Tasks: tasks}

@@ -185,7 +185,7 @@ reconcile/pipelinerun: [crds, indexer, reconcile, reconcile/call, reconcile/conc
   reconcile/internal/pipelinerun/planner, reconcile/prestart, reconcile/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
 reconcile/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/objectstate, reconcile, reconcile/call,
   reconcile/coschedule, reconcile/internal/taskrun/pod, test/util/reconciletest, wire, workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/mounted, internal/base/pac, internal/base/pure,
+reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/mounted, internal/base/pac, internal/base/pure, internal/base/velero,
   reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo, reconcile/variables, test/util/require]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,
   reconcile/variables]
@@ -237,7 +237,7 @@ internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cl
 internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
-internal/cli/cmd/caches: [crds, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
+internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, reconcile/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,

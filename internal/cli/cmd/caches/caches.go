@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/buildtools"
 	"millrace/internal/buildcache"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
@@ -34,7 +35,7 @@ func New(streams command.Streams) *cobra.Command {
 		Use:   "cache list | clear NAME... [flags]",
 		Short: "list or clear a namespace's build caches",
 		Long: "millrace cache list shows what tasks with the annotation millrace.dev/cache can restore.\n" +
-			"millrace cache clear makes the named caches start empty, for every branch and pull request.",
+			"millrace cache clear makes the named caches start empty, for every branch and pull request. A tool's name stands for all of its caches.",
 		ValidArgs: []string{"list", "clear"},
 		RunE: func(c *cobra.Command, args []string) error {
 			if !slices.Equal(args, []string{"list"}) && (len(args) < 2 || args[0] != "clear" || all) {
@@ -101,10 +102,16 @@ func list(streams command.Streams, client *cluster.Client, format string, record
 func clearCaches(ctx context.Context, streams command.Streams, client *cluster.Client, record *crds.ResolutionRequest, names []string) error {
 	annotations, entries := map[string]string{}, buildcache.Entries(record, time.Now())
 	for _, name := range names {
-		if !slices.ContainsFunc(entries, func(e buildcache.Entry) bool { return e.Name == name }) {
+		tool, _ := buildtools.Find(name)
+		found := false
+		for _, e := range entries {
+			if e.Name == name || slices.ContainsFunc(tool.Caches, func(c buildtools.Cache) bool { return c.Name == e.Name }) {
+				found, annotations[buildcache.ClearedPrefix+e.Name] = true, record.ResourceVersion // differs from every earlier value
+			}
+		}
+		if !found {
 			return fmt.Errorf("namespace %s has no cache %q; see millrace cache list", client.Namespace, name)
 		}
-		annotations[buildcache.ClearedPrefix+name] = record.ResourceVersion // differs from every earlier value
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": annotations}})
 	if err == nil {

@@ -1,6 +1,7 @@
 package reuse
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -64,6 +65,9 @@ func readBeforePod(pl *plan.Planner, p plan.Plan) plan.Plan {
 		return p
 	}
 	objects := rerun.ObjectsOf(pl.Run, &pl.Built.Pod.Spec)
+	if len(pl.Credentials) > 0 { // the ServiceAccount decides which of them the pod has
+		objects = append(objects, "ServiceAccount/"+cmp.Or(pl.Built.Pod.Spec.ServiceAccountName, "default"))
+	}
 	if len(objects) > 0 {
 		known := readsOf(pl, note)
 		objects = slices.DeleteFunc(objects, func(object string) bool { _, ok := known[object]; return ok })
