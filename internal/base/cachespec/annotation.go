@@ -32,7 +32,7 @@ var (
 	comment  = regexp.MustCompile(`(^|\s)#.*`)
 	name     = regexp.MustCompile(`^[a-z0-9]([a-z0-9._-]{0,38}[a-z0-9])?$`)
 	taskList = regexp.MustCompile(`^([^=]*):\s+(\S.*)`)
-	toolName = regexp.MustCompile(`^[^=/$]+$`)
+	toolName = regexp.MustCompile(`^[^=/${}]+$`)
 	param    = regexp.MustCompile(`\$\(params\.([\w.-]+)\)`)
 	nonWord  = regexp.MustCompile(`[^a-z0-9]+`)
 	variable = regexp.MustCompile(`\$\((params\.[\w.-]+|workspaces\.[\w.-]+\.path)\)`)
