@@ -29,10 +29,19 @@ func reusedOnce(c checker) {
 		}
 	})
 	c.on(pvcCreated, func(e apiserver.Exchange) {
-		if len(reusable[c.ownerOf(e.After)]) > 0 {
-			c.reportf("%s replaces the PVC of the original run", e.Key)
+		owner := c.ownerOf(e.After)
+		for work := range reusable[owner] {
+			if !c.sourcesOf(owner)[0].hasFinallyTask(work.task) { // a finally task always runs again, so no task needs its files
+				c.reportf("%s replaces the PVC of the original run", e.Key)
+				return
+			}
 		}
 	})
+}
+
+func (r *Run) hasFinallyTask(name string) bool {
+	spec := r.pipelineRun().Status.PipelineSpec
+	return spec != nil && slices.ContainsFunc(spec.Finally, func(t crds.PipelineTask) bool { return t.Name == name })
 }
 
 // checkContinuation checks that a run with a reuse key continues only a run of the same key and repository, and is alone in that.

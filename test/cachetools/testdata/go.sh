@@ -94,7 +94,7 @@ build_constraint() {
   put two.go "//go:build $([ "$V" = 1 ] && echo plan9 || echo linux)
 
 package main; func init() { value = 2 }"
-  touch -d 2020-01-01 go.mod README # Go does not index a directory with a new file
+  rm -f README && touch -d 2020-01-01 go.mod # Go does not index a directory with a new file
   expect go run .
 }
 
