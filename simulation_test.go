@@ -378,8 +378,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=735774296 workload="trust" chaos=1`,
 		// The same holds after the first denial, and if the status write that reports the denial fails.
 		`seed=1042379377 workload="trust" chaos=1`,
-		// A rerun gets a new PVC if only a finally task has succeeded.
-		`seed=461524907 workload="trust" chaos=1`,
+		// A rerun gets a new PVC if only a finally task has succeeded, or if it repeats the one task that did.
+		`seed=461524907 workload="trust" chaos=1`, `seed=655818620 workload="trust" chaos=1`,
+		// A rerun of a refused rerun is refused too.
+		`seed=655818624 workload="trust"`,
 		// While pods are forbidden, a run with a volumeClaimTemplate must not read its missing pod once more for each retry.
 		`seed=853211321 workload="storm" chaos=1`,
 		// A TaskRun waits for quota and then gets a pod. The controller must keep the pod even if a stale cache shows an older TaskRun status.

@@ -31,7 +31,8 @@ func reusedOnce(c checker) {
 	c.on(pvcCreated, func(e apiserver.Exchange) {
 		owner := c.ownerOf(e.After)
 		for work := range reusable[owner] {
-			if !c.sourcesOf(owner)[0].hasFinallyTask(work.task) { // a finally task always runs again, so no task needs its files
+			// No task needs the old files of a task that runs again.
+			if !c.sourcesOf(owner)[0].hasFinallyTask(work.task) && !owner.announcesRepeatOf(work.task) {
 				c.reportf("%s replaces the PVC of the original run", e.Key)
 				return
 			}

@@ -62,13 +62,18 @@ func (c checker) raced(t trial, r fileRead) bool {
 	return writer != t.build && writer.shares && (t.fetched || r.writer.created.After(t.run.created))
 }
 
-// lackedItsSource reports whether t is a rerun that was rightly refused: its source was unfinished, deleted or damaged by a fault.
+// lackedItsSource reports whether t is a rerun that was rightly refused: its source was unfinished, deleted, damaged by a fault,
+// or itself refused. I33 judges that refusal with the source.
 func (c checker) lackedItsSource(t trial) bool {
-	if t.reruns == nil || t.run.final.Reason != string(crds.PipelineRunReasonRerunUnavailable) {
+	if t.reruns == nil || !t.wasRefused() {
 		return false
 	}
 	source := trial{build: t.reruns, run: c.runOfBuild(t.reruns)}
-	return source.run == nil || !source.before(t) || source.run.Deleted || source.run.isDisturbed()
+	return source.run == nil || !source.before(t) || source.run.Deleted || source.run.isDisturbed() || source.wasRefused()
+}
+
+func (t trial) wasRefused() bool {
+	return t.run.final.Reason == string(crds.PipelineRunReasonRerunUnavailable)
 }
 
 // sameVerdictAsFullRun checks invariant I33. A full run passes unless its commit or its settings are broken, or its test is flaky.

@@ -42,11 +42,18 @@ func edgeMutations() []Mutation {
 	free := g.hasFreeSlotLocked(group, q, m)
 	if listed := mutationFirstValue([2]any{g, m.UID}, m.conditionMessage != ""); free && !(listed && mutated("listed-overtakes")) {`,
 		},
-		{ // I19 allows a new PVC if only finally tasks have succeeded.
+		{ // I19 allows a new PVC if each task that succeeded runs again.
 			Name: "new-pvc-for-one-task", Description: "a rerun that reuses only one task gets a new PVC", CaughtBy: "I19",
 			Dir: "reconcile/rerun", Plans: history(3),
 			Old: `if !claim.uploaded && !v.reusedTasksUse(claim) {`,
 			New: `if !claim.uploaded && !v.reusedTasksUse(claim) || mutated("new-pvc-for-one-task") && len(plan.Reused) == 1 {`,
+		},
+		{ // I33 allows the refusal of a rerun whose source was refused.
+			Name: "second-rerun-refused", Description: "a rerun is refused because its source was a rerun", CaughtBy: "I33",
+			Dir: "reconcile/rerun", Plans: history(115),
+			Old: `len(source.Status.ChildReferences) == 0 && !IsRerun(source):`,
+			New: `len(source.Status.ChildReferences) == 0 && !IsRerun(source),
+		source.Annotations[crds.AnnotationRerunOf] != "" && mutated("second-rerun-refused"):`,
 		},
 		{ // I25 gives a controller time to recover from a restart with a stale cache.
 			Name: "gives-way-late", Description: "waiting pods do not give way for three minutes after a restart", CaughtBy: "I25",
