@@ -180,8 +180,9 @@ func (d *differential) randomOptions() cache.Options {
 	return opts
 }
 
-// newStockInformer removes two accidents from the stock informer. A custom resource would keep its TypeMeta if it arrived in
+// newStockInformer removes three accidents from the stock informer. A custom resource would keep its TypeMeta if it arrived in
 // a paged list, but not in a watch. A stopped metadata watch would leak a goroutine, which synctest rejects.
+// And a watch would restart at a random time; if a test closed it within the next second, only the stock informer would relist.
 func newStockInformer(lw toolscache.ListerWatcher, o runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 	stock := toolscache.ToListerWatcherWithContext(lw)
 	return toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
@@ -195,6 +196,7 @@ func newStockInformer(lw toolscache.ListerWatcher, o runtime.Object, resync time
 			return list, err
 		},
 		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
+			opts.TimeoutSeconds = nil
 			w, err := stock.WatchWithContext(ctx, opts)
 			if err == nil {
 				context.AfterFunc(ctx, func() {

@@ -135,7 +135,9 @@ Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
 
 Critical path: Ns queueing, Ns pod start, Ns steps
 
-✗ upload failed in step upload with exit code 1`)
+✗ upload failed in step upload with exit code 1
+  │ the server is down
+  Full log: millrace logs -n NS taskrun/flaky-xxxxx-upload`)
 	s.must("create", "configmap", "server", "--from-literal=STATE=up")
 	out, err := millrace(t, cli, "rerun", strings.Fields(out)[2], "--failed", "-f")
 	if err != nil {
