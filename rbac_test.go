@@ -43,8 +43,6 @@ func unused() map[string]string {
 
 		"get deployments.apps tekton-pipelines-controller": "the model has no Deployments: make e2e WHAT=beside does",
 		"get deployments.apps tekton-pipelines-webhook":    "likewise",
-
-		"get secrets": "no ServiceAccount of a simulation lists a secret",
 	}
 }
 
@@ -58,7 +56,7 @@ func rbacPlans() (plans []simulation.Plan) {
 	for seed := range 6 {
 		plans = append(plans, randomPlan(seed+1))
 	}
-	return plans
+	return append(plans, simulation.Plan{Seed: 8, Workload: simulation.Trust}) // its pipeline mounts a ConfigMap
 }
 
 // Every simulation checks that RBAC permits each request. This test runs many simulations to check that each granted permission is also used.
@@ -181,7 +179,6 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 		t.Errorf("%d runs completed and %d were ignored, want at least 100 and 50", ended, left)
 	}
 	excused := unused()
-	excused["get serviceaccounts"] = "needed only if the ServiceAccount of a new namespace is not cached yet"
 	for _, right := range []string{
 		"get nodes", "get persistentvolumes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io",
 		"get deployments.apps tekton-pipelines-controller", "get deployments.apps tekton-pipelines-webhook",
