@@ -56,7 +56,8 @@ func rbacPlans() (plans []simulation.Plan) {
 	for seed := range 6 {
 		plans = append(plans, randomPlan(seed+1))
 	}
-	return append(plans, simulation.Plan{Seed: 8, Workload: simulation.Trust}) // its pipeline mounts a ConfigMap
+	// The pipelines of these seeds mount a ConfigMap and a Secret.
+	return append(plans, simulation.Plan{Seed: 8, Workload: simulation.Trust}, simulation.Plan{Seed: 3, Workload: simulation.Trust})
 }
 
 // Every simulation checks that RBAC permits each request. This test runs many simulations to check that each granted permission is also used.
