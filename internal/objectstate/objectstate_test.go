@@ -10,6 +10,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"millrace/internal/base/mounted"
 	"millrace/test/util/require"
 )
 
@@ -19,7 +20,6 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 		"labelled":  `"metadata":{"uid":"1","resourceVersion":"2","labels":{"l":"v"}},"data":{"b":"y","a":"x"}`,
 		"edited":    `"metadata":{"uid":"1","resourceVersion":"3"},"data":{"a":"x","b":"z"}`,
 		"binary":    `"metadata":{"uid":"1","resourceVersion":"4"},"data":{"a":"x","b":"y"},"binaryData":{"c":"AA=="}`,
-		"linked":    `"metadata":{"uid":"1","resourceVersion":"6"},"data":{"a":"x","b":"y"},"secrets":[{"name":"git"}]`,
 		"recreated": `"metadata":{"uid":"2","resourceVersion":"5"},"data":{"a":"x","b":"y"}`,
 	}
 	mux := http.NewServeMux()
@@ -49,5 +49,31 @@ func TestDigestChangesOnlyWithDataOrUID(t *testing.T) {
 	}
 	if _, err := Read(t.Context(), client, "ci", "Secret", "login"); !apierrors.IsForbidden(err) {
 		t.Errorf("got %v, want Forbidden", err)
+	}
+}
+
+func TestLoginsChangeWithTheSecretsThatStepsGet(t *testing.T) {
+	objects := map[string]string{
+		"serviceaccounts/none":     `{}`,
+		"serviceaccounts/unusable": `{"secrets":[{"name":"unannotated"},{"name":"missing"}]}`,
+		"serviceaccounts/git":      `{"secrets":[{"name":"unannotated"},{"name":"git"},{"name":"git"}]}`,
+		"secrets/unannotated":      `{"metadata":{"name":"unannotated"},"type":"kubernetes.io/basic-auth"}`,
+		"secrets/git":              `{"metadata":{"name":"git","annotations":{"tekton.dev/git-0":"https://git.example"}},"type":"kubernetes.io/basic-auth"}`,
+	}
+	mux := http.NewServeMux()
+	for name, body := range objects {
+		mux.HandleFunc("/api/v1/namespaces/ci/"+name, func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, body) })
+	}
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: server.URL, QPS: -1}).RESTClient()
+	for account, want := range map[string]string{
+		"missing": "", "none": "", "unusable": "", "git": LoginsDigest([]string{"-basic-git", "git=https://git.example"}),
+	} {
+		state, err := Read(t.Context(), client, "ci", mounted.Logins, account)
+		require.NoError(t, err)
+		if state.Digest != want {
+			t.Errorf("%s: got the digest %q, want %q", account, state.Digest, want)
+		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile/internal/pipelinerun/runinfo"
 )
 
-// An execution is a TaskRun or CustomRun that has worked for a task of the source run, at any depth of nested pipelines.
+// An execution is a child run that has worked for a task of the source run, at any depth of nested pipelines.
 // [Verify] reads these and not the definitions, because only a child run shows every volume that it had.
 type execution struct {
 	task   *graph.Node // in the source run's own pipeline
@@ -21,9 +21,10 @@ type execution struct {
 	// verified is true if an earlier run made it, and the source run has reused it. The source run has then checked it.
 	verified bool
 
-	name       string        // its kind and name, for messages
-	deleted    bool          // it is gone, so the fields below are unknown
-	taskRun    *crds.TaskRun // nil for a CustomRun
+	name       string            // its kind and name, for messages
+	deleted    bool              // it is gone, so the fields below are unknown
+	taskRun    *crds.TaskRun     // nil for another kind
+	nested     *crds.PipelineRun // nil for another kind; each of its children is an execution too
 	volumes    []volume
 	start, end time.Time // zero if unknown
 }
@@ -64,7 +65,7 @@ func childKind(t *graph.Node) string {
 	}
 }
 
-// appendExecutions completes e from a child run, and appends it. For a nested pipeline, it appends one for each of its children.
+// appendExecutions completes e from a child run, and appends it. For a nested pipeline, it also appends one for each of its children.
 func (v *verifier) appendExecutions(all []execution, e execution, ref crds.ChildStatusReference) ([]execution, error) {
 	e.name = fmt.Sprintf("%s %q", ref.Kind, ref.Name)
 	child, err := v.Child(ref.Kind, ref.Name)
@@ -78,10 +79,9 @@ func (v *verifier) appendExecutions(all []execution, e execution, ref crds.Child
 				return nil, err
 			}
 		}
-		if run.IsDone() {
-			return all, nil
+		if e.nested = run; !run.IsDone() { // it may yet start a task
+			e.volumes = []volume{{description: "the volumes of " + e.name, unknown: true}}
 		}
-		e.volumes = []volume{{description: "the volumes of " + e.name, unknown: true}} // it may yet start a task
 	case *crds.TaskRun:
 		e.taskRun, e.volumes = run, volumesOf(run, v.PodTemplate)
 		e.start, e.end = timeOf(attemptsOf(run)[0].StartTime), timeOf(run.Status.CompletionTime)

@@ -15,16 +15,34 @@ import (
 	"millrace/internal/base/mounted"
 	"millrace/internal/base/pac"
 	"millrace/internal/base/pure"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 )
 
 // Reads is the value of crds.StatusReads. It maps KIND/NAME to that object's objectstate.State.Digest, which is empty if the object did not exist.
+// A definition from a resolver has a [RemoteName].
 type Reads map[string]string
 
-// These versions stand for an object that the API server would not show.
+// These versions stand for an object that the API server or a resolver would not show.
 const (
 	Unreadable = "unreadable" // equal to no version, not even itself
-	Unchecked  = "unchecked"  // equal to every version; for a preview by a user who has fewer permissions than the controller
+	Unchecked  = "unchecked"  // equal to every version; for a preview by a user who has fewer permissions than the controller, or no resolvers
 )
+
+// RemoteName returns the name in [Reads] of a definition from a resolver. It is the reference as JSON.
+func RemoteName(ref crds.ResolverRef) string {
+	raw, _ := json.Marshal(ref) //nolint:errchkjson // it was decoded from JSON
+	return string(raw)
+}
+
+// RemoteRef returns the reference in a [RemoteName]. ok is false for the name of an object in the cluster.
+func RemoteRef(name string) (ref crds.ResolverRef, ok bool) {
+	return ref, strings.HasPrefix(name, "{") && json.Unmarshal([]byte(name), &ref) == nil
+}
+
+// LoginsOf returns the key in [Reads] for the logins of a TaskRun's ServiceAccount. A run that had no logins does not record it.
+func LoginsOf(run *crds.TaskRun) string {
+	return mounted.Logins + "/" + cmp.Or(run.Spec.ServiceAccountName, "default")
+}
 
 // StoredReads returns the Reads in a run's status annotations. ok is false if they are missing or damaged.
 func StoredReads(annotations map[string]string) (reads Reads, ok bool) {
@@ -46,45 +64,70 @@ func ObjectsOf(run *crds.TaskRun, pod *corev1.PodSpec) []string {
 
 // checkReads compares what the reused tasks have read with the cluster.
 func (v *verifier) checkReads() (all Reads, obstacle string, _ error) {
-	all = Reads{}
+	all, current := Reads{}, Reads{}
 	for _, e := range v.executions {
 		reads, recorded := v.readsOf(e)
 		if !recorded {
-			return nil, fmt.Sprintf("%s did not record which ConfigMaps and Secrets it read", e.name), nil
+			return nil, fmt.Sprintf("%s did not record which definitions, ConfigMaps and Secrets it read", e.name), nil
 		}
 		for _, object := range slices.Sorted(maps.Keys(reads)) {
 			kind, name, _ := strings.Cut(object, "/")
-			if _, known := all[object]; !known {
+			if _, known := current[object]; !known {
 				version, err := v.Version(kind, name)
 				if err != nil {
 					return nil, "", err
 				}
-				all[object] = version
+				current[object] = version
 			}
-			switch now := all[object]; {
-			case now == "" && (kind == crds.KindTask || kind == crds.KindStepAction): // no other version of it could run
-				all[object] = reads[object]
-			case now == Unchecked:
-			case now == Unreadable, reads[object] == Unreadable:
-				return nil, fmt.Sprintf("%s %q may have changed; the controller needs RBAC permission to get it", kind, name), nil
-			case now != reads[object]:
-				return nil, fmt.Sprintf("%s %q has changed since a succeeded task read it", kind, name), nil
+			if change := describeChange(kind, name, reads[object], current[object]); change != "" {
+				return nil, change, nil
 			}
+			all[object] = reads[object]
 		}
 	}
 	return all, "", nil
 }
 
-// readsOf returns what an execution has read, if it is reused.
-func (v *verifier) readsOf(e execution) (_ Reads, recorded bool) {
-	if e.verified {
-		return StoredReads(v.source.Status.Annotations)
+// describeChange returns "" if a task that read the version before would do the same with the version now.
+func describeChange(kind, name, before, now string) string {
+	subject, cause := fmt.Sprintf("%s %q", kind, name), "the controller needs RBAC permission to get it"
+	if ref, ok := RemoteRef(name); ok {
+		subject, cause = fmt.Sprintf("a %s from the resolver %q", kind, ref.Resolver), "the resolver has failed"
+	} else if kind == mounted.Logins {
+		subject = fmt.Sprintf("a login of ServiceAccount %q", name)
 	}
-	if !e.reused || e.taskRun == nil {
+	switch {
+	case now == "" && slices.Contains([]string{crds.KindPipeline, crds.KindTask, crds.KindStepAction}, kind): // it is deleted, so no other version of it could run
+		return ""
+	case now == Unchecked, before == Unchecked:
+		return ""
+	case now == Unreadable, before == Unreadable:
+		return subject + " may have changed; " + cause
+	case now != before:
+		return subject + " has changed since a succeeded task read it"
+	default:
+		return ""
+	}
+}
+
+// readsOf returns what an execution has read, if it is reused. Tekton and releases before 0.8.0 record nothing.
+func (v *verifier) readsOf(e execution) (_ Reads, recorded bool) {
+	switch {
+	case e.verified:
+		return StoredReads(v.source.Status.Annotations)
+	case e.reused && e.nested != nil:
+		reads, ok := StoredReads(e.nested.Status.Annotations)
+		return reads, ok || runinfo.PipelineRef(e.nested) == nil
+	case e.reused && e.taskRun != nil:
+		reads, ok := StoredReads(e.taskRun.Status.Annotations)
+		return pure.Merged(Reads{LoginsOf(e.taskRun): ""}, reads), ok || !namesDefinitions(e.taskRun) && len(ObjectsOf(e.taskRun, e.declaredPod())) == 0
+	default:
 		return nil, true
 	}
-	reads, ok := StoredReads(e.taskRun.Status.Annotations)
-	return reads, ok || len(ObjectsOf(e.taskRun, e.declaredPod())) == 0 // Tekton and releases before 0.8.0 record nothing
+}
+
+func namesDefinitions(run *crds.TaskRun) bool {
+	return run.Spec.TaskRef != nil || slices.ContainsFunc(cmp.Or(run.Spec.TaskSpec, &crds.TaskSpec{}).Steps, func(step crds.Step) bool { return step.Ref != nil })
 }
 
 // declaredPod returns a pod with the volumes and environment variables that e's TaskRun declares.

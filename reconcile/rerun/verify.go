@@ -38,8 +38,8 @@ type Verdict struct {
 //  1. No other run can have changed the volumes of the reused tasks.
 //  2. The PVCs of the reused tasks hold what those tasks left there. No failed, cancelled or finally task has changed them.
 //  3. No remaining task finds changes that a reused task made beside it or after it.
-//  4. The ConfigMaps, Secrets, Tasks and StepActions that the reused tasks read are unchanged, and so are their
-//     ServiceAccounts and pod templates.
+//  4. The ConfigMaps, Secrets and definitions that the reused tasks read are unchanged, and so are their
+//     ServiceAccounts, logins and pod templates.
 //
 // A full run cannot replace files that "millrace run" has uploaded. If those may have changed, the error is an [UploadError].
 func Verify(source *crds.PipelineRun, plan Plan, facts Facts) (Verdict, error) {

@@ -103,7 +103,7 @@ func verifyWith(t *testing.T, patches ...string) string {
 
 func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 	const (
-		reuse    = "reuse with [w] [ConfigMap/flags Task/clone]"
+		reuse    = "reuse with [w] [ConfigMap/flags Logins/default Task/clone]"
 		readOnly = "; if the task only reads, declare its workspace readOnly"
 		upload   = "source: {metadata: {annotations: {millrace.dev/local-source: w}}, spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: pvc}}]}}"
 		isRerun  = `source: {status: {annotations: {millrace.dev/origin: old/old, millrace.dev/pvc.w: pvc,
@@ -145,7 +145,7 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		}},
 		{"a finally task that empties the PVC", changedBy("last"), []string{reports("last", "pvc changed /code")}},
 		{"a deleted finally task", `TaskRun "last" has been deleted, and may have changed the workspace "w"`, []string{child("last", "null")}},
-		{"a change to a PVC that no reused task had", "reuse with [] [ConfigMap/flags Task/clone]", []string{
+		{"a change to a PVC that no reused task had", "reuse with [] [ConfigMap/flags Logins/default Task/clone]", []string{
 			reports("test", "pvc changed /code"), child("clone", "{spec: null}"), child("lint", "{spec: null}"),
 		}},
 
@@ -184,9 +184,10 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		{"a changed Secret that only the failed task read", reuse, []string{
 			child("test", `{status: {annotations: {millrace.dev/reads: '{"Secret/token": "1"}'}}}`),
 		}},
+		{"a first login", `a login of ServiceAccount "default" has changed since a succeeded task read it`, []string{`versions: {Logins/default: "1"}`}},
 		{"an edited Task", `Task "clone" has changed since a succeeded task read it`, []string{`versions: {Task/clone: "2"}`}},
 		{"a deleted Task", reuse, []string{`versions: {Task/clone: null}`}},
-		{"a Secret of a task that an earlier release ran", `TaskRun "lint" did not record which ConfigMaps and Secrets it read`, []string{
+		{"a Secret of a task that an earlier release ran", `TaskRun "lint" did not record which definitions, ConfigMaps and Secrets it read`, []string{
 			child("lint", "{status: {taskSpec: {steps: [{envFrom: [{secretRef: {name: token}}]}]}}}"),
 		}},
 		{"the git Secret of Pipelines-as-Code", reuse, []string{child("lint", `{
@@ -208,7 +209,7 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		{"a rerun of a rerun", "reuse with [w] [Task/clone]",
 			[]string{isRerun, `source: {status: {annotations: {millrace.dev/reads: '{"Task/clone": "1"}'}}}`}},
 		{"a rerun of a rerun by an earlier release", `PipelineRun "src" reused tasks without recording what they had read`, []string{isRerun}},
-		{"an upload", "reuse with [] [ConfigMap/flags Task/clone]", []string{upload}},
+		{"an upload", "reuse with [] [ConfigMap/flags Logins/default Task/clone]", []string{upload}},
 		{"an upload that the failed task has changed", "refused: " + changedBy("test") + "; use millrace run to upload your files again", []string{
 			upload, reports("test", "pvc changed /code"),
 		}},

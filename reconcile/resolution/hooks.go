@@ -61,8 +61,9 @@ type Query struct {
 type Document struct {
 	Namespace string // the run's namespace
 	Kind      string
-	Raw       []byte          // JSON, in the document's own apiVersion
-	Source    *crds.RefSource // the document's origin; nil if an external resolver reported none
+	Ref       crds.ResolverRef // what was resolved; it may be empty for a copy
+	Raw       []byte           // JSON, in the document's own apiVersion
+	Source    *crds.RefSource  // the document's origin; nil if an external resolver reported none
 }
 
 // A Verdict is the result of verifying a Document.

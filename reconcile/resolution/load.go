@@ -93,7 +93,7 @@ func loadFromResolver[T any](ctx context.Context, s *Scope, kind string, ref Ref
 	decoded, invalid := decodeDocument[T](data, kind)
 	s.resolvedBytes += len(decoded.raw)
 	s.warn(kind, decoded.object, decoded.warnings)
-	out.Document, out.Err = &Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: decoded.raw, Source: out.Source}, invalid
+	out.Document, out.Err = &Document{Namespace: s.Run.GetNamespace(), Kind: kind, Ref: ref.Remote, Raw: decoded.raw, Source: out.Source}, invalid
 	return decoded.object, out, nil
 }
 

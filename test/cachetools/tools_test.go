@@ -111,7 +111,7 @@ func TestBrokenCommitFailsOnAWarmCache(t *testing.T) {
 	}
 }
 
-// checkReuse checks that the tool works with each user and HOME, and that it uses the restored files, whoever has saved them.
+// checkReuse checks that the tool works with each user and HOME, and that it uses the restored files, also if another user has saved them.
 func checkReuse(t *testing.T, b *builder, name string, tool tool) {
 	t.Helper()
 	check := func(saver task, users ...task) {

@@ -132,3 +132,31 @@ func TestRerunRepeatsATaskWhoseSecretHasChanged(t *testing.T) {
 	s.must("patch", "secret", "login", "-p", `{"stringData":{"LOGIN":"broken"}}`)
 	s.completes("pipelinerun/"+s.rerunFailed(program(t), "first"), "", "Failed", `Secret "login" has changed since a succeeded task read it`)
 }
+
+func TestRerunRepeatsATaskWhoseDefinitionHasChanged(t *testing.T) {
+	t.Parallel()
+	const remote = "{resolver: cluster, params: [{name: kind, value: KIND}, {name: name, value: verify}, {name: namespace, value: NAMESPACE}]}"
+	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: verify}, spec: {steps: [{image: busybox, script: exit CODE}]}}"
+	const action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: verify}, spec: {image: busybox, script: exit CODE}}"
+	const pipeline = "{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: verify}, " +
+		"spec: {tasks: [{name: inner, taskSpec: {steps: [{image: busybox, script: exit CODE}]}}]}}"
+	for name, c := range map[string]struct{ definition, use, message string }{
+		"remote-task":     {task, "taskRef: " + strings.Replace(remote, "KIND", "task", 1), `a Task from the resolver "cluster"`},
+		"remote-action":   {action, "taskSpec: {steps: [{ref: " + strings.Replace(remote, "KIND", "stepaction", 1) + "}]}", `resolver "cluster"`},
+		"nested-pipeline": {pipeline, "pipelineRef: {name: verify}", `Pipeline "verify"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := registrySpace{space: newSpace(t)}
+			s.create(strings.Replace(c.definition, "CODE", "0", 1))
+			s.create(runYAML("PipelineRun", "first", "pipelineSpec: {tasks: [{name: verify, "+strings.Replace(c.use, "NAMESPACE", s.ns, 1)+`},
+  {name: fails, runAfter: [verify], taskSpec: {steps: [{image: busybox, script: exit 1}]}}]}`))
+			s.completes("pipelinerun/first", "", "Failed")
+			second := s.rerunFailed(program(t), "first")
+			s.completes("pipelinerun/"+second, "", "Failed", `reused from PipelineRun "first": verify`)
+			s.must("delete", "task,stepaction,pipeline", "--all")
+			s.create(strings.Replace(c.definition, "CODE", "1", 1))
+			s.completes("pipelinerun/"+s.rerunFailed(program(t), second), "", "Failed", c.message+" has changed since a succeeded task read it")
+		})
+	}
+}

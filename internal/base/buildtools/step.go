@@ -42,6 +42,10 @@ func (s Step) Use(name, dir string) (kept string, err error) {
 // adoptOwnDir handles a step whose variable names a directory for the cache, because a script or another task may look for the
 // files there. It replaces that directory with a link to dir. If that would hide files, it returns the variable's name instead.
 func (s Step) adoptOwnDir(c Cache, dir string) (kept string) {
+	hasOwn := slices.ContainsFunc(c.variables, func(name string) bool { return os.Getenv(name) != "" })
+	if parent, _, _ := strings.Cut(os.Getenv(c.parent), ":"); !hasOwn && s.isLasting(parent) {
+		return c.parent
+	}
 	for _, name := range c.variables {
 		own := os.Getenv(name)
 		if own == "" || isWithin(own, s.Root) {

@@ -19,6 +19,7 @@ func TestStepKeepsItsOwnSettings(t *testing.T) {
 		{"GOFLAGS", "go-build=@/caches/go-build", "GOFLAGS=-race GOCACHE=@/own", "", "echo $GOFLAGS $GOCACHE", "-race @/caches/go-build"},
 		{"a script that names the directory", "go-mod=@/caches/go-mod", "GOMODCACHE=@/own/mod", "", "readlink own/mod", "@/caches/go-mod"},
 		{"modules for a later task", "go-mod=@/caches/go-mod", "GOMODCACHE=@/source/mod", "", "echo $GOMODCACHE", "@/source/mod"},
+		{"GOPATH in a workspace", "go-mod=@/caches/go-mod", "GOPATH=@/source/go:@/other", "", "echo $GOMODCACHE", ""},
 		{"a relative directory", "pip=@/caches/pip", "PIP_CACHE_DIR=.cache/pip", "", "echo $PIP_CACHE_DIR", ".cache/pip"},
 		{"Gradle's home in a workspace", gradle, "GRADLE_USER_HOME=@/source/g", "mkdir source", "echo $GRADLE_USER_HOME; ls -A source", "@/source/g"},
 		{"a usable GOPATH", "go-mod=@/caches/go-mod", "HOME=@/new", "", "echo $GOPATH $GOMODCACHE", "@/caches/go-mod"},

@@ -40,6 +40,8 @@ type Cache struct {
 	// With one of the variables, a step chooses a directory of its own. The tool keeps the cache at the path below in it.
 	variables []string
 	below     string
+	// Without one of the variables, the tool keeps the cache below the first directory in the variable parent, if that is set.
+	parent string
 
 	point func(s Step, dir string) error // makes the tool use dir
 	sweep func(dir string) error         // removes what could hide a change
@@ -62,7 +64,7 @@ func Tools() []Tool {
 			Name: "go-build", usual: ".cache/go-build", point: variable("GOCACHE"), variables: []string{"GOCACHE"},
 			sweep: sweepGoBuild, recognize: has("README", "00", "ff"),
 		}, {
-			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules, variables: []string{"GOMODCACHE"},
+			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules, variables: []string{"GOMODCACHE"}, parent: "GOPATH",
 			sweep: remove("cache/vcs"), // these clones keep a tag that has moved
 		}}},
 		{Name: "gradle", Caches: []Cache{{

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/base/mounted"
 	"millrace/internal/base/pac"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
@@ -83,10 +85,17 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (plan rerun.Plan, verdict rerun.Verdict, err error) {
 	facts := rerun.Facts{Run: copyForRerun(source, true)}
 	facts.Child = rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) { return getChild(ctx, client, kind, name) })
+	warnAboutResolvers := sync.OnceFunc(func() { p.warnf("if a reused task's definition from a resolver has changed, every task runs again") })
 	facts.Version = func(kind, name string) (string, error) {
+		if _, ok := rerun.RemoteRef(name); ok {
+			warnAboutResolvers()
+			return rerun.Unchecked, nil
+		}
 		state, err := objectstate.Read(ctx, client.API, source.Namespace, kind, name)
 		if apierrors.IsForbidden(err) {
-			p.warnf("you may not get %s/%s; if it has changed, every task runs again", kind, name)
+			if kind != mounted.Logins { // most ServiceAccounts have none
+				p.warnf("you may not get %s/%s; if it has changed, every task runs again", kind, name)
+			}
 			return rerun.Unchecked, nil
 		}
 		return state.Digest, err

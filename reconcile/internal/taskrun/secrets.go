@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/base/mounted"
 	"millrace/reconcile/call"
 	"millrace/reconcile/internal/taskrun/pod"
 )
@@ -24,7 +25,7 @@ func (p *Pass) observeCredentials(ctx context.Context) error {
 	if account == nil || err != nil {
 		return err
 	}
-	names := pod.SecretNames(account)
+	names := mounted.SecretNames(account)
 	if len(names) == 0 {
 		return nil
 	}

@@ -53,7 +53,7 @@ webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/u
 
 # The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
-internal/objectstate: [crds, test/util/require]
+internal/objectstate: [crds, internal/base/mounted, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 internal/stepusage: [crds]
@@ -158,12 +158,12 @@ reconcile/internal/pipelinerun_test: [reconcile/internal/features]
 reconcile/internal/placement: [crds, crds/defaulting]
 reconcile/internal/rejection: []
 reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/notes, internal/base/pure,
-  internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/internal/beside,
-  reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
+reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/mounted, internal/base/notes,
+  internal/base/pure, internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule,
+  reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
   reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
-  reconcile/internal/taskrun/workspace, reconcile/prestart, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture,
-  test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
+  reconcile/internal/taskrun/workspace, reconcile/prestart, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture, test/util/golden,
+  test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
 reconcile/internal/taskrun/failure: [crds]
 reconcile/internal/taskrun/layout: [crds, internal/base/pure]
 reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
@@ -171,8 +171,9 @@ reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure,
   reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables]
 reconcile/internal/taskrun/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/imageconfig, internal/base/kubeletvars,
-  internal/base/notes, internal/base/pure, reconcile/internal/legacy, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout,
-  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables, test/util/cputime, test/util/fixture]
+  internal/base/mounted, internal/base/notes, internal/base/pure, reconcile/internal/legacy, reconcile/internal/taskrun/failure,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
+  test/util/cputime, test/util/fixture]
 reconcile/internal/taskrun/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/taskrun/failure,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, test/util/fixture]
 reconcile/internal/taskrun/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure,
@@ -294,9 +295,9 @@ internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git,
   reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec,
-  internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule, reconcile/pipelinerun,
-  reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
+internal/cli/rerun: [crds, crds/defaulting, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command,
+  internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule,
+  reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]

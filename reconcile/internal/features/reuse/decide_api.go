@@ -12,11 +12,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
+	"millrace/internal/objectstate"
 	"millrace/reconcile/concurrency"
+	"millrace/reconcile/internal/pipelinerun"
 	"millrace/reconcile/internal/pipelinerun/expand"
 	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/placement"
 	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
 )
 
 // A decision is what a run takes from its source, whether it is a rerun or has a reuse key.
@@ -27,9 +30,13 @@ type decision struct {
 }
 
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
-func (r loader) decide(ctx context.Context, source *crds.PipelineRun) (d decision, problem string, err error) {
+// remoteVersion returns the version of a definition from a resolver.
+func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVersion func(string, crds.ResolverRef) (string, error)) (d decision, problem string, err error) {
 	facts := rerun.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
 	facts.Version = func(kind, name string) (string, error) {
+		if ref, ok := rerun.RemoteRef(name); ok {
+			return remoteVersion(kind, ref)
+		}
 		return readVersion(ctx, r.API.Reuse.RESTClient(), r.Run.Namespace, kind, name)
 	}
 	if d.plan, err = rerun.Decide(source, facts.Child); err == nil {
@@ -96,4 +103,24 @@ func (r loader) findClaims(ctx context.Context, source *crds.PipelineRun) (map[s
 		claims[b.Name] = claim
 	}
 	return claims, nil
+}
+
+// resolveVersion returns the version of what a resolver returns now. While it is fetching, the outcome is pending.
+func resolveVersion(ctx context.Context, p *pipelinerun.Pass, kind string, ref crds.ResolverRef) (version string, out resolution.Outcome, err error) {
+	switch scope := comparisonScope(p); kind {
+	case crds.KindPipeline:
+		_, out, err = resolution.Lookup(ctx, scope, kind, ref, p.GetPipeline)
+	case crds.KindTask:
+		_, out, err = resolution.Lookup(ctx, scope, kind, ref, p.GetTask)
+	default:
+		_, out, err = resolution.Lookup(ctx, scope, kind, ref, stepActionFinder(p))
+	}
+	switch {
+	case out.Pending: // the caller decides again later; until then, the other fetches can start too
+		return rerun.Unchecked, out, err
+	case out.Document == nil:
+		return rerun.Unreadable, out, err
+	default:
+		return objectstate.DocumentDigest(out.Document.Raw), out, err
+	}
 }

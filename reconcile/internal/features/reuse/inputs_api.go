@@ -41,8 +41,7 @@ type runInputs struct {
 }
 
 func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
-	in := &runInputs{digests: map[string]string{}, run: q.Run, pass: p, scope: p.ResolutionScope(), seen: map[string]bool{}}
-	in.scope.Rules, in.scope.Verify, in.scope.Admit, in.scope.Warn = nil, nil, nil, nil // the child that uses a definition checks it
+	in := &runInputs{digests: map[string]string{}, run: q.Run, pass: p, scope: comparisonScope(p), seen: map[string]bool{}}
 
 	// A fork can offer the same commit and choose any key, but not the annotations of Pipelines-as-Code.
 	in.add(keyInput, q.Key)
@@ -112,17 +111,27 @@ func (in *runInputs) addDefinitions(ctx context.Context, name string, t *crds.Pi
 }
 
 func (in *runInputs) addStepActions(ctx context.Context, name string, spec *crds.TaskSpec) {
-	uncached := func(types.NamespacedName) (_ crds.StepAction, _ bool, _ error) { return }
-	get := func(ctx context.Context, key types.NamespacedName) (_ *crds.StepAction, unavailable, err error) {
-		return call.Find(ctx, key, uncached, in.pass.API.Reuse.GetStepAction)
-	}
 	for _, step := range spec.Steps {
 		if step.Ref == nil {
 			continue
 		}
-		if action := loadInput(ctx, in, name, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, get); action != nil {
+		if action := loadInput(ctx, in, name, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, stepActionFinder(in.pass)); action != nil {
 			in.add(name, []any{action.Spec, action.Generation})
 		}
+	}
+}
+
+// comparisonScope loads definitions without checking them. The child that uses a definition does that.
+func comparisonScope(p *pipelinerun.Pass) *resolution.Scope {
+	scope := p.ResolutionScope()
+	scope.Rules, scope.Verify, scope.Admit, scope.Warn = nil, nil, nil, nil
+	return scope
+}
+
+func stepActionFinder(p *pipelinerun.Pass) resolution.Finder[crds.StepAction] {
+	uncached := func(types.NamespacedName) (_ crds.StepAction, _ bool, _ error) { return }
+	return func(ctx context.Context, key types.NamespacedName) (_ *crds.StepAction, unavailable, err error) {
+		return call.Find(ctx, key, uncached, p.API.Reuse.GetStepAction)
 	}
 }
 

@@ -93,7 +93,8 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	if err := rerun.Check(source); err != nil {
 		return err.Error(), nil //nolint:nilerr // the run executes every task instead
 	}
-	d, problem, err := r.decide(ctx, source)
+	// readInputs has compared the remote definitions. The source's references may name a git Secret that has expired.
+	d, problem, err := r.decide(ctx, source, func(string, crds.ResolverRef) (string, error) { return rerun.Unchecked, nil })
 	plan := d.plan
 	switch {
 	case problem != "" || err != nil:

@@ -1,12 +1,12 @@
 package reuse
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -14,13 +14,15 @@ import (
 	"millrace/internal/base/pure"
 	"millrace/internal/objectstate"
 	"millrace/internal/origin"
+	"millrace/reconcile/internal/pipelinerun/planner"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 	"millrace/reconcile/internal/taskrun"
 	"millrace/reconcile/internal/taskrun/plan"
-	"millrace/reconcile/internal/taskrun/taskspec"
 	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
 )
 
-// This file records in crds.StatusReads what a child TaskRun reads. The status write that precedes its pod stores the record.
+// This file records in crds.StatusReads what a child run reads. The status write that precedes its pod or its children stores the record.
 
 // newReads is the note of a reconcile that may create a child's pod. It holds the versions that the reconcile has read.
 type newReads struct{ rerun.Reads }
@@ -35,18 +37,42 @@ func expectReads(_ context.Context, p *taskrun.Pass) error {
 // readsOf returns what a run has read so far. An object keeps its first version, so that a change between two attempts counts too.
 func readsOf(pl *plan.Planner, note *newReads) rerun.Reads {
 	stored, _ := rerun.StoredReads(pl.Run.Status.Annotations)
-	definitions := rerun.Reads{}
-	if ref := pl.Run.Spec.TaskRef; pl.Task != nil && ref != nil && ref.Resolver == "" {
-		definitions[crds.KindTask+"/"+pl.Task.Name] = objectstate.DefinitionDigest(pl.Task)
+	observed := rerun.Reads{}
+	if pl.Task != nil {
+		addDefinition(observed, crds.KindTask, pl.Task, pl.TaskLookup)
 	}
-	if len(pl.StepActions) > 0 {
-		for _, name := range taskspec.ActionNames(taskspec.Written(pl.Run, pl.Task)) {
-			if action := pl.StepActions[name].Action; action != nil {
-				definitions[crds.KindStepAction+"/"+name] = objectstate.DefinitionDigest(action)
-			}
+	for _, lookup := range pl.StepActions {
+		if lookup.Action != nil {
+			addDefinition(observed, crds.KindStepAction, lookup.Action, lookup.Outcome)
 		}
 	}
-	return pure.Merged(pure.Merged(definitions, note.Reads), stored)
+	var logins []string
+	for _, c := range pl.Credentials {
+		logins = append(logins, c.Flags...)
+	}
+	if pl.Config.Pod.DisableCredentials {
+		observed[rerun.LoginsOf(pl.Run)] = rerun.Unchecked
+	} else if len(logins) > 0 {
+		observed[rerun.LoginsOf(pl.Run)] = objectstate.LoginsDigest(logins)
+	}
+	return pure.Merged(pure.Merged(observed, note.Reads), stored)
+}
+
+func addDefinition(reads rerun.Reads, kind string, definition metav1.Object, lookup resolution.Outcome) {
+	if doc := lookup.Document; doc != nil {
+		reads[kind+"/"+rerun.RemoteName(doc.Ref)] = objectstate.DocumentDigest(doc.Raw)
+	} else {
+		reads[kind+"/"+definition.GetName()] = objectstate.DefinitionDigest(definition)
+	}
+}
+
+// recordNestedPipeline stores which version of its Pipeline a nested run executes.
+func recordNestedPipeline(p *planner.Planner, started *crds.PipelineRun) {
+	if p.Pipeline != nil && runinfo.IsNested(p.Run) && runinfo.PipelineRef(p.Run) != nil {
+		reads := rerun.Reads{}
+		addDefinition(reads, crds.KindPipeline, p.Pipeline, p.Lookup)
+		started.Status.Annotations = pure.Merged(started.Status.Annotations, reads.Record())
+	}
 }
 
 func recordReads(pl *plan.Planner, s *crds.TaskRunStatus) (plan.Plan, bool) {
@@ -65,9 +91,6 @@ func readBeforePod(pl *plan.Planner, p plan.Plan) plan.Plan {
 		return p
 	}
 	objects := rerun.ObjectsOf(pl.Run, &pl.Built.Pod.Spec)
-	if len(pl.Credentials) > 0 { // the ServiceAccount decides which of them the pod has
-		objects = append(objects, "ServiceAccount/"+cmp.Or(pl.Built.Pod.Spec.ServiceAccountName, "default"))
-	}
 	if len(objects) > 0 {
 		known := readsOf(pl, note)
 		objects = slices.DeleteFunc(objects, func(object string) bool { _, ok := known[object]; return ok })

@@ -19,6 +19,7 @@ import (
 // A snapshot holds what a rerun copies from its source run. It is taken once, before the rerun
 // waits in a concurrency group.
 type snapshot struct {
+	Pending        []resolution.Outcome            // definitions that a resolver is still fetching; if there are any, no other field counts
 	Annotations    map[string]string               // status annotations to store in the rerun
 	Claims         []*metav1.PartialObjectMetadata // the PVCs from volumeClaimTemplates that the rerun takes over
 	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
@@ -34,6 +35,8 @@ func copySource(p *planner.Planner) (planner.Plan, bool) {
 		return nameRequester(p, cmp.Or(s, &snapshot{})), true
 	case s == nil, rerun.IsRerun(p.Run), p.State == planner.CancelledEarly:
 		return planner.Plan{}, false
+	case len(s.Pending) > 0:
+		return p.AwaitResolver(crds.PipelineRunReasonResolvingTaskRef, "definitions to compare", s.Pending...), true
 	default:
 		return storeSnapshot(p, s), true
 	}
@@ -46,8 +49,9 @@ func nameRequester(p *planner.Planner, s *snapshot) planner.Plan {
 	return planner.Plan{Why: "copies of the rerun must run every task", Actions: []planner.Action{patch}, Requeue: time.Millisecond}
 }
 
-func dropSourcePipeline(_ *planner.Planner, started *crds.PipelineRun) *failure.Failure {
+func prepareStatus(p *planner.Planner, started *crds.PipelineRun) *failure.Failure {
 	delete(started.Status.Annotations, crds.StatusSourcePipeline)
+	recordNestedPipeline(p, started)
 	return nil
 }
 

@@ -109,8 +109,14 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	if own.Creator == origin.PAC && own.Source != earlier.Source { // the run was created with a request for reuse; see findForeignSource
 		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + "; remove the annotation", nil
 	}
-	d, problem, err := r.decide(ctx, source)
-	if problem != "" || err != nil {
+	d, problem, err := r.decide(ctx, source, func(kind string, ref crds.ResolverRef) (string, error) {
+		version, outcome, err := resolveVersion(ctx, r.Pass, kind, ref)
+		if outcome.Pending {
+			s.Pending = append(s.Pending, outcome)
+		}
+		return version, err
+	})
+	if problem != "" || err != nil || len(s.Pending) > 0 {
 		return problem, err
 	}
 	maps.Copy(s.Annotations, own.Continuing(earlier).Record())

@@ -16,7 +16,7 @@ import (
 // Reruns attaches crds.AnnotationRerunOf to the PipelineRun reconciler. It also has the hooks that apply the reused children of Keys.
 func Reruns() pipelinerun.Feature {
 	return pipelinerun.Feature{
-		Plan:  planner.Feature{Override: copySource, Prepare: dropSourcePipeline, Revise: withSigningDisabled},
+		Plan:  planner.Feature{Override: copySource, Prepare: prepareStatus, Revise: withSigningDisabled},
 		Tasks: dag.Feature{Load: loadRerun, Supply: supplyChildren}, Report: report, LoadPipeline: observeRerun,
 	}
 }

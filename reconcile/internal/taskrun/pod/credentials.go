@@ -5,12 +5,12 @@ import (
 	"encoding/hex"
 	"slices"
 	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/internal/base/mounted"
 	"millrace/reconcile/internal/taskrun/layout"
 )
 
@@ -24,60 +24,14 @@ type Credential struct {
 
 // NewCredential describes a Secret without its data. ok is false if the pod can ignore the Secret.
 func NewCredential(name string, secret *corev1.Secret, requireKnownHosts bool) (c Credential, ok bool) {
-	c = Credential{name, credentialFlags(secret), lacksKnownHosts(secret)}
+	c = Credential{name, mounted.LoginFlags(secret), lacksKnownHosts(secret)}
 	return c, len(c.Flags) > 0 || c.NoKnownHosts && requireKnownHosts
 }
-
-// Prefixes of the annotations that list the URLs a Secret applies to.
-const (
-	gitAnnotationPrefix    = "tekton.dev/git-"
-	dockerAnnotationPrefix = "tekton.dev/docker-"
-)
 
 const (
 	secretVolumePrefix     = layout.VolumePrefix + "secret-"
 	credentialVolumePrefix = "tekton-creds-init-home-" //nolint:gosec // a volume name prefix, not a credential
 )
-
-// SecretNames returns a ServiceAccount's Secret names, without duplicates or empty entries.
-func SecretNames(account *corev1.ServiceAccount) []string {
-	var names []string
-	for _, listed := range account.Secrets {
-		if listed.Name != "" {
-			names = appendIfMissing(names, listed.Name)
-		}
-	}
-	return names
-}
-
-// credentialFlags returns the entrypoint flags for a Secret, or nil if steps cannot use it.
-func credentialFlags(secret *corev1.Secret) []string {
-	var flags []string
-	add := func(flag, prefix string) {
-		var urls []string
-		for key, url := range secret.Annotations {
-			if strings.HasPrefix(key, prefix) && url != "" {
-				urls = append(urls, url)
-			}
-		}
-		slices.Sort(urls)
-		for _, url := range slices.Compact(urls) {
-			flags = append(flags, flag, secret.Name+"="+url)
-		}
-	}
-	switch secret.Type {
-	case corev1.SecretTypeBasicAuth:
-		add("-basic-git", gitAnnotationPrefix)
-		add("-basic-docker", dockerAnnotationPrefix)
-	case corev1.SecretTypeSSHAuth:
-		add("-ssh-git", gitAnnotationPrefix)
-	case corev1.SecretTypeDockerConfigJson:
-		flags = append(flags, "-docker-config", secret.Name)
-	case corev1.SecretTypeDockercfg:
-		flags = append(flags, "-docker-cfg", secret.Name)
-	}
-	return flags
-}
 
 // credentialVolumes returns a volume per Secret, and an in-memory credentials directory per step.
 func (b podBuilder) credentialVolumes() []corev1.Volume {

@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/base/mounted"
 )
 
 // FuzzSecretAnnotations checks that each Secret annotation reaches the entrypoint unchanged, as one SECRET=VALUE argument.
@@ -16,7 +18,7 @@ func FuzzSecretAnnotations(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value, other, text, kind string) {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "s", Annotations: map[string]string{key: value, other: text}},
 			Type: corev1.SecretType(kind)}
-		flags := credentialFlags(secret)
+		flags := mounted.LoginFlags(secret)
 		if len(flags)%2 != 0 {
 			t.Fatalf("%q", flags)
 		}
