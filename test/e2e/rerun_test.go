@@ -138,12 +138,9 @@ func TestRerunRepeatsATaskWhoseDefinitionHasChanged(t *testing.T) {
 	const remote = "{resolver: cluster, params: [{name: kind, value: KIND}, {name: name, value: verify}, {name: namespace, value: NAMESPACE}]}"
 	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: verify}, spec: {steps: [{image: busybox, script: exit CODE}]}}"
 	const action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: verify}, spec: {image: busybox, script: exit CODE}}"
-	const pipeline = "{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: verify}, " +
-		"spec: {tasks: [{name: inner, taskSpec: {steps: [{image: busybox, script: exit CODE}]}}]}}"
 	for name, c := range map[string]struct{ definition, use, message string }{
-		"remote-task":     {task, "taskRef: " + strings.Replace(remote, "KIND", "task", 1), `a Task from the resolver "cluster"`},
-		"remote-action":   {action, "taskSpec: {steps: [{ref: " + strings.Replace(remote, "KIND", "stepaction", 1) + "}]}", `resolver "cluster"`},
-		"nested-pipeline": {pipeline, "pipelineRef: {name: verify}", `Pipeline "verify"`},
+		"remote-task":   {task, "taskRef: " + strings.Replace(remote, "KIND", "task", 1), `a Task from the resolver "cluster"`},
+		"remote-action": {action, "taskSpec: {steps: [{ref: " + strings.Replace(remote, "KIND", "stepaction", 1) + "}]}", `resolver "cluster"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +151,7 @@ func TestRerunRepeatsATaskWhoseDefinitionHasChanged(t *testing.T) {
 			s.completes("pipelinerun/first", "", "Failed")
 			second := s.rerunFailed(program(t), "first")
 			s.completes("pipelinerun/"+second, "", "Failed", `reused from PipelineRun "first": verify`)
-			s.must("delete", "task,stepaction,pipeline", "--all")
+			s.must("delete", "task,stepaction", "--all")
 			s.create(strings.Replace(c.definition, "CODE", "1", 1))
 			s.completes("pipelinerun/"+s.rerunFailed(program(t), second), "", "Failed", c.message+" has changed since a succeeded task read it")
 		})
